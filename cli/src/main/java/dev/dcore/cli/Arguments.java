@@ -33,9 +33,18 @@ final class Arguments {
     try {
       return ofCommandLine(Files.readAllBytes(COMMAND_LINE), decoded.length);
     } catch (IOException _) {
-      // Systems without this file have one encoding, UTF-8.
-      return decoded;
+      return ofJvm(decoded);
     }
+  }
+
+  /// On a system that does not show the bytes, a replacement character stands for lost ones.
+  static String[] ofJvm(String[] decoded) throws CommandFailed {
+    for (int i = 0; i < decoded.length; i++) {
+      if (decoded[i].indexOf(REPLACEMENT) >= 0) {
+        throw notUtf8(i + 1);
+      }
+    }
+    return decoded;
   }
 
   /// @param bytes all arguments of a process, each ended by a zero byte
@@ -54,13 +63,16 @@ final class Arguments {
       try {
         all.add(StandardCharsets.UTF_8.newDecoder().decode(piece).toString());
       } catch (CharacterCodingException _) {
-        throw CommandFailed.usage(
-            "argument "
-                + (all.size() + 1)
-                + " is not UTF-8: write a key as base64:DATA, and pass a value on the standard "
-                + "input");
+        throw notUtf8(all.size() + 1);
       }
     }
     return all.toArray(String[]::new);
+  }
+
+  private static CommandFailed notUtf8(int number) {
+    return CommandFailed.usage(
+        "argument "
+            + number
+            + " is not UTF-8: write a key as base64:DATA, and pass a value on the standard input");
   }
 }

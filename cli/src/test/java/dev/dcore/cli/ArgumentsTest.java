@@ -17,6 +17,12 @@ class ArgumentsTest {
   }
 
   @Test
+  void withoutTheBytesWhatTheJvmCouldNotDecodeIsRefused() throws Exception {
+    assertArrayEquals(new String[] {"имя"}, Arguments.ofJvm(new String[] {"имя"}));
+    assertThrows(CommandFailed.class, () -> Arguments.ofJvm(new String[] {"put", "a\uFFFD"}));
+  }
+
+  @Test
   void bytesThatAreNoTextAreRefused() {
     byte[] line = "java\0put\0\u00ff\0".getBytes(StandardCharsets.ISO_8859_1);
     CommandFailed refused =

@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.node.process.GuardedProcess;
+import dev.dcore.node.process.OperatingSystem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -69,9 +70,20 @@ public final class ShellCommand implements AutoCloseable {
   /// Starts a command.
   ///
   /// @param environment variables to add to this program's environment
-  /// @throws IOException if `bash` cannot be found
+  /// @throws IOException if `bash` cannot be found, and always on Windows
   public static ShellCommand start(String command, Map<String, String> environment)
       throws IOException {
+    return start(command, environment, OperatingSystem.current());
+  }
+
+  static ShellCommand start(String command, Map<String, String> environment, OperatingSystem system)
+      throws IOException {
+    if (system == OperatingSystem.WINDOWS) {
+      // A bash may be there, but the processes that it starts in WSL cannot be found and stopped.
+      throw new IOException(
+          "ShellCommand needs bash and signals, which Windows lacks: run this program in WSL, or"
+              + " use ProcessBuilder");
+    }
     ProcessBuilder builder =
         GuardedProcess.builder(List.of("bash", "-c", IN_OWN_GROUP, "bash", command))
             .redirectErrorStream(true);

@@ -5,8 +5,11 @@ import static dev.dcore.kernel.testing.Patience.PATIENCE_SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.node.process.OperatingSystem;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +29,14 @@ class ShellCommandTest {
       assertEquals(3, command.exitCode());
       assertEquals("it's \"so\"\nred\n", command.output());
     }
+  }
+
+  @Test
+  void windowsIsRefusedByName() {
+    IOException refused =
+        assertThrows(
+            IOException.class, () -> ShellCommand.start("true", Map.of(), OperatingSystem.WINDOWS));
+    assertTrue(refused.getMessage().contains("Windows"), refused::getMessage);
   }
 
   @Test

@@ -22,7 +22,7 @@ public record AgentProcess(long pid, Instant startedAt) {
     return handle(home).isPresent();
   }
 
-  /// Asks it to leave and end.
+  /// Sends SIGTERM, which asks it to leave and end. On Windows this kills it.
   public void terminate(Path home) {
     handle(home).ifPresent(ProcessHandle::destroy);
   }

@@ -6,14 +6,12 @@ import dev.dcore.cli.applications.ApplicationFiles;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.node.Node;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /// Starts agents as processes of their own, with what the launcher told this one.
@@ -49,7 +47,7 @@ final class AgentLauncher {
       PrivateFiles.open(output, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
       ProcessBuilder builder =
           new ProcessBuilder(command(node, seeds, home))
-              .redirectInput(Redirect.from(new File("/dev/null")))
+              .redirectInput(Redirect.from(Redirect.DISCARD.file()))
               .redirectErrorStream(true)
               .redirectOutput(output.toFile());
       // They set options of agents that people start by themselves.
@@ -80,7 +78,7 @@ final class AgentLauncher {
 
   private List<String> command(RecordedNode node, List<String> seeds, Path home)
       throws IOException {
-    List<String> command = new ArrayList<>(sessionStarter());
+    List<String> command = new ArrayList<>(Programs.HERE.detaching());
     command.add(java());
     command.addAll(JvmFlags.common());
     command.addAll(AgentMemory.of(cluster.memory(), cluster.state(), home).jvmFlags(true));
@@ -117,19 +115,6 @@ final class AgentLauncher {
     command.add("--publish-load");
     seeds.forEach(seed -> command.addAll(List.of("--join", seed)));
     return command;
-  }
-
-  /// In a session of its own an agent does not get the Ctrl-C that `up` gets.
-  static List<String> sessionStarter() {
-    return isOnPath("setsid") ? List.of("setsid") : List.of();
-  }
-
-  static boolean isOnPath(String program) {
-    String path = System.getenv("PATH");
-    return path != null
-        && Arrays.stream(path.split(File.pathSeparator, -1))
-            .anyMatch(
-                folder -> Files.isExecutable(Path.of(folder.isEmpty() ? "." : folder, program)));
   }
 
   static String java() {

@@ -8,6 +8,7 @@ import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.endpoints.Caller;
+import dev.dcore.node.process.OperatingSystem;
 import dev.dcore.node.security.SecurityApi;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -119,7 +120,7 @@ public final class DashboardCommand extends AskingCommand {
   }
 
   private static void open(Path directory, String address) {
-    String opener = opener(System.getenv(), System.getProperty("os.name"));
+    String opener = opener(System.getenv(), OperatingSystem.current());
     if (opener == null) {
       return;
     }
@@ -143,12 +144,13 @@ public final class DashboardCommand extends AskingCommand {
   /// The command that opens a file in the user's browser.
   ///
   /// @return null where there is no screen
-  static @Nullable String opener(Map<String, String> environment, String system) {
-    if (system.startsWith("Mac")) {
-      return "open";
-    }
+  static @Nullable String opener(Map<String, String> environment, OperatingSystem system) {
     boolean screen =
         environment.containsKey("DISPLAY") || environment.containsKey("WAYLAND_DISPLAY");
-    return screen ? "xdg-open" : null;
+    return switch (system) {
+      case LINUX -> screen ? "xdg-open" : null;
+      case MACOS -> "open";
+      case WINDOWS -> "explorer";
+    };
   }
 }

@@ -8,6 +8,10 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.endpoints.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.process.OperatingSystem;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +33,7 @@ public final class DownCommand implements Callable<Integer> {
   /// An agent takes up to 18 seconds for running work, 18 for its handover, and 9 to leave.
   private static final Duration GRACE = Duration.ofSeconds(45);
 
+  private static final Duration ANSWER_WAIT = Duration.ofSeconds(2);
   private static final Duration KILL_WAIT = Duration.ofSeconds(3);
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -102,14 +108,31 @@ public final class DownCommand implements Callable<Integer> {
   /// Stops these.
   static Result stop(ClusterFile cluster, List<RecordedNode> nodes, Path dataDirectory)
       throws InterruptedException {
+    return stop(cluster, nodes, dataDirectory, OperatingSystem.current());
+  }
+
+  static Result stop(
+      ClusterFile cluster, List<RecordedNode> nodes, Path dataDirectory, OperatingSystem system)
+      throws InterruptedException {
     Map<RecordedNode, AgentProcess> running = new LinkedHashMap<>();
     for (RecordedNode node : nodes) {
       node.running(dataDirectory).ifPresent(process -> running.put(node, process));
     }
-    running.forEach((node, process) -> process.terminate(node.directory(dataDirectory)));
-    Set<RecordedNode> stubborn = awaitEnd(running, dataDirectory, GRACE);
-    stubborn.forEach(node -> process(running, node).kill(node.directory(dataDirectory)));
-    Set<RecordedNode> survivors = awaitEnd(running, dataDirectory, KILL_WAIT);
+    Set<RecordedNode> stubborn =
+        end(
+            running,
+            dataDirectory,
+            GRACE,
+            (node, process) -> askToLeave(node, process, dataDirectory, system));
+    Set<RecordedNode> survivors =
+        end(
+            running,
+            dataDirectory,
+            KILL_WAIT,
+            (node, process) -> {
+              process.kill(node.directory(dataDirectory));
+              return true;
+            });
     List<Stopped> stopped = new ArrayList<>();
     for (RecordedNode node : nodes) {
       AgentProcess process = running.get(node);
@@ -124,13 +147,42 @@ public final class DownCommand implements Callable<Integer> {
     return new Result(cluster.cluster(), stopped);
   }
 
+  /// Windows has no SIGTERM, so there the agent is asked through its admin API.
+  ///
+  /// @return false if the agent does not answer, perhaps because it is still starting
+  private static boolean askToLeave(
+      RecordedNode node, AgentProcess process, Path dataDirectory, OperatingSystem system) {
+    if (system != OperatingSystem.WINDOWS) {
+      process.terminate(node.directory(dataDirectory));
+      return true;
+    }
+    try {
+      var _ = Caller.of(node.client(dataDirectory).within(ANSWER_WAIT)).call(MembersApi.LEAVE);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Tells each agent that still runs to end, and waits until all have.
+  ///
+  /// @param tell is repeated for an agent until it returns true
   /// @return those that run after that time
-  private static Set<RecordedNode> awaitEnd(
-      Map<RecordedNode, AgentProcess> running, Path dataDirectory, Duration limit)
+  private static Set<RecordedNode> end(
+      Map<RecordedNode, AgentProcess> running,
+      Path dataDirectory,
+      Duration limit,
+      BiPredicate<RecordedNode, AgentProcess> tell)
       throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     Set<RecordedNode> left = new LinkedHashSet<>(running.keySet());
+    Set<RecordedNode> told = new LinkedHashSet<>();
     while (true) {
+      for (RecordedNode node : left) {
+        if (!told.contains(node) && tell.test(node, process(running, node))) {
+          told.add(node);
+        }
+      }
       left.removeIf(node -> !process(running, node).runsIn(node.directory(dataDirectory)));
       if (left.isEmpty() || System.nanoTime() > deadline) {
         return left;

@@ -1,6 +1,7 @@
 package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.node.process.OperatingSystem;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -25,12 +26,14 @@ public final class FreePorts {
 
   /// @param taken ports that others have been promised
   public static List<Integer> find(int count, Set<Integer> taken) throws CommandFailed {
+    // Windows may keep a server from a port in TIME_WAIT too, because the JDK binds exclusively.
+    boolean reserves = OperatingSystem.current() != OperatingSystem.WINDOWS;
     List<Integer> found = new ArrayList<>();
     int span = LAST - FIRST + 1;
     int start = ThreadLocalRandom.current().nextInt(span);
     for (int i = 0; i < span && found.size() < count; i++) {
       int port = FIRST + (start + i) % span;
-      if (!taken.contains(port) && isFree(port) && reserve(port)) {
+      if (!taken.contains(port) && isFree(port) && (!reserves || reserve(port))) {
         found.add(port);
       }
     }

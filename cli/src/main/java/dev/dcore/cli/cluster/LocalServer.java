@@ -73,7 +73,7 @@ final class LocalServer {
   }
 
   private void start(int port) throws IOException, CommandFailed, InterruptedException {
-    List<String> command = new ArrayList<>(AgentLauncher.sessionStarter());
+    List<String> command = new ArrayList<>(Programs.HERE.detaching());
     command.addAll(command(port));
     Path log = directory.resolve("server.log");
     Process process =
@@ -98,7 +98,7 @@ final class LocalServer {
 
   private List<String> command(int port) throws CommandFailed, IOException {
     if (system.equals("etcd")) {
-      if (!AgentLauncher.isOnPath("etcd")) {
+      if (!Programs.HERE.has("etcd")) {
         throw missing("etcd-server");
       }
       return new EtcdServer(directory.resolve("data"), port).command();

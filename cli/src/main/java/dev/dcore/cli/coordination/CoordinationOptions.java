@@ -5,9 +5,8 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.remote.RemoteApi;
+import dev.dcore.node.security.ThisMachine;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /// The coordinator of the cluster that a command's options mean.
 final class CoordinationOptions {
@@ -54,12 +53,7 @@ final class CoordinationOptions {
   /// This process, as others see it.
   private static String name() {
     String user = System.getProperty("user.name", "");
-    String host;
-    try {
-      host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-    } catch (IOException _) {
-      host = "localhost";
-    }
+    String host = ThisMachine.name().orElse("localhost");
     return user + "@" + host + " (process " + ProcessHandle.current().pid() + ")";
   }
 }

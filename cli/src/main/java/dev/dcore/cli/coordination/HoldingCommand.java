@@ -25,13 +25,9 @@ import picocli.CommandLine.Parameters;
 
 /// A command that holds something, alone or while another command runs.
 abstract class HoldingCommand extends AskingCommand {
-  /// Exit codes above it name a signal.
-  private static final int SIGNALLED = 128;
+  /// As a shell reports Ctrl-C.
+  private static final int INTERRUPTED = 130;
 
-  /// Higher codes are the command's own, such as the 255 of `ssh`.
-  private static final int SIGNALLED_MAX = SIGNALLED + 64;
-
-  private static final int INTERRUPTED = SIGNALLED + 2;
   private static final Duration FOREVER = Duration.ofDays(10_000);
 
   /// The store lets the next holder in two seconds after a loss of contact is known.
@@ -154,7 +150,7 @@ abstract class HoldingCommand extends AskingCommand {
   /// this program learns of it, leaves nothing.
   private static int await(GuardedProcess started) throws InterruptedException {
     int exitCode = started.process().waitFor();
-    if (exitCode > SIGNALLED && exitCode <= SIGNALLED_MAX) {
+    if (GuardedProcess.isSignal(exitCode)) {
       return started.stop(END_ON_INTERRUPT);
     }
     started.detach();

@@ -25,6 +25,7 @@ import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.members.MembersApi.ViewInfo;
 import dev.dcore.node.members.MembersApi.ViewMember;
 import dev.dcore.node.monitoring.Alert;
+import dev.dcore.node.process.Processes;
 import dev.dcore.node.remote.RemoteApi;
 import dev.dcore.node.store.GroupApi;
 import java.io.IOException;
@@ -245,7 +246,7 @@ final class AgentChecks {
   private void runs(RecordedNode node, AgentProcess process) {
     String check = node.name();
     String who = node.name() + " (pid " + process.pid() + ")";
-    if (state(process.pid()) == 'T') {
+    if (Processes.isStopped(process.pid())) {
       found.add(
           Finding.wrong(
               check, who + " is stopped by a signal: resume it with kill -CONT " + process.pid()));
@@ -388,16 +389,6 @@ final class AgentChecks {
                     + node.name()
                     + " is used by another program: end that, since its members know it there"));
       }
-    }
-  }
-
-  /// 'T' for a stopped process, as the system says, or '?' where it does not say.
-  private static char state(long pid) {
-    try {
-      String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-      return stat.charAt(stat.lastIndexOf(')') + 2);
-    } catch (IOException _) {
-      return '?';
     }
   }
 

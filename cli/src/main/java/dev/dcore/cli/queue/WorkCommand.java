@@ -50,9 +50,6 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
   /// learns of its own signal. It waits that long for one after a command that a signal has ended.
   private static final Duration SIGNAL_DELAY = Duration.ofSeconds(1);
 
-  /// Exit codes above it name a signal.
-  private static final int SIGNALLED = 128;
-
   @Parameters(
       index = "1..*",
       arity = "1..*",
@@ -145,7 +142,7 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
     if (isStopped()) {
       return Worker.Outcome.CUT_SHORT;
     }
-    Duration delay = exitCode > SIGNALLED ? SIGNAL_DELAY : SIGNAL_DELAY.dividedBy(10);
+    Duration delay = GuardedProcess.isSignal(exitCode) ? SIGNAL_DELAY : SIGNAL_DELAY.dividedBy(10);
     if (signalled.await(delay.toMillis(), TimeUnit.MILLISECONDS)) {
       return Worker.Outcome.CUT_SHORT;
     }
@@ -167,13 +164,20 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
       Path input = Files.createTempFile("dcore-job-", "");
       try {
         builder.redirectInput(Files.write(input, MessageText.exact(job.body())).toFile());
-        return GuardedProcess.start(builder, graceAfterLoss());
+        GuardedProcess started = GuardedProcess.start(builder, graceAfterLoss());
+        // Windows deletes no file that a process has open.
+        var _ = started.process().onExit().thenRun(() -> delete(input));
+        return started;
       } finally {
-        Files.deleteIfExists(input);
+        delete(input);
       }
     } catch (IOException e) {
       throw new CommandFailed("the command cannot be run: " + e.getMessage(), e);
     }
+  }
+
+  private static void delete(Path input) {
+    boolean _ = input.toFile().delete();
   }
 
   private Duration graceAfterLoss() {

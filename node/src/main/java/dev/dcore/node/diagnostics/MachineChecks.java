@@ -1,8 +1,10 @@
 package dev.dcore.node.diagnostics;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import dev.dcore.io.platform.OpenFiles;
 import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,11 +60,12 @@ public final class MachineChecks {
 
   static Finding descriptors(Path limits) {
     OptionalLong hard = OpenFiles.max(limits);
-    return hard.isPresent()
-        ? descriptors(hard.getAsLong())
-        : Finding.note(
-            "open files",
-            "this system does not say how many open files are allowed: see `ulimit -Hn`");
+    if (hard.isPresent()) {
+      return descriptors(hard.getAsLong());
+    }
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? descriptors(unix.getMaxFileDescriptorCount())
+        : Finding.ok("open files", "this system sets no limit");
   }
 
   private static Finding descriptors(long hard) {

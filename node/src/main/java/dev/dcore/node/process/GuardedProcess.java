@@ -3,7 +3,6 @@ package dev.dcore.node.process;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// kill               the time is over: send KILL
 /// ```
 ///
-/// The guard finds the command's descendants, the process groups that they lead and, on Linux, all
-/// processes that have inherited its id in `DCORE_COMMANDS`, also when their parent has ended.
+/// The guard is a [ShellGuard], or on Windows a [JvmGuard].
 public final class GuardedProcess {
   private static final String IDS = "DCORE_COMMANDS";
 
@@ -36,64 +34,14 @@ public final class GuardedProcess {
   /// longer.
   private static final Duration ORPHAN_GRACE = Duration.ofMillis(1_500);
 
-  /// `$1` is the id, and `$2` the seconds that a command whose program has died gets to end. The
-  /// guard gives up a process that survives 100 KILLs, such as another user's.
-  private static final String GUARD =
-      """
-      trap '' HUP INT QUIT TERM
-      id=$1 over='' asked='' kills=0
-      read -r living
-      read -r order
-      [[ $order != detach ]] || exit
-      trap 'over=1' USR1
-      { read -r || sleep "$2"; kill -USR1 $$; } <&0 &
-      timer=$!
+  /// A shell adds a signal's number to this. Codes above the range are a command's own, such as the
+  /// 255 of `ssh`.
+  private static final int SIGNALLED = 128;
 
-      # Lists PID:PARENT:GROUP:STATE.
-      processes() {
-        if [[ -r /proc/self/stat ]]; then
-          for file in /proc/[0-9]*/stat; do
-            read -r line <"$file" && set -- ${line##*) } && echo "${line%% *}:$2:$3:$1"
-          done
-        else
-          ps -A -o pid= -o ppid= -o pgid= -o state= |
-            while read -r a b c d; do echo "$a:$b:$c:$d"; done
-        fi
-      }
+  private static final int SIGNALS_MAX = 64;
 
-      # Parents first: a shell whose child ends before it would run its next line.
-      search() {
-        known=" $living "
-        for file in $(grep -lsF "$id" /proc/[0-9]*/environ); do known+="${file//[!0-9]/} "; done
-        table=$(processes) living=' ' before=''
-        while [[ $living != "$before" ]]; do
-          before=$living
-          for row in $table; do
-            pid=${row%%:*} parent=${row#*:} group=${row#*:*:} parent=${parent%%:*}
-            [[ $row != *:Z* && $living != *" $pid "* ]] || continue
-            [[ $living != *" ${group%:*} "* ]] || known+="$pid "
-            if [[ $living == *" $parent "* || ($known == *" $pid "* && $known != *" $parent "*) ]]
-            then living+="$pid "; fi
-          done
-        done
-        [[ $living != ' ' ]]
-      }
-
-      # A process that starts later may be cleaning up: it gets TERM when the earlier ones are gone.
-      while ((kills < 100)) && search; do
-        waiting=''
-        for pid in $asked; do [[ $living != *" $pid "* ]] || waiting=1; done
-        if [[ $over ]]; then
-          kill -KILL $living
-          kills=$((kills + 1))
-        elif [[ ! $waiting ]]; then
-          asked=$living
-          kill -TERM $asked
-        fi
-        sleep 0.05
-      done
-      kill -KILL $timer
-      """;
+  /// The exit code that Windows gives a process that Ctrl-C has ended.
+  private static final int STATUS_CONTROL_C_EXIT = 0xC000013A;
 
   private final Process process;
   private final Process guard;
@@ -121,7 +69,7 @@ public final class GuardedProcess {
 
   /// Starts the command. Call [#stop] or [#detach] when it has ended.
   ///
-  /// @throws IOException when it cannot be run, or there is no `bash`
+  /// @throws IOException when it or its guard cannot be run
   public static GuardedProcess start(ProcessBuilder command) throws IOException {
     return start(command, ORPHAN_GRACE);
   }
@@ -131,8 +79,20 @@ public final class GuardedProcess {
   /// @param orphanGrace between TERM and KILL when this program has died
   public static GuardedProcess start(ProcessBuilder command, Duration orphanGrace)
       throws IOException {
+    return start(command, orphanGrace, OperatingSystem.current());
+  }
+
+  static GuardedProcess start(ProcessBuilder command, Duration orphanGrace, OperatingSystem system)
+      throws IOException {
     String id = UUID.randomUUID().toString();
-    Process guard = startGuard(id, BigDecimal.valueOf(orphanGrace.toMillis(), 3).toPlainString());
+    ProcessBuilder guarding =
+        switch (system) {
+          case LINUX -> ShellGuard.builder(id, orphanGrace, Processes.hasProc());
+          case MACOS -> ShellGuard.builder(id, orphanGrace, false);
+          case WINDOWS -> JvmGuard.builder();
+        };
+    Process guard =
+        guarding.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).start();
     try {
       command.environment().merge(IDS, id, (outer, own) -> outer + " " + own);
       GuardedProcess started = new GuardedProcess(command.start(), guard);
@@ -144,14 +104,10 @@ public final class GuardedProcess {
     }
   }
 
-  private static Process startGuard(String id, String graceSeconds) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder("bash", "-c", GUARD, "dcore-guard", id, graceSeconds)
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.DISCARD);
-    // Variables such as BASH_ENV and SHELLOPTS would change what the script does.
-    builder.environment().keySet().retainAll(List.of("PATH"));
-    return builder.start();
+  /// Whether an exit code says that a signal or Ctrl-C has ended the command.
+  public static boolean isSignal(int exitCode) {
+    return (exitCode > SIGNALLED && exitCode <= SIGNALLED + SIGNALS_MAX)
+        || exitCode == STATUS_CONTROL_C_EXIT;
   }
 
   /// The command's own process.
@@ -161,7 +117,7 @@ public final class GuardedProcess {
 
   /// Sends TERM to the command and all that it has started, and KILL after the grace period.
   /// Returns when they have ended, even if the caller is interrupted. A later call can shorten the
-  /// period.
+  /// period. Windows has no TERM, so there the command gets no notice.
   ///
   /// @return the command's exit code
   public int stop(Duration grace) {

@@ -17,21 +17,32 @@ public final class Processes {
   /// clock is set.
   private static final Duration START_TOLERANCE = Duration.ofSeconds(2);
 
+  private static final Path PROC = Path.of("/proc");
+
   private Processes() {}
 
   /// The recorded process, if it runs.
   ///
   /// @param home the agent's own directory
   public static Optional<ProcessHandle> using(Path home, long pid, Instant startedAt) {
+    return using(home, pid, startedAt, hasProc());
+  }
+
+  /// @param proc whether the system has a `/proc`
+  static Optional<ProcessHandle> using(Path home, long pid, Instant startedAt, boolean proc) {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
         .filter(_ -> !isZombie(pid))
-        .filter(handle -> uses(home, handle, startedAt));
+        .filter(handle -> proc ? uses(home, handle, startedAt) : startedThen(handle, startedAt));
+  }
+
+  static boolean hasProc() {
+    return Files.exists(PROC.resolve("self", "stat"));
   }
 
   private static boolean uses(Path home, ProcessHandle handle, Instant startedAt) {
     try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(Path.of("/proc", Long.toString(handle.pid()), "fd"))) {
+        Files.newDirectoryStream(PROC.resolve(Long.toString(handle.pid()), "fd"))) {
       Path real = home.toRealPath();
       for (Path file : files) {
         if (leadsInto(real, file)) {
@@ -40,7 +51,7 @@ public final class Processes {
       }
       return false;
     } catch (NoSuchFileException _) {
-      return !Files.exists(Path.of("/proc", "self")) && startedThen(handle, startedAt);
+      return false;
     } catch (IOException _) {
       return startedThen(handle, startedAt); // It is another user's.
     }
@@ -64,12 +75,21 @@ public final class Processes {
 
   /// In a container without an init process, no process collects those that have ended.
   public static boolean isZombie(long pid) {
+    // Where there is a /proc, a process without a state was collected just now.
+    return state(pid).map(state -> state == 'Z').orElseGet(Processes::hasProc);
+  }
+
+  /// Whether a signal such as SIGSTOP has stopped the process; false where there is no `/proc`.
+  public static boolean isStopped(long pid) {
+    return state(pid).filter(state -> state == 'T').isPresent();
+  }
+
+  private static Optional<Character> state(long pid) {
     try {
-      String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-      return stat.startsWith("Z", stat.lastIndexOf(')') + 2);
+      String stat = Files.readString(PROC.resolve(Long.toString(pid), "stat"));
+      return Optional.of(stat.charAt(stat.lastIndexOf(')') + 2));
     } catch (IOException _) {
-      // Where there is a /proc, it was collected just now.
-      return Files.exists(Path.of("/proc", "self", "stat"));
+      return Optional.empty();
     }
   }
 }

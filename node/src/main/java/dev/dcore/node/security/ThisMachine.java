@@ -1,5 +1,8 @@
 package dev.dcore.node.security;
 
+import dev.dcore.io.platform.Platform;
+import dev.dcore.node.process.OperatingSystem;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -20,10 +23,25 @@ public final class ThisMachine {
   /// The host name; empty if the system does not tell it.
   public static Optional<String> name() {
     try {
-      return Optional.of(
-          Files.isReadable(LINUX_HOST_NAME)
-              ? Files.readString(LINUX_HOST_NAME).strip()
-              : InetAddress.getLocalHost().getHostName());
+      if (Files.isReadable(LINUX_HOST_NAME)) {
+        return Optional.of(Files.readString(LINUX_HOST_NAME).strip());
+      }
+      // A simulated program has no process, and can start none.
+      Optional<String> told =
+          Platform.current().process().flatMap(_ -> nameByProgram(OperatingSystem.current()));
+      return told.isPresent() ? told : Optional.of(InetAddress.getLocalHost().getHostName());
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// macOS takes five seconds to resolve a name that only multicast DNS knows.
+  static Optional<String> nameByProgram(OperatingSystem system) {
+    if (system != OperatingSystem.MACOS) {
+      return Optional.empty();
+    }
+    try (BufferedReader output = new ProcessBuilder("uname", "-n").start().inputReader()) {
+      return Optional.ofNullable(output.readLine());
     } catch (IOException _) {
       return Optional.empty();
     }

@@ -2,11 +2,14 @@ package dev.dcore.node.diagnostics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.io.platform.OpenFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class MachineChecksTest {
@@ -24,7 +27,14 @@ class MachineChecksTest {
     assertEquals(Finding.Level.NOTE, openFiles("1024       4096").level());
     assertEquals(Finding.Level.OK, openFiles("1024       524288").level());
     assertEquals(Finding.Level.OK, openFiles("1024       unlimited").level());
-    assertEquals(Finding.Level.NOTE, MachineChecks.descriptors(directory.resolve("none")).level());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void withoutProcTheJvmTellsTheSameLimit() {
+    assertEquals(
+        MachineChecks.descriptors(OpenFiles.LIMITS),
+        MachineChecks.descriptors(directory.resolve("none")));
   }
 
   @Test

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 class GuardedProcessTest {
@@ -25,9 +27,11 @@ class GuardedProcessTest {
 
   @TempDir private Path directory;
 
-  @Test
-  void aStoppedScriptRunsNoFurtherLineAndItsChildMayCleanUp() throws Exception {
-    GuardedProcess command = start("sh -c \"$1\" $0; echo next >>$0", CLEANS_UP);
+  @ParameterizedTest
+  @EnumSource(names = {"LINUX", "MACOS"})
+  void aStoppedScriptRunsNoFurtherLineAndItsChildMayCleanUp(OperatingSystem system)
+      throws Exception {
+    GuardedProcess command = start("sh -c \"$1\" $0; echo next >>$0", CLEANS_UP, system);
 
     assertEquals(128 + 15, command.stop(PATIENCE));
     assertEquals(List.of("started", "cleaned"), said());
@@ -43,14 +47,16 @@ class GuardedProcessTest {
     assertEquals(List.of("started", "cleaned"), said());
   }
 
-  @Test
-  void anOrphanWithoutTheEnvironmentIsFoundByItsProcessGroup() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"LINUX", "MACOS"})
+  void anOrphanWithoutTheEnvironmentIsFoundByItsProcessGroup(OperatingSystem system)
+      throws Exception {
     String leader =
         "(env -i PATH=\"$PATH\" sh -c \"$1\" $0.own &); until [ -s $0.own ]; do sleep 0.05; done;"
             + " echo started >$0; sleep 60";
     String script =
         "exec bash -c 'set -m; sh -c \"$2\" $0 \"$1\" & wait' $0 \"$1\" '" + leader + "'";
-    GuardedProcess command = start(script, CLEANS_UP);
+    GuardedProcess command = start(script, CLEANS_UP, system);
 
     assertEquals(128 + 15, command.stop(PATIENCE));
     assertEquals(List.of("started", "cleaned"), Files.readAllLines(directory.resolve("said.own")));
@@ -77,11 +83,18 @@ class GuardedProcessTest {
 
   /// Returns when the script has written its first line to the file `$0`.
   private GuardedProcess start(String script, String argument) throws Exception {
+    return start(script, argument, OperatingSystem.current());
+  }
+
+  private GuardedProcess start(String script, String argument, OperatingSystem system)
+      throws Exception {
     Path said = Files.createFile(directory.resolve("said"));
     List<String> command = List.of("sh", "-c", script, said.toString(), argument);
     GuardedProcess started =
         GuardedProcess.start(
-            GuardedProcess.builder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
+            GuardedProcess.builder(command).redirectError(ProcessBuilder.Redirect.DISCARD),
+            Duration.ZERO,
+            system);
     assertTrue(Awaited.value(() -> !said().isEmpty(), begun -> begun));
     return started;
   }

@@ -1,0 +1,34 @@
+package dev.dcore.cli.cluster;
+
+import dev.dcore.node.process.OperatingSystem;
+import java.io.File;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+
+/// The programs that a system has.
+///
+/// @param path the value of `PATH`
+record Programs(OperatingSystem system, String path) {
+  static final Programs HERE =
+      new Programs(
+          OperatingSystem.current(), Objects.requireNonNullElse(System.getenv("PATH"), ""));
+
+  boolean has(String program) {
+    String name = system == OperatingSystem.WINDOWS ? program + ".exe" : program;
+    return Arrays.stream(path.split(File.pathSeparator, -1))
+        .anyMatch(folder -> new File(folder.isEmpty() ? "." : folder, name).canExecute());
+  }
+
+  /// The words before a command that keep this terminal's signals, such as Ctrl-C, from it. The
+  /// command keeps the process id.
+  List<String> detaching() {
+    if (system == OperatingSystem.WINDOWS) {
+      // The JDK gives a process that inherits no standard stream a hidden console of its own.
+      return List.of();
+    }
+    return has("setsid")
+        ? List.of("setsid")
+        : List.of("/bin/sh", "-c", "trap '' HUP INT TSTP; exec \"$@\"", "sh");
+  }
+}

@@ -1,0 +1,88 @@
+package dev.dcore.node.process;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The guard of a [GuardedProcess] on Windows, which has neither bash nor signals: a small JVM that
+/// runs this class alone. It has a console of its own, so Ctrl-C does not end it.
+///
+/// It cannot ask a command to end. It waits while a command that got Ctrl-C cleans up, and then
+/// kills the command and its descendants.
+final class JvmGuard {
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /// The guard gives up a process that survives them, such as another user's.
+  private static final int KILLS_MAX = 100;
+
+  private JvmGuard() {}
+
+  static ProcessBuilder builder() throws IOException {
+    Path classes;
+    try {
+      classes = Path.of(JvmGuard.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    } catch (URISyntaxException e) {
+      throw new IOException("the classes of dcore are not in a local file", e);
+    }
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx16m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            classes.toString(),
+            JvmGuard.class.getName());
+    // They are meant for other programs, and may name a debugger's port or a larger heap.
+    List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+        .forEach(builder.environment()::remove);
+    return builder;
+  }
+
+  public static void main(String[] none) throws IOException, InterruptedException {
+    BufferedReader lines =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+    String pid = lines.readLine();
+    if (pid == null) {
+      return;
+    }
+    // Parents first: a script whose child ends before it would run its next line.
+    Set<ProcessHandle> living = new LinkedHashSet<>();
+    ProcessHandle.of(Long.parseLong(pid)).ifPresent(living::add);
+    if ("detach".equals(lines.readLine())) {
+      return;
+    }
+    Thread grace = Thread.ofPlatform().daemon().start(() -> awaitLine(lines));
+    for (int kills = 0; kills < KILLS_MAX && search(living); Thread.sleep(POLL)) {
+      if (!grace.isAlive()) {
+        living.forEach(ProcessHandle::destroyForcibly);
+        kills++;
+      }
+    }
+  }
+
+  /// Returns at the order to kill, or when the program has died.
+  private static void awaitLine(BufferedReader lines) {
+    try {
+      String _ = lines.readLine();
+    } catch (IOException _) {
+      // The program has died.
+    }
+  }
+
+  /// Forgets the processes that have ended, and adds the descendants of the others.
+  ///
+  /// @return whether any is left
+  private static boolean search(Set<ProcessHandle> living) {
+    living.removeIf(each -> !each.isAlive());
+    living.addAll(living.stream().flatMap(ProcessHandle::descendants).toList());
+    return !living.isEmpty();
+  }
+}

@@ -1,0 +1,21 @@
+package dev.dcore.node.process;
+
+/// The systems whose processes differ. Code takes one as an argument, so that a test on any system
+/// can take each branch.
+public enum OperatingSystem {
+  /// Also any other Unix.
+  LINUX,
+  MACOS,
+
+  /// It has no signals: a process can be killed, but not asked to end.
+  WINDOWS;
+
+  /// The system that runs this JVM.
+  public static OperatingSystem current() {
+    return named(System.getProperty("os.name", ""));
+  }
+
+  static OperatingSystem named(String name) {
+    return name.startsWith("Windows") ? WINDOWS : name.startsWith("Mac") ? MACOS : LINUX;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.dcore.node.process;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+
+/// The guard of a [GuardedProcess] on systems with signals.
+///
+/// It finds the command's descendants, the process groups that they lead and, where there is a
+/// `/proc`, all processes that have inherited the command's id, also when their parent has ended.
+final class ShellGuard {
+  /// `$1` is the id, `$2` the seconds that a command whose program has died gets to end, and `$3`
+  /// is set where there is a `/proc`. The guard gives up a process that survives 100 KILLs, such as
+  /// another user's. It runs in bash 3.2, which macOS has.
+  private static final String SCRIPT =
+      """
+      trap '' HUP INT QUIT TERM
+      id=$1 proc=$3 over='' asked='' kills=0
+      read -r living
+      read -r order
+      [[ $order != detach ]] || exit
+      trap 'over=1' USR1
+      { read -r || sleep "$2"; kill -USR1 $$; } <&0 &
+      timer=$!
+
+      # Lists PID:PARENT:GROUP:STATE.
+      processes() {
+        if [[ $proc ]]; then
+          for file in /proc/[0-9]*/stat; do
+            read -r line <"$file" && set -- ${line##*) } && echo "${line%% *}:$2:$3:$1"
+          done
+        else
+          ps -A -o pid= -o ppid= -o pgid= -o state= |
+            while read -r a b c d; do echo "$a:$b:$c:$d"; done
+        fi
+      }
+
+      # Parents first: a shell whose child ends before it would run its next line.
+      search() {
+        known=" $living "
+        for file in $([[ ! $proc ]] || grep -lsF "$id" /proc/[0-9]*/environ); do
+          known+="${file//[!0-9]/} "
+        done
+        table=$(processes) living=' ' before=''
+        while [[ $living != "$before" ]]; do
+          before=$living
+          for row in $table; do
+            pid=${row%%:*} parent=${row#*:} group=${row#*:*:} parent=${parent%%:*}
+            [[ $row != *:Z* && $living != *" $pid "* ]] || continue
+            [[ $living != *" ${group%:*} "* ]] || known+="$pid "
+            if [[ $living == *" $parent "* || ($known == *" $pid "* && $known != *" $parent "*) ]]
+            then living+="$pid "; fi
+          done
+        done
+        [[ $living != ' ' ]]
+      }
+
+      # A process that starts later may be cleaning up: it gets TERM when the earlier ones are gone.
+      while ((kills < 100)) && search; do
+        waiting=''
+        for pid in $asked; do [[ $living != *" $pid "* ]] || waiting=1; done
+        if [[ $over ]]; then
+          kill -KILL $living
+          kills=$((kills + 1))
+        elif [[ ! $waiting ]]; then
+          asked=$living
+          kill -TERM $asked
+        fi
+        sleep 0.05
+      done
+      kill -KILL $timer
+      """;
+
+  private ShellGuard() {}
+
+  /// @param id is in the environment of the command
+  /// @param proc whether to read `/proc` instead of running `ps`
+  static ProcessBuilder builder(String id, Duration orphanGrace, boolean proc) {
+    String seconds = BigDecimal.valueOf(orphanGrace.toMillis(), 3).toPlainString();
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", "-c", SCRIPT, "dcore-guard", id, seconds, proc ? "1" : "");
+    // Variables such as BASH_ENV and SHELLOPTS would change what the script does.
+    builder.environment().keySet().retainAll(List.of("PATH"));
+    return builder;
+  }
+}

@@ -1,0 +1,91 @@
+package dev.dcore.node.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.node.Awaited;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The guard of Windows, which runs on any system. The commands are JVMs, which any system has too.
+class JvmGuardTest {
+  /// With an argument it starts a child that sleeps, prints the child's id, and exits with 7 when
+  /// its input ends.
+  static final class Command {
+    public static void main(String[] arguments) throws Exception {
+      if (arguments.length == 0) {
+        Thread.sleep(Duration.ofMinutes(10));
+        return;
+      }
+      System.out.println(java().start().pid());
+      int _ = System.in.read();
+      System.exit(7);
+    }
+
+    static ProcessBuilder java(String... arguments) throws Exception {
+      Path classes =
+          Path.of(Command.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+      ProcessBuilder builder =
+          new ProcessBuilder(java, "-Xint", "-cp", classes.toString(), Command.class.getName());
+      builder.command().addAll(List.of(arguments));
+      return builder;
+    }
+  }
+
+  private static GuardedProcess start() throws Exception {
+    return GuardedProcess.start(Command.java("parent"), Duration.ZERO, OperatingSystem.WINDOWS);
+  }
+
+  private static ProcessHandle childOf(Process command) throws IOException {
+    return ProcessHandle.of(Long.parseLong(command.inputReader().readLine())).orElseThrow();
+  }
+
+  private static void assertEnds(ProcessHandle process) throws Exception {
+    assertTrue(
+        Awaited.value(() -> !process.isAlive() || Processes.isZombie(process.pid()), is -> is));
+  }
+
+  @Test
+  void aCommandAndItsChildAreKilledAfterTheGracePeriod() throws Exception {
+    GuardedProcess command = start();
+    ProcessHandle child = childOf(command.process());
+
+    assertNotEquals(7, command.stop(Duration.ZERO));
+
+    assertEnds(child);
+  }
+
+  @Test
+  void theyAreKilledWhenTheProgramDies() throws Exception {
+    Process command = Command.java("parent").start();
+    ProcessHandle child = childOf(command);
+
+    try (Writer lines = JvmGuard.builder().start().outputWriter()) {
+      lines.write(command.pid() + "\n");
+    }
+
+    assertEnds(command.toHandle());
+    assertEnds(child);
+  }
+
+  @Test
+  void aDaemonOutlivesACommandThatIsDetached() throws Exception {
+    GuardedProcess command = start();
+    ProcessHandle child = childOf(command.process());
+    try {
+      command.detach();
+
+      command.process().getOutputStream().close();
+      assertEquals(7, command.process().waitFor());
+      assertTrue(child.isAlive());
+    } finally {
+      child.destroyForcibly();
+    }
+  }
+}
