@@ -25,6 +25,7 @@ import java.nio.file.spi.FileSystemProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +170,14 @@ public final class FileHooks {
       throw carrier.refuse(
           "watches " + path + " or opens it asynchronously, which cannot be simulated");
     }
+  }
+
+  /// A process's files have modes and no access control lists, on Windows too.
+  @Patch(WINDOWS + "FileSystem.supportedFileAttributeViews()")
+  public static @Nullable Set<String> attributeViews(Carrier carrier) {
+    return Jvm.current(carrier) != null
+        ? new TreeSet<>(List.of("basic", "owner", "posix", "unix"))
+        : null;
   }
 
   /// Catches what has gone past the hooks above.

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 ///
 /// Class loaders come here, so it is initialized with the hooks.
 public final class Keys {
-  private static final boolean HAS_DRIVES = File.separatorChar != '/';
+  static final boolean ON_WINDOWS = File.separatorChar != '/';
   private static final Path ROOT = Path.of("/");
   private static final Path WORKING_ROOT = ROOT.toAbsolutePath();
   private static final Pattern OTHER_ROOT = Pattern.compile("[A-Z]:|/");
@@ -46,7 +46,7 @@ public final class Keys {
 
   /// The absolute name of a key's file.
   static String name(String key) {
-    if (HAS_DRIVES && OTHER_ROOT.matcher(key).lookingAt()) {
+    if (ON_WINDOWS && OTHER_ROOT.matcher(key).lookingAt()) {
       return key.endsWith(":") ? key.concat("/") : key;
     }
     return "/".concat(key);

@@ -341,6 +341,11 @@ public final class SimFiles extends FileSystemProvider {
     return new SimStore(tree.disk(existing(path)));
   }
 
+  /// A real file of Windows gets simulated POSIX attributes.
+  private boolean hasRealAttributes(Path path, boolean posix) {
+    return isReal(path) && !(posix && Keys.ON_WINDOWS);
+  }
+
   Metadata.Attributes attributes(Path path) throws IOException {
     String key = existing(path);
     DirectFiles.Open file = tree.find(key);
@@ -350,7 +355,7 @@ public final class SimFiles extends FileSystemProvider {
   @Override
   public <A extends BasicFileAttributes> A readAttributes(
       Path path, Class<A> type, LinkOption... options) throws IOException {
-    if (isReal(path)) {
+    if (hasRealAttributes(path, type == PosixFileAttributes.class)) {
       return REAL.readAttributes(path, type, options);
     } else if (type != BasicFileAttributes.class
         && (type != PosixFileAttributes.class || path instanceof SimPath)) {
@@ -362,10 +367,11 @@ public final class SimFiles extends FileSystemProvider {
   @Override
   public Map<String, Object> readAttributes(Path path, String names, LinkOption... options)
       throws IOException {
-    if (isReal(path)) {
+    boolean posix = names.matches("(unix|posix):.*");
+    if (hasRealAttributes(path, posix)) {
       return REAL.readAttributes(path, names, options);
     }
-    if (path instanceof SimPath && names.matches("(unix|posix):.*")) {
+    if (path instanceof SimPath && posix) {
       throw lacks("attributes " + names);
     }
     List<String> wanted = List.of(names.substring(names.indexOf(':') + 1).split(",", -1));

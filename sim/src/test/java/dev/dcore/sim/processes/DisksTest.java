@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.program.Simulated;
@@ -20,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -203,6 +206,23 @@ final class DisksTest {
             real.resolve("link"), Files.createDirectory(real.resolve("target")));
 
     assertEquals(List.of("true", "true"), Trials.saidBy(Resolves.class, link.toString()));
+  }
+
+  /// Does what a node does with its data directory at each start.
+  static final class KeepsPrivate {
+    void main(String[] directory) throws IOException {
+      Path home = Path.of(directory[0]);
+      say(Files.readAttributes(home, PosixFileAttributes.class).isDirectory());
+      PrivateFiles.createDirectories(home.resolve("data"));
+      say(PrivateFiles.openToOthers(home.resolve("data")));
+      say(PosixFilePermissions.toString(Files.getPosixFilePermissions(home.resolve("data"))));
+    }
+  }
+
+  @Test
+  void filesHaveModesOnEverySystem(@TempDir Path real) {
+    assertEquals(
+        List.of("true", "[]", "rwx------"), Trials.saidBy(KeepsPrivate.class, real.toString()));
   }
 
   private static boolean survives(long seed, Duration age) {
