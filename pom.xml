@@ -510,6 +510,36 @@
         <module>dist</module>
       </modules>
     </profile>
+    <!-- The integration tests, the benchmarks and the checks of the whole product use Linux's
+         namespaces, /proc and addresses of loopback. `-P '!not-linux'` runs them anyway. -->
+    <profile>
+      <id>not-linux</id>
+      <activation>
+        <os>
+          <name>!linux</name>
+        </os>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <exclude>dev/dcore/bench/**</exclude>
+                <exclude>dev/dcore/checks/**</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipITs>true</skipITs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The long forms. A module can override these. -->
     <profile>
       <id>soak</id>

@@ -18,6 +18,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -310,6 +311,7 @@ class AccessTest {
   }
 
   @Test
+  @Needs("posix")
   void theLogSaysWhoChangedWhatAndWhoWasRefused() throws Exception {
     AdminClient auditor = granted("auditor", "operate");
     auditor.post("/v1/tags", "set", "secret=value");

@@ -16,6 +16,7 @@ import dev.dcore.io.identity.Tls;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
@@ -74,6 +75,7 @@ class AuthorityDirectoryTest {
   }
 
   @Test
+  @Needs("posix")
   void agentsThatStartAtOnceFromAMountedSecretShareOneKeyringAndCopyNoKey() throws Exception {
     Path mount = mounted(authority);
     Path seeds = Files.writeString(directory.resolve("seeds"), "");

@@ -10,6 +10,7 @@ import dev.dcore.io.identity.Credentials;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.testing.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -33,6 +34,7 @@ class ClientCertificateTest {
   }
 
   @Test
+  @Needs("posix")
   void issuingAgainRenewsTheFiles() throws Exception {
     Authority authority = makeAuthority();
     Path files = directory.resolve("clients/app");

@@ -127,7 +127,7 @@ public final class CommandLineTest {
     for (CommandLine command : Main.commandLine().getSubcommands().values()) {
       CommandLine.Model.CommandSpec spec = command.getCommandSpec();
       String line = spec.usageMessage().description()[0];
-      assertTrue(list.contains(String.format("  %-16s%s%n", spec.name(), line)), spec.name());
+      assertTrue(list.contains(String.format("  %-16s%s", spec.name(), line) + "\n"), spec.name());
     }
   }
 

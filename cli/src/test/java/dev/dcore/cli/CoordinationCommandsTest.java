@@ -13,6 +13,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.resources.Resource;
 import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.JsonObject;
@@ -54,6 +55,7 @@ class CoordinationCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void theExitCodeOfTheCommandIsPassedOnAndItKnowsItsToken() throws Exception {
     Path file = directory.resolve("token");
     String script = "echo $DCORE_FENCING_TOKEN > " + file + "; exit 7";
@@ -65,6 +67,7 @@ class CoordinationCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void aWaiterEndsQuietlyOnASignalAndACommandEndsWithItsKilledHolder() throws Exception {
     String at = "--data-dir=" + home;
     Process holder =
@@ -93,6 +96,7 @@ class CoordinationCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void aCommandThatFailsByItselfMayLeaveADaemon() throws Exception {
     Path pid = directory.resolve("daemon");
     String script = "sleep 60 >/dev/null 2>&1 & echo $! >$0; exit 255";
@@ -105,6 +109,7 @@ class CoordinationCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void whatAProgramHoldsNoCommandGets() throws Exception {
     try (LinearizableStore store = DcoreClient.connect(home).coordination("holder");
         Grant grant = store.lock("b").acquire(Duration.ofSeconds(10))) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
+import dev.dcore.kernel.testing.Programs;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
@@ -180,7 +181,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     Thread thread = Thread.ofPlatform().name("command").daemon().start(exitCode);
     try {
       int code = exitCode.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      return new Ended(code, out.toString(UTF_8), err.toString(UTF_8));
+      return new Ended(code, text(out), text(err));
     } catch (ExecutionException e) {
       throw new AssertionError(
           "it threw after: " + out.toString(UTF_8) + err.toString(UTF_8), e.getCause());
@@ -190,6 +191,10 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
       throw new AssertionError(
           "it does not end; so far it said: " + out.toString(UTF_8) + err.toString(UTF_8), e);
     }
+  }
+
+  private static String text(ByteArrayOutputStream printed) {
+    return printed.toString(UTF_8).replace(System.lineSeparator(), "\n");
   }
 
   /// Waits until a command that only looks shows what is wanted. What it shows at one moment may be
@@ -221,6 +226,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
 
   /// Any program in the work directory, with the variables that `./dcore` has in tests.
   public ProcessBuilder process(List<String> command) throws IOException {
+    Programs.assume("posix");
     ProcessBuilder builder = new ProcessBuilder("/usr/bin/env");
     // A shell's background job ignores SIGINT, and so would all that it starts. Only GNU's env
     // helps.

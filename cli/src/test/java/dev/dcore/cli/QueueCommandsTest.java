@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
@@ -82,6 +83,7 @@ class QueueCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void deadJobKeepsTheExitCodeOfItsCommand() {
     succeeds("put", "exit", "x", "--attempts", "1");
     succeeds("work", "exit", "--idle", "100ms", "--", "sh", "-c", "exit 7");
@@ -90,6 +92,7 @@ class QueueCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void workerRunsACommandForEachJobUntilItSucceeds() throws Exception {
     Path done = directory.resolve("done");
     succeeds("put", "work", "it's \"here\"");
@@ -113,6 +116,7 @@ class QueueCommandsTest {
 
   /// What a pipe gives depends on whether the worker lives long enough to fill it.
   @Test
+  @Needs("posix")
   void aCommandHasItsWholeJobBeforeItStarts() throws Exception {
     Path done = directory.resolve("whole");
     String job = "x".repeat(100_000);
@@ -173,6 +177,7 @@ class QueueCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void aStoppedWorkerWaitsForAllItsProcessesAndCostsNoAttempt() throws Exception {
     Path said = directory.resolve("stopped");
     Process worker = startWorker("stopped", said);
@@ -193,6 +198,7 @@ class QueueCommandsTest {
   @Test
   @Tag("soak")
   @Tag("soak-only")
+  @Needs("posix")
   void aWorkerWhoseAgentIsGoneStopsItsCommand(@TempDir Path own) throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Path said = Files.createFile(own.resolve("said"));

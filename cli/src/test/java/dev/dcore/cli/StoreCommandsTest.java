@@ -9,6 +9,7 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.store.BackupPlace;
 import dev.dcore.cli.store.KvCommand;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeStore;
 import dev.dcore.node.admin.JsonObject;
@@ -112,6 +113,7 @@ class StoreCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void aBackupReplacesWhatALinkNamesAndWritesThroughNoOther() throws Exception {
     Path target = Files.writeString(directory.resolve("target"), "old");
     Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("target"));
@@ -131,6 +133,7 @@ class StoreCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void aPipeGetsABackupAndGivesIt() throws Exception {
     Path pipe = directory.resolve("pipe");
     assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());

@@ -147,7 +147,9 @@ class TopicCommandsTest {
       if (left == 0) {
         throw new IOException("Broken pipe");
       }
-      text.append((char) b);
+      if (b != '\r') {
+        text.append((char) b);
+      }
       left -= b == '\n' ? 1 : 0;
     }
   }

@@ -11,6 +11,7 @@ import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.delivery.Courier;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.assembly.Parts;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.OrderlyStop.Stage;
@@ -244,6 +245,7 @@ class NodeStopTest {
   }
 
   @Test
+  @Needs("posix")
   void sigtermClosesANodeThatAsksForIt() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classes = System.getProperty("java.class.path");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.process.OperatingSystem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ class ShellCommandTest {
   @TempDir private Path directory;
 
   @Test
+  @Needs("posix")
   void itsExitCodeAndOutputAreKnownAtItsEnd() throws Exception {
     String text = "echo \"$WHAT\"; printf '\\033[31mred\\033[0m\\r\\n' >&2; exit 3";
     try (ShellCommand command = ShellCommand.start(text, Map.of("WHAT", "it's \"so\""))) {
@@ -40,6 +42,7 @@ class ShellCommandTest {
   }
 
   @Test
+  @Needs("posix")
   void theEndOfMuchOutputIsKept() throws Exception {
     try (ShellCommand command = ShellCommand.start("seq 100000", Map.of())) {
       assertTrue(command.await(PATIENCE));
@@ -57,6 +60,7 @@ class ShellCommandTest {
   }
 
   @Test
+  @Needs("posix")
   void whatItHasStartedEndsWithIt() throws Exception {
     ShellCommand command = ShellCommand.start("sleep 600 & echo $!; wait", Map.of());
     ProcessHandle child = child(command);
@@ -66,6 +70,7 @@ class ShellCommandTest {
   }
 
   @Test
+  @Needs("posix")
   void whatItLeavesBehindEndsAfterIt() throws Exception {
     Path seen = directory.resolve("seen");
     String text =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +86,7 @@ class ClusterFileTest {
   }
 
   @Test
+  @Needs("posix")
   void linksAreReplacedAndNotFollowedAndNoOtherUserCanRead() throws Exception {
     Path victim = Files.writeString(directory.resolve("victim"), "mine");
     Files.createSymbolicLink(directory.resolve(ClusterFile.NAME), victim);

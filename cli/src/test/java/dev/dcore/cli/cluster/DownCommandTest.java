@@ -7,6 +7,7 @@ import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
@@ -18,15 +19,13 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DownCommandTest {
   /// On Linux this JVM counts as the agent's process while it has a file of the agent open. The JDK
   /// refuses to signal it.
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @Needs("linux")
   void withoutSignalsAnAgentThatIsStillStartingIsAskedToLeave(@TempDir Path data) throws Exception {
     ClusterFile cluster =
         ClusterPlan.make(data, new ClusterPlan.Request(1, null, "gossip", null, true, List.of()))

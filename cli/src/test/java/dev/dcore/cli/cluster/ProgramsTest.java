@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.process.OperatingSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProgramsTest {
@@ -28,7 +27,7 @@ class ProgramsTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @Needs("posix")
   void withoutSetsidACommandKeepsItsIdAndSurvivesTheTerminalsSignals() throws Exception {
     List<String> command =
         new ArrayList<>(new Programs(OperatingSystem.MACOS, folder.toString()).detaching());

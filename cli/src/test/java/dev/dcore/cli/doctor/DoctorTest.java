@@ -9,6 +9,7 @@ import dev.dcore.cli.Dcore;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.cli.store.GroupStatuses;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
@@ -70,6 +71,7 @@ class DoctorTest {
 
   /// Only root can read it, and it would find this file.
   @Test
+  @Needs("posix")
   void whatTheFileSystemKeepsInTheDirectoryIsSkipped() throws Exception {
     Path kept = Files.createDirectory(directory.resolve("lost+found"));
     Path file = Files.writeString(kept.resolve("#12"), "");

@@ -2,6 +2,7 @@ package dev.dcore.cli.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackupPlaceTest {
   @Test
+  @Needs("posix")
   void otherUsersCannotReadTheCopyOfAPipedBackup(@TempDir Path directory) throws IOException {
     Path source = Files.writeString(directory.resolve("pipe"), "data");
     BackupPlace place = new BackupPlace(source, BackupPlace.Kind.PIPE);

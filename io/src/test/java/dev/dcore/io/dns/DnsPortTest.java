@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.dns.DnsZone.Entry;
 import dev.dcore.io.transport.LoopThread;
+import dev.dcore.kernel.testing.Needs;
 import io.netty.channel.epoll.Epoll;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -34,8 +35,6 @@ import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -195,7 +194,7 @@ class DnsPortTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @Needs("linux")
   void aPortOnAllAddressesAnswersFromTheOneThatWasAsked() throws Exception {
     // Only epoll learns of addresses that no interface lists.
     List<InetAddress> listed =
@@ -204,7 +203,7 @@ class DnsPortTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @Needs("linux")
   void withoutEpollItAnswersFromTheListedAddressThatWasAsked() throws Exception {
     List<InetAddress> listed = HOSTS.stream().map(InetAddress::ofLiteral).toList();
     assertAnswersFromEachHost(LoopThread.onNio(() -> new DnsPort(ALL_ADDRESSES, listed)));

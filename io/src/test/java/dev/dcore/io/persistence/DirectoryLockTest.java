@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,6 +62,7 @@ final class DirectoryLockTest {
   }
 
   @Test
+  @Needs("posix")
   void directoryByAnotherNameIsTheSame() throws IOException {
     Path path = directory.resolve("data");
     DirectoryLock lock = DirectoryLock.acquire(path);

@@ -12,6 +12,7 @@ import dev.dcore.kernel.contracts.DiskHarness;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.DiskFile;
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -81,6 +82,7 @@ final class FileDiskTest extends DiskContract {
   }
 
   @Test
+  @Needs("posix")
   void whatCannotBeLookedAtIsNotTakenForNothing() throws Exception {
     Files.writeString(directory.resolve("file"), "x");
     Files.createDirectory(directory.resolve("d"));

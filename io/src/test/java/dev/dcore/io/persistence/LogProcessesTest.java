@@ -70,6 +70,7 @@ final class LogProcessesTest {
   }
 
   @Test
+  @Needs("linux")
   void fullDiskMakesItReadOnlyUntilThereIsSpaceAgain() throws Exception {
     assumeTrue(
         new ProcessBuilder("sh", "-c", "unshare -m true 2>/dev/null").start().waitFor() == 0,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.persistence.log.LogConfig;
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ final class PrivateFilesTest {
   @TempDir private Path directory;
 
   @Test
+  @Needs("posix")
   void nothingThatALogMakesIsOpenToOthers() throws IOException {
     Path log = directory.resolve("a/b");
     try (WriteAheadLog made = WriteAheadLog.open(log, LogConfig.DEFAULT)) {
@@ -39,6 +41,7 @@ final class PrivateFilesTest {
   }
 
   @Test
+  @Needs("posix")
   void whatWasOpenIsNamedAndClosedAtTheNextStart() throws IOException {
     Path home = open(directory.resolve("n1"), "rwxr-xr-x");
     Path credentials = open(home.resolve("credentials"), "rwxr-xr-x");
@@ -57,6 +60,7 @@ final class PrivateFilesTest {
   }
 
   @Test
+  @Needs("posix")
   void aReaderOfAReplacedFileSeesTheWholeOldContent(@TempDir Path home) throws IOException {
     Path file = home.resolve("facts");
     PrivateFiles.replace(file, "the old content");
@@ -71,6 +75,7 @@ final class PrivateFilesTest {
 
   /// Somebody may name a directory that holds other things too.
   @Test
+  @Needs("posix")
   void whatIsNoNodesOwnStaysAsItIs() throws IOException {
     Path shared = open(directory.resolve("shared"), "rwxr-xr-x");
     Path page = open(shared.resolve("index.html"), "rw-r--r--");
@@ -84,6 +89,7 @@ final class PrivateFilesTest {
   }
 
   @Test
+  @Needs("posix")
   void directoryOrLinkOfAnotherUserIsRefused() throws IOException {
     assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
     Path home = Files.createDirectory(directory.resolve("theirs"));

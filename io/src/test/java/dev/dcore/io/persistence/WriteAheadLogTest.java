@@ -204,11 +204,13 @@ final class WriteAheadLogTest {
     }
     List<SegmentFacts> segments = LogInspector.inspect(from).segments();
     SegmentFacts hit = segments.get(Math.floorMod(place, segments.size()));
-    try (RandomAccessFile file = new RandomAccessFile(from.resolve(hit.file()).toFile(), "rw")) {
-      switch (damage) {
-        case "missing" -> Files.delete(from.resolve(hit.file()));
-        case "cut" -> file.setLength(SEGMENT_HEADER_BYTES);
-        default -> {
+    if (damage.equals("missing")) {
+      Files.delete(from.resolve(hit.file()));
+    } else {
+      try (RandomAccessFile file = new RandomAccessFile(from.resolve(hit.file()).toFile(), "rw")) {
+        if (damage.equals("cut")) {
+          file.setLength(SEGMENT_HEADER_BYTES);
+        } else {
           file.seek(damage.equals("header") ? 20 : hit.usedBytes() / 2);
           file.writeLong(-1);
         }

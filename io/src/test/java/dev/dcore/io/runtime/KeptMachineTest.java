@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ final class KeptMachineTest {
 
   /// And it is known as a node's own, so that a directory with it is closed to others as well.
   @Test
+  @Needs("posix")
   void theNameIsClosedToOthers() throws IOException {
     Path home = Files.createDirectory(directory.resolve("n1"));
     Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));

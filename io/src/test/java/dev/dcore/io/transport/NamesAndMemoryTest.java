@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.contracts.TestFrames;
 import dev.dcore.kernel.contracts.TransportEndpoint;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Transport;
 import dev.dcore.kernel.transport.TransportEvent.DatagramReceived;
@@ -17,8 +18,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -77,9 +76,10 @@ final class NamesAndMemoryTest {
     assertTrue(reason.contains("reaches only IPv4 addresses, not ::1"), reason);
   }
 
+  /// Not every system has all of 127.0.0.0/8.
   @Test
+  @Needs("linux")
   void streamsComeFromWhereTheNodeListens() {
-    assumeTrue(Files.exists(Path.of("/proc/self")), "only Linux has all of 127.0.0.0/8");
     TransportEndpoint a = net.open(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), 0));
     TransportEndpoint b = net.open();
 

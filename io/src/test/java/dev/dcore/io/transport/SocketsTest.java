@@ -2,6 +2,7 @@ package dev.dcore.io.transport;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.dcore.kernel.testing.Needs;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ final class SocketsTest {
   private static final int BINDS = 300;
 
   @Test
+  @Needs("linux")
   void anotherPortIsPickedWhenOneIsTakenForDatagrams() throws Exception {
     // An address that other tests do not use.
     InetSocketAddress any = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.77"), 0);

@@ -33,7 +33,9 @@ public final class ExportedClasses {
       for (String file : files.map(each -> module.relativize(each).toString()).toList()) {
         // A hyphen is in module-info, package-info and META-INF.
         if (file.endsWith(SUFFIX) && !file.contains("-")) {
-          String name = file.substring(0, file.length() - SUFFIX.length()).replace('/', '.');
+          String name =
+              file.substring(0, file.length() - SUFFIX.length())
+                  .replace(module.getFileSystem().getSeparator(), ".");
           if (isExported.test(name.substring(0, name.lastIndexOf('.')))) {
             classes.add(Class.forName(name, false, loader));
           }

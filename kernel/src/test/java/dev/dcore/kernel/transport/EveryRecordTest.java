@@ -8,6 +8,7 @@ import com.google.protobuf.WireFormat;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -177,7 +178,7 @@ class EveryRecordTest {
       return files
           .map(file -> root.relativize(file).toString())
           .filter(name -> name.endsWith(".class") && !name.endsWith("-info.class"))
-          .map(name -> name.replace(".class", "").replace('/', '.'))
+          .map(name -> name.replace(".class", "").replace(File.separatorChar, '.'))
           .sorted()
           .toList();
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
 import dev.dcore.node.agent.Agent;
@@ -78,6 +79,7 @@ class AdminServerTest {
   }
 
   @Test
+  @Needs("posix")
   void theTokenIsForItsOwnerOnly() throws Exception {
     assertEquals(
         "rw-------",

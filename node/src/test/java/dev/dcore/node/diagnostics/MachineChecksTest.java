@@ -3,13 +3,12 @@ package dev.dcore.node.diagnostics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.io.platform.OpenFiles;
+import dev.dcore.kernel.testing.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class MachineChecksTest {
@@ -30,7 +29,7 @@ class MachineChecksTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @Needs("linux")
   void withoutProcTheJvmTellsTheSameLimit() {
     assertEquals(
         MachineChecks.descriptors(OpenFiles.LIMITS),

@@ -3,6 +3,7 @@ package dev.dcore.node.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Awaited;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,13 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
+@Needs("posix")
 class GuardedProcessTest {
   private static final Duration PATIENCE = Duration.ofSeconds(50);
 
@@ -38,7 +38,7 @@ class GuardedProcessTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @Needs("linux")
   void aProcessWhoseParentHasEndedIsStoppedToo() throws Exception {
     GuardedProcess command = start("sh -c \"$1\" $0 & exit 3", CLEANS_UP);
     command.process().waitFor();

@@ -2,14 +2,13 @@ package dev.dcore.node.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.process.OperatingSystem;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 class ThisMachineTest {
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @Needs("linux")
   void theProgramThatMacosAsksTellsTheKernelsName() {
     assertEquals(
         ThisMachine.name().orElseThrow(),

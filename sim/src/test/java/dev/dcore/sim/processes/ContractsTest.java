@@ -1,15 +1,14 @@
 package dev.dcore.sim.processes;
 
+import dev.dcore.kernel.testing.Needs;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Simulated sockets and files behave as those of Linux.
-@EnabledOnOs(OS.LINUX)
+@Needs("linux")
 final class ContractsTest {
   @TempDir private Path directory;
 
