@@ -67,7 +67,7 @@ class JreIT {
 
     assertRunsAClusterAndTheSimulator(dcore, directory.resolve("runtime"));
     String said = run(dcore, "sim", "run", program().toString(), "--runs", "1");
-    assertTrue(said.contains("passed"), said);
+    assertTrue(said.contains("seed 1: pass"), said);
   }
 
   private void assertRunsAClusterAndTheSimulator(List<String> dcore, Path javaHome)
@@ -79,7 +79,7 @@ class JreIT {
       String findings = Child.run(LIMIT, with(dcore, "doctor"), 1, "").out();
       assertTrue(findings.contains(" in " + javaHome.toRealPath()), findings);
       run(dcore, "backup", "all.dcb");
-      run(dcore, "dump");
+      run(dcore, "dump", "dump.zip");
     } finally {
       run(dcore, "down");
     }
