@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 /// The two caches of loaded and linked classes (JEP 483), for commands and for agents. They only
 /// save time, so a failure costs no more than that.
 ///
-/// The launcher uses them while their key is no older than the directory of the jars, and names its
-/// runtime and that directory. The JVM would refuse them otherwise. The key has these lines:
+/// The launcher uses them while their key has exactly the modification time of the directory of the
+/// jars, which an unpacked archive may set back. It cannot leave this to the JVM, which does not
+/// always notice other jars. The key must also name the same runtime and directory, in these lines:
 ///
 /// ```text
 /// the runtime's home
@@ -74,7 +75,7 @@ final class StartUpCaches {
   private boolean areFresh() throws IOException {
     Path key = directory.resolve(KEY);
     return Files.exists(key)
-        && Files.getLastModifiedTime(lib).compareTo(Files.getLastModifiedTime(key)) <= 0
+        && Files.getLastModifiedTime(lib).equals(Files.getLastModifiedTime(key))
         && Files.readString(key).equals(key());
   }
 
@@ -105,7 +106,7 @@ final class StartUpCaches {
           Files.move(scratch.resolve(cache), directory.resolve(cache), ATOMIC_MOVE);
         }
       }
-      Files.writeString(directory.resolve(KEY), key());
+      Files.setLastModifiedTime(Files.writeString(directory.resolve(KEY), key()), built);
     }
     PrivateFiles.deleteTree(scratch);
   }

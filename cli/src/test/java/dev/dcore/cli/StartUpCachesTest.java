@@ -43,6 +43,16 @@ class StartUpCachesTest {
   }
 
   @Test
+  void olderJarsNeedTheirOwnCachesToo() throws Exception {
+    new StartUpCaches(lib, directory).refresh(false, this::train);
+    Files.setLastModifiedTime(lib, FileTime.fromMillis(0));
+
+    new StartUpCaches(lib, directory).refresh(false, this::train);
+
+    assertEquals(2, trainedOn.size());
+  }
+
+  @Test
   void aBuildDuringTheTrainingDiscardsIt() throws Exception {
     StartUpCaches caches = new StartUpCaches(lib, directory);
 

@@ -123,11 +123,13 @@ class LauncherTest {
             ls cache
             (java_release+=.1; state)
             (JAVA_HOME=$PWD; state)
-            touch -t 200001010000 cache/dcore.aot.key
+            touch -t 200001010000 lib
+            state
+            touch -t 203701010000 lib
             state
             """);
 
-    assertEquals("due\nfresh\ndcore.aot.key\nlock\ntraining.log\ndue\ndue\ndue", said);
+    assertEquals("due\nfresh\ndcore.aot.key\nlock\ntraining.log\ndue\ndue\ndue\ndue", said);
   }
 
   @Test
