@@ -30,8 +30,9 @@
     <module>integrations/spring-boot-starter</module>
     <module>integrations/vertx</module>
     <module>bench</module>
-    <module>checks</module>
     <module>examples</module>
+    <module>bom</module>
+    <module>checks</module>
   </modules>
 
   <properties>
@@ -39,6 +40,7 @@
     <!-- Entries of our jars carry this time, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
 
     <!-- What main code uses. -->
     <jackson-jr.version>2.23.0</jackson-jr.version>
@@ -80,21 +82,23 @@
     <snappy.version>1.1.10.7</snappy.version>
     <surefire.version>3.6.1</surefire.version>
 
-    <!-- `./dcore test` also leaves out what is tagged `slow`. `./dcore check` with all turns adds
-         `all-only`, and `./dcore soak` leaves out nothing. -->
-    <dcore.test.excludedTags>soak-only,all-only</dcore.test.excludedTags>
+    <!-- The most expensive scenarios are in the turns; `./dcore check` and `soak` add them. -->
+    <dcore.test.excludedTags>soak-only,all-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8</dcore.test.excludedTags>
     <!-- Warnings are errors, so a check that asks for tautologies is off: MissingSummary wants a
          sentence before every `@return`. -->
     <!-- ArrayRecordComponent: messages carry bytes that are moved and never compared. -->
     <!-- InvalidBlockTag: it rejects the standard tag @hidden on members. -->
-    <dcore.errorprone.off>-Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:InvalidBlockTag:OFF</dcore.errorprone.off>
+    <dcore.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*[/\\]generated-(test-)?sources[/\\].* -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:InvalidBlockTag:OFF</dcore.errorprone>
+    <dcore.lint.main>${dcore.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.dcore -XepOpt:NullAway:JSpecifyMode=true</dcore.lint.main>
+    <dcore.lint.test>${dcore.errorprone} -Xep:NullAway:OFF</dcore.lint.test>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <!-- Whether a module's test classes run beside each other, a thread for each core. -->
     <dcore.test.parallel>false</dcore.test.parallel>
     <!-- Tests on a real clock need short pauses. -->
     <dcore.test.collector>-XX:+UseG1GC</dcore.test.collector>
     <!-- The time limit of each test. A test that ignores the interrupt is ended with its JVM. -->
     <dcore.test.limit>10m</dcore.test.limit>
-    <dcore.test.jvmLimitSeconds>1200</dcore.test.jvmLimitSeconds>
+    <dcore.test.jvmLimitSeconds>4800</dcore.test.jvmLimitSeconds>
     <!-- Keeps the files of Maven runs apart that test at the same time. -->
     <dcore.test.part>all</dcore.test.part>
     <!-- So many classes of integration tests run beside each other. -->
@@ -295,7 +299,6 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <failOnWarning>true</failOnWarning>
             <annotationProcessorPaths>
               <path>
                 <groupId>com.google.errorprone</groupId>
@@ -318,7 +321,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* ${dcore.errorprone.off} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.dcore -XepOpt:NullAway:JSpecifyMode=true</arg>
+                  <arg>${dcore.lint.main}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -331,7 +334,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* ${dcore.errorprone.off} -Xep:NullAway:OFF</arg>
+                  <arg>${dcore.lint.test}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -362,6 +365,9 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <DCORE_NO_BUILD>1</DCORE_NO_BUILD>
+            </environmentVariables>
             <tempDir>surefire-${dcore.test.part}</tempDir>
             <forkedProcessTimeoutInSeconds>${dcore.test.jvmLimitSeconds}</forkedProcessTimeoutInSeconds>
             <properties>
@@ -385,6 +391,9 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <DCORE_NO_BUILD>1</DCORE_NO_BUILD>
+            </environmentVariables>
             <tempDir>surefire-${dcore.test.part}</tempDir>
             <forkedProcessTimeoutInSeconds>${dcore.test.jvmLimitSeconds}</forkedProcessTimeoutInSeconds>
             <summaryFile>${project.build.directory}/failsafe-reports/summary-${dcore.test.part}.xml</summaryFile>
@@ -443,7 +452,7 @@
               <rules>
                 <requireJavaVersion>
                   <version>[25,)</version>
-                  <message>distributed-core builds with JDK 25: use ./dcore, or set JAVA_HOME</message>
+                  <message>distributed-core builds with JDK 25: set JAVA_HOME to one; `./dcore jdk` finds it</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -478,12 +487,58 @@
   </build>
 
   <profiles>
+    <!-- `-Dquick` builds only what runs, without tests and linters. It has a directory of its own, or
+         the next full build would take its classes for checked ones. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <dcore.lint.main>-Xlint:none</dcore.lint.main>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/quick</directory>
+      </build>
+    </profile>
+    <!-- IntelliJ IDEA copies the compiler's options, but runs it without .mvn/jvm.config, which Error
+         Prone needs. Only its importer sets this property. -->
+    <profile>
+      <id>idea</id>
+      <activation>
+        <property>
+          <name>idea.maven.embedder.version</name>
+        </property>
+      </activation>
+      <properties>
+        <dcore.lint.main>-Xlint:none</dcore.lint.main>
+        <dcore.lint.test>-Xlint:none</dcore.lint.test>
+      </properties>
+    </profile>
+    <!-- An integration test that is asked for by name runs, whatever its turn. -->
+    <profile>
+      <id>named</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <dcore.test.excludedTags>soak-only</dcore.test.excludedTags>
+      </properties>
+    </profile>
     <!-- The gate builds once, and then runs Maven several times at once. None of these runs may write
          what another one tests. -->
     <profile>
       <id>built</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
+        <maven.clean.skip>true</maven.clean.skip>
       </properties>
       <build>
         <plugins>
@@ -551,19 +606,12 @@
       </activation>
       <properties>
         <dcore.test.limit>20m</dcore.test.limit>
-        <dcore.test.jvmLimitSeconds>2400</dcore.test.jvmLimitSeconds>
         <dcore.it.parallel>1</dcore.it.parallel>
       </properties>
     </profile>
-    <!-- `./dcore install`: what other projects depend on, with sources and documentation. -->
+    <!-- Adds the jars of sources and Javadoc, which Maven Central requires. -->
     <profile>
-      <id>install</id>
-      <modules>
-        <module>bom</module>
-      </modules>
-      <properties>
-        <maven.javadoc.skip>false</maven.javadoc.skip>
-      </properties>
+      <id>release</id>
       <build>
         <plugins>
           <plugin>
@@ -590,14 +638,14 @@
                 </goals>
                 <configuration>
                   <skip>${maven.javadoc.skip}</skip>
-                  <executable>${maven.multiModuleProjectDirectory}/cli/src/build/javadoc.sh</executable>
-                  <environmentVariables>
-                    <JAVA_HOME>${java.home}</JAVA_HOME>
-                  </environmentVariables>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>compile</classpathScope>
                   <arguments>
-                    <argument>${project.build.directory}/apidocs</argument>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-classpath</argument>
                     <classpath/>
+                    <argument>${maven.multiModuleProjectDirectory}/testbed/src/main/java/dev/dcore/testbed/maven/ApiDocs.java</argument>
+                    <argument>${project.build.directory}/apidocs</argument>
                     <argument>${project.basedir}</argument>
                   </arguments>
                 </configuration>

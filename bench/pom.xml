@@ -15,6 +15,8 @@
   <description>Benchmarks of the product beside other systems.</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- They measure time, or run several things at once themselves. -->
     <dcore.it.parallel>2</dcore.it.parallel>
   </properties>
@@ -243,10 +245,10 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/lib</directory>
+                  <directory>${project.basedir}/target/lib</directory>
                 </fileset>
                 <fileset>
-                  <directory>${project.build.directory}/peers</directory>
+                  <directory>${project.basedir}/target/peers</directory>
                 </fileset>
               </filesets>
             </configuration>
@@ -256,7 +258,7 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <outputDirectory>${project.build.directory}/lib</outputDirectory>
+          <outputDirectory>${project.basedir}/target/lib</outputDirectory>
         </configuration>
       </plugin>
       <plugin>
@@ -264,25 +266,25 @@
         <executions>
           <execution>
             <id>copy-lib</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <outputDirectory>${project.basedir}/target/lib</outputDirectory>
             </configuration>
           </execution>
           <execution>
             <id>copy-peers</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
               <includeScope>provided</includeScope>
               <excludeGroupIds>dev.dcore,ch.qos.logback</excludeGroupIds>
-              <outputDirectory>${project.build.directory}/peers</outputDirectory>
+              <outputDirectory>${project.basedir}/target/peers</outputDirectory>
             </configuration>
           </execution>
         </executions>

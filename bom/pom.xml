@@ -4,10 +4,13 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Without a parent: a project that imports this gets our versions and no others. -->
-  <groupId>dev.dcore</groupId>
+  <parent>
+    <groupId>dev.dcore</groupId>
+    <artifactId>dcore-parent</artifactId>
+    <version>0.4.0</version>
+  </parent>
+
   <artifactId>dcore-bom</artifactId>
-  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>bom</name>
   <description>The versions of distributed-core's libraries, which belong together.</description>
@@ -66,4 +69,32 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
+
+  <build>
+    <plugins>
+      <!-- It is published without its parent: a project that imports it gets our versions and no others. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>bom</flattenMode>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <flattenedPomFilename>published.pom</flattenedPomFilename>
+          <pomElements>
+            <properties>remove</properties>
+            <repositories>remove</repositories>
+          </pomElements>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -81,7 +81,8 @@
         </executions>
       </plugin>
       <!-- target/lib is what runs: our jar and all it needs. It is emptied first, so that no older
-           version of a library stays in it, and so that a running agent keeps the files it opened. -->
+           version of a library stays in it, and so that a running agent keeps the files it opened.
+           Our jar is written last, so ./dcore takes its time for that of the build. -->
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
@@ -95,7 +96,7 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/lib</directory>
+                  <directory>${project.basedir}/target/lib</directory>
                 </fileset>
               </filesets>
             </configuration>
@@ -105,7 +106,7 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <outputDirectory>${project.build.directory}/lib</outputDirectory>
+          <outputDirectory>${project.basedir}/target/lib</outputDirectory>
         </configuration>
         <executions>
           <!-- The tests of the whole product run commands as the tests here do. -->
@@ -127,13 +128,13 @@
         <executions>
           <execution>
             <id>copy-lib</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <outputDirectory>${project.basedir}/target/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -156,8 +157,8 @@
                 <argument>-cp</argument>
                 <classpath/>
                 <argument>dev.dcore.cli.StartUpCaches</argument>
-                <argument>${project.build.directory}/lib</argument>
-                <argument>${project.build.directory}/caches</argument>
+                <argument>${project.basedir}/target/lib</argument>
+                <argument>${project.basedir}/target/caches</argument>
                 <argument>--wait</argument>
               </arguments>
             </configuration>

@@ -14,6 +14,11 @@
   <name>testbed</name>
   <description>Real processes, network namespaces and clusters of agents, for checks and benchmarks.</description>
 
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.dcore</groupId>

@@ -92,6 +92,11 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-testbed</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -123,23 +128,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- `./dcore install` skips the tests, and does not build the testbed. -->
-    <profile>
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>dev.dcore</groupId>
-          <artifactId>dcore-testbed</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

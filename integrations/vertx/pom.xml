@@ -63,6 +63,11 @@
       <version>3.27.7</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-testbed</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -76,23 +81,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- `./dcore install` skips the tests, and does not build the testbed. -->
-    <profile>
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>dev.dcore</groupId>
-          <artifactId>dcore-testbed</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

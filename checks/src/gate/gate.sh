@@ -14,13 +14,13 @@ source "$root/checks/src/gate/turns.sh"
 gate_check() {
   [[ ${1:--} == -* ]] || usage_error "check takes only --all, --install and options for Maven, not '$1'"
   read_arguments check "$@"
-  # One JVM runs all tests of a part, some of them at low priority.
-  options=(-Dspotless.check.skip=true -Ddcore.test.jvmLimitSeconds=4800
+  options=(-Dspotless.check.skip=true
     "-Ddcore.seeds.fresh=$(fresh_seed '')" ${given_options[@]+"${given_options[@]}"})
   # More scenarios of all turns at once would starve their servers.
   [[ -z $all_turns ]] || options=(-Ddcore.it.parallel=2 "${options[@]}")
   if [[ -n $chosen ]]; then
-    [[ -z $all_turns ]] || choose_turns
+    all_turns=yes
+    choose_turns
     gate check check_chosen
   else
     choose_turns
@@ -43,7 +43,7 @@ gate_pictures() {
   (($# == 0)) || usage_error 'pictures takes no arguments'
   find_jdk
   read_all_flags
-  ensure_built pictures
+  ensure_built cli
   gate_test -pl bench,checks -Dtest=BenchmarksPageTest,DiagramsTest,Screenshots -Ddcore.golden=rewrite
 }
 
@@ -116,48 +116,28 @@ fresh_seed() {
 # Each writes Maven's output to a log of its own, so that steps can run at once. They do so in a
 # pipeline that carries nothing, since Ctrl-C would not reach a job in the background.
 
-# Most modules depend on the one before, so the build leaves a core idle. The tests of a module that is
-# built use it.
+# Most modules depend on the one before, so the build leaves a core idle. It therefore has three
+# steps, and the tests of each begin while the next one compiles.
 check_all() {
-  test_lower_modules >&3 | test_simulator >&3 | build_and_test_the_rest
-}
-
-test_lower_modules() {
-  local status=0
-  trap 'exit 130' INT
-  await_building io || return
-  (test_at_low_priority kernel -pl kernel) || status=1
-  await_building sim && test_part check node -pl node --also-make && return "$status"
-}
-
-test_simulator() {
-  await_building cli && test_at_low_priority simulated -pl sim --also-make
-}
-
-build_and_test_the_rest() {
-  trap 'exit 130' INT
   stage 'format, compile with Error Prone and NullAway, and test each module that is built'
-  or_stop check_format >&3 | or_stop build || return
-  : >"$steps/built"
+  check_format >&3 | build kernel -pl kernel || return
+  test_at_low_priority kernel -pl kernel >&3 | check_above_kernel
+}
+
+check_above_kernel() {
+  trap 'exit 130' INT
+  build libraries -pl sim,etcd-server --also-make || return
+  test_part check node -pl node --also-make >&3 \
+    | test_at_low_priority simulated -pl sim --also-make >&3 | check_above_simulator
+}
+
+check_above_simulator() {
+  trap 'exit 130' INT
+  build all || return
   stage 'structure, links and released API'
   make_caches >&3 | test_part check static || return
   stage "the other tests, with the scenarios of $scenarios"
   test_part check libraries >&3 | test_part check product
-}
-
-# or_stop COMMAND…: if it fails, the parts that still wait for the build do not start.
-or_stop() {
-  "$@" && return
-  : >"$steps/stopped"
-  return 1
-}
-
-# await_building MODULE: waits until the modules below it are built.
-await_building() {
-  until [[ -f $steps/built || -f $steps/stopped ]] || grep -qs "Building $1 " "$steps/build.log"; do
-    sleep 0.1
-  done
-  [[ ! -f $steps/stopped ]]
 }
 
 # test_at_low_priority PART ARGUMENT…: call it in a subshell, since it lowers its shell's priority.
@@ -175,7 +155,7 @@ check_chosen() {
 soak_parts() {
   local part status=0
   stage 'compile'
-  build && make_caches || return
+  build all && make_caches || return
   for part in "$@"; do
     stage "part $part"
     test_part soak "$part" || status=1
@@ -210,11 +190,10 @@ check_format() {
   return 1
 }
 
+# build NAME ARGUMENT…
 build() {
-  stamp_now "$logs/build-started"
   # With the default initial heap, the compiler's growing trees cause one full collection after another.
-  MAVEN_OPTS="-Xms2g ${MAVEN_OPTS:-}" step build --threads 2 --fail-at-end package -DskipTests "${options[@]}" || return
-  mv -f "$logs/build-started" "$root/cli/target/built"
+  MAVEN_OPTS="-Xms2g ${MAVEN_OPTS:-}" step "build-$1" --threads 2 --fail-at-end package -DskipTests "${@:2}" "${options[@]}"
 }
 
 # Tests start hundreds of JVMs: with their start-up caches, as people do.
@@ -251,8 +230,6 @@ gate() {
   SECONDS=0
   rm -rf "$steps" "$log" "$root"/{,integrations/}*/target/{surefire,failsafe}-reports
   mkdir -p "$steps"
-  # A test that starts ./dcore gets what this build has packaged.
-  export DCORE_NO_BUILD=1
   # Maven handles Ctrl-C itself, so the shell would go on with the next step.
   trap 'exit 130' INT
   "$@" 3>&1 || status=1

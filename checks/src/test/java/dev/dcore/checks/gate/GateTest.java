@@ -80,21 +80,27 @@ class GateTest {
   }
 
   @Test
-  void theJarOfAQuickCompileComesFirstOnTheClassPath() throws Exception {
+  void aCommandCallsMavenOnlyAfterASourceHasChanged() throws Exception {
+    write("bin/mvn", MAVEN + "mkdir -p cli/target/lib; touch cli/target/lib/dcore-cli.jar\n");
     write(
         "cli/src/build/build.sh",
         read("cli/src/build/build.sh")
             + """
-            mkdir -p "$lib"
-            for module in "${cli_modules[@]}"; do : >"$lib/dcore-${module##*/}.jar"; done
-            : >"$changed_jar"
-            set_class_path
-            echo "$class_path"
-            [[ $class_path == "$changed_jar":* ]]
+            mkdir -p .mvn {kernel,io,node,sim,adapters,etcd-server,cli}/src/main
+            touch {kernel,io,node,sim,adapters,etcd-server,cli}/pom.xml
+            ensure_built cli
+            ensure_built cli
+            echo edit >>calls
+            touch -t 209901010000 io/src/main/Edited.java
+            ensure_built cli
             exit
             """);
 
-    dcore(Map.of(), "version").is(0, "dcore-adapters.jar");
+    dcore(Map.of(), "version").is(0);
+
+    assertEquals(
+        List.of("-Dquick", "edit", "-Dquick"),
+        read("calls").lines().map(call -> call.replaceAll(".*(-Dquick).*", "$1")).toList());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.testbed.maven.ApiDocs;
 import dev.dcore.testbed.process.Child;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -40,9 +41,10 @@ class JavadocTest {
   @BeforeAll
   static void build() throws Exception {
     List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" 2>&1", "sh"));
-    command.addAll(List.of("env", "JAVA_HOME=" + System.getProperty("java.home")));
-    command.add(ROOT.resolve("cli/src/build/javadoc.sh").toString());
-    command.addAll(List.of(site.toString(), System.getProperty("java.class.path")));
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(
+        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(ApiDocs.class.getName(), site.toString()));
     MODULES.forEach(module -> command.add(ROOT.resolve(module).toString()));
     assertEquals("", Child.run(Duration.ofMinutes(4), command, 1, "").out());
     try (Stream<Path> files = Files.walk(site)) {

@@ -122,7 +122,10 @@ public final class OutsideProject {
     Path folder = repository().resolve("dev/dcore").resolve(artifact).resolve(version);
     Files.createDirectories(folder);
     String name = artifact + "-" + version;
-    Files.copy(module.resolve("pom.xml"), folder.resolve(name + ".pom"));
+    Path published = module.resolve("target/published.pom");
+    Files.copy(
+        Files.exists(published) ? published : module.resolve("pom.xml"),
+        folder.resolve(name + ".pom"));
     Path jar = module.resolve("target").resolve(artifact + ".jar");
     if (Files.exists(jar)) {
       Files.copy(jar, folder.resolve(name + ".jar"));
