@@ -25,8 +25,8 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- Only its coded streams: the Protocol Buffers encoding (docs/design.md). Not the lite
-         runtime, whose classes would hide those that gRPC and etcd's JSON gateway need. -->
+    <!-- Only tests use it, as the reference for the encoding. Released versions brought it, so
+         programs may rely on it. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
@@ -56,7 +56,7 @@
             <configurationParameters>
               junit.jupiter.execution.timeout.default=${dcore.test.limit}
               junit.jupiter.execution.parallel.enabled=false
-              jazzer.instrument=dev.dcore.kernel.**,com.google.protobuf.**
+              jazzer.instrument=dev.dcore.kernel.**
             </configurationParameters>
           </properties>
           <environmentVariables>

@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 @SuppressWarnings("module") // The modules of its qualified exports are compiled after it.
 module dev.dcore.kernel {
   requires static transitive org.jspecify;
-  requires com.google.protobuf;
+  requires com.google.protobuf; // Unused here, but released programs may rely on its resolution.
 
   exports dev.dcore.kernel.annotations;
   exports dev.dcore.kernel.applications;

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.aggregation;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
+import dev.dcore.kernel.base.Slice;
+import dev.dcore.kernel.encoding.Backwards;
+import dev.dcore.kernel.encoding.Forwards;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +25,6 @@ import java.util.TreeMap;
 final class Wire {
   /// A larger reply loses its groups. Without them, the limits of a [Table] keep it below this.
   static final int REPLY_BYTES_MAX = 256 << 10;
-
-  private static final int VARINT_BYTES_MAX = 10;
 
   private static final RecordCodec<Integer> REQUEST =
       RecordCodec.<Integer>of("Request").number(1, rounds -> rounds).build(v -> v.integer(1));
@@ -96,17 +94,13 @@ final class Wire {
   }
 
   private static byte[] buckets(Summary summary) {
-    byte[] bytes = new byte[2 * VARINT_BYTES_MAX * summary.keys.length];
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-    try {
-      for (int i = 0; i < summary.keys.length; i++) {
-        out.writeSInt64NoTag(summary.keys[i] - (i == 0 ? 0 : summary.keys[i - 1]));
-        out.writeUInt64NoTag(summary.counts[i]);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    Backwards out = new Backwards();
+    for (int i = summary.keys.length - 1; i >= 0; i--) {
+      long step = summary.keys[i] - (i == 0 ? 0 : summary.keys[i - 1]);
+      out.varint(summary.counts[i]);
+      out.varint((step << 1) ^ (step >> (Long.SIZE - 1)));
     }
-    return Arrays.copyOf(bytes, out.getTotalBytesWritten());
+    return out.toSlice(0, 0).bytes();
   }
 
   private static Summary summary(RecordCodec.Values fields) {
@@ -123,10 +117,11 @@ final class Wire {
     long[] counts = new long[keys.length];
     int size = 0;
     try {
-      for (CodedInputStream in = CodedInputStream.newInstance(bytes); !in.isAtEnd(); size++) {
+      for (Forwards in = new Forwards(Slice.of(bytes)); in.hasMore(); size++) {
         require(size < keys.length);
-        keys[size] = (size == 0 ? 0 : keys[size - 1]) + in.readSInt64();
-        counts[size] = in.readUInt64();
+        long zigzag = in.varint();
+        keys[size] = (size == 0 ? 0 : keys[size - 1]) + ((zigzag >>> 1) ^ -(zigzag & 1));
+        counts[size] = in.varint();
         require(counts[size] > 0 && keys[size] >= -keyMax && keys[size] <= keyMax);
         require(size == 0 || keys[size] > keys[size - 1]);
       }

@@ -1,9 +1,9 @@
 package dev.dcore.kernel.transport;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.encoding.Backwards;
+import dev.dcore.kernel.encoding.Forwards;
 import dev.dcore.kernel.identity.NodeId;
 import java.io.IOException;
 import java.util.function.Function;
@@ -21,12 +21,12 @@ abstract class Field<T> {
   Field(int number, int wireType) {
     Invariant.check(number > 0 && number <= NUMBER_MAX, "field number " + number);
     this.number = number;
-    this.tag = (number << 3) | wireType;
+    this.tag = (number << Forwards.WIRE_TYPE_BITS) | wireType;
   }
 
   abstract void write(T record, Backwards out);
 
-  abstract void read(CodedInputStream in, RecordCodec.Values values) throws IOException;
+  abstract void read(Forwards in, RecordCodec.Values values) throws IOException;
 
   final void delimited(byte[] bytes, Backwards out) {
     out.bytes(bytes);
@@ -44,7 +44,7 @@ abstract class Field<T> {
     private final ToLongFunction<T> get;
 
     NumberField(int number, boolean fixed, ToLongFunction<T> get) {
-      super(number, fixed ? WireFormat.WIRETYPE_FIXED64 : WireFormat.WIRETYPE_VARINT);
+      super(number, fixed ? Forwards.FIXED : Forwards.VARINT);
       this.fixed = fixed;
       this.get = get;
     }
@@ -64,8 +64,8 @@ abstract class Field<T> {
     }
 
     @Override
-    void read(CodedInputStream in, RecordCodec.Values values) throws IOException {
-      values.numbers[number] = fixed ? in.readFixed64() : in.readUInt64();
+    void read(Forwards in, RecordCodec.Values values) throws IOException {
+      values.numbers[number] = fixed ? in.fixed() : in.varint();
     }
   }
 
@@ -73,7 +73,7 @@ abstract class Field<T> {
     private final Function<T, String> get;
 
     TextField(int number, Function<T, String> get) {
-      super(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      super(number, Forwards.DELIMITED);
       this.get = get;
     }
 
@@ -86,8 +86,8 @@ abstract class Field<T> {
     }
 
     @Override
-    void read(CodedInputStream in, RecordCodec.Values values) throws IOException {
-      values.objects[number] = in.readStringRequireUtf8();
+    void read(Forwards in, RecordCodec.Values values) throws IOException {
+      values.objects[number] = in.text();
     }
   }
 
@@ -95,7 +95,7 @@ abstract class Field<T> {
     private final Function<T, byte[]> get;
 
     BytesField(int number, Function<T, byte[]> get) {
-      super(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      super(number, Forwards.DELIMITED);
       this.get = get;
     }
 
@@ -108,8 +108,8 @@ abstract class Field<T> {
     }
 
     @Override
-    void read(CodedInputStream in, RecordCodec.Values values) throws IOException {
-      values.objects[number] = in.readByteArray();
+    void read(Forwards in, RecordCodec.Values values) throws IOException {
+      values.objects[number] = in.bytes();
     }
   }
 
@@ -118,7 +118,7 @@ abstract class Field<T> {
     private final Function<T, NodeId> get;
 
     IdField(int number, Function<T, NodeId> get) {
-      super(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      super(number, Forwards.DELIMITED);
       this.get = get;
     }
 
@@ -133,11 +133,11 @@ abstract class Field<T> {
     }
 
     @Override
-    void read(CodedInputStream in, RecordCodec.Values values) throws IOException {
-      if (in.readUInt32() != BYTES) {
+    void read(Forwards in, RecordCodec.Values values) throws IOException {
+      if ((int) in.varint() != BYTES) {
         throw new IllegalArgumentException("an id has 16 bytes");
       }
-      values.objects[number] = new NodeId(in.readFixed64(), in.readFixed64());
+      values.objects[number] = new NodeId(in.fixed(), in.fixed());
     }
   }
 }

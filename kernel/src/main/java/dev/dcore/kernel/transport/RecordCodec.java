@@ -1,11 +1,11 @@
 package dev.dcore.kernel.transport;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Slice;
+import dev.dcore.kernel.encoding.Backwards;
+import dev.dcore.kernel.encoding.Forwards;
 import dev.dcore.kernel.identity.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -96,9 +96,7 @@ public final class RecordCodec<T> {
   @Internal
   public T decode(Slice slice) throws MalformedFrame {
     try {
-      return read(
-          CodedInputStream.newInstance(slice.bytes(), slice.offset(), slice.length()),
-          new Values(name, byNumber.length));
+      return read(new Forwards(slice), new Values(name, byNumber.length));
     } catch (IOException | IllegalArgumentException e) {
       throw new MalformedFrame(name + ": " + e.getMessage());
     }
@@ -128,15 +126,15 @@ public final class RecordCodec<T> {
   }
 
   /// @param values empty
-  private T read(CodedInputStream in, Values values) throws IOException {
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      int number = WireFormat.getTagFieldNumber(tag);
+  private T read(Forwards in, Values values) throws IOException {
+    while (in.hasMore()) {
+      int tag = in.tag();
+      int number = tag >>> Forwards.WIRE_TYPE_BITS;
       Field<T> field = number < byNumber.length ? byNumber[number] : null;
       if (field != null && field.tag == tag) {
         field.read(in, values);
-      } else if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP
-          || !in.skipField(tag)) {
-        throw new IllegalArgumentException("a field of the unsupported type group");
+      } else {
+        in.skip(tag);
       }
     }
     return constructor.apply(values);
@@ -349,7 +347,7 @@ public final class RecordCodec<T> {
     private final Function<T, M> get;
 
     RecordField(int number, RecordCodec<M> codec, Function<T, M> get) {
-      super(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      super(number, Forwards.DELIMITED);
       this.codec = codec;
       this.get = get;
     }
@@ -360,7 +358,7 @@ public final class RecordCodec<T> {
     }
 
     @Override
-    void read(CodedInputStream in, Values values) throws IOException {
+    void read(Forwards in, Values values) throws IOException {
       values.objects[number] = readNested(codec, in, new Values(codec.name, codec.byNumber.length));
     }
   }
@@ -370,7 +368,7 @@ public final class RecordCodec<T> {
     private final Function<T, M> get;
 
     OneOfField(int number, MessageTable<M> family, Function<T, M> get) {
-      super(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      super(number, Forwards.DELIMITED);
       this.family = family;
       this.get = get;
     }
@@ -385,22 +383,17 @@ public final class RecordCodec<T> {
     }
 
     @Override
-    void read(CodedInputStream in, Values values) throws IOException {
-      int length = in.readRawVarint32();
-      int end = in.getTotalBytesRead() + length;
-      int limit = in.pushLimit(length);
-      int type = Byte.toUnsignedInt(in.readRawByte());
+    void read(Forwards in, Values values) throws IOException {
+      Forwards value = in.nested();
+      int type = value.octet();
       if (family.knows(type)) {
         try {
           RecordCodec<M> codec = family.codec(type);
-          values.objects[number] = codec.read(in, new Values(codec.name, codec.byNumber.length));
-          in.checkLastTagWas(0);
+          values.objects[number] = codec.read(value, new Values(codec.name, codec.byNumber.length));
         } catch (IllegalArgumentException unreadable) {
           values.objects[number] = unreadable;
         }
       }
-      in.popLimit(limit);
-      in.skipRawBytes(end - in.getTotalBytesRead());
     }
   }
 
@@ -409,7 +402,7 @@ public final class RecordCodec<T> {
     private final Function<T, List<M>> get;
 
     ListField(int number, RecordCodec<M> codec, Function<T, List<M>> get) {
-      super(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      super(number, Forwards.DELIMITED);
       this.codec = codec;
       this.get = get;
     }
@@ -424,7 +417,7 @@ public final class RecordCodec<T> {
 
     @Override
     @SuppressWarnings("unchecked") // only this field puts anything there
-    void read(CodedInputStream in, Values values) throws IOException {
+    void read(Forwards in, Values values) throws IOException {
       Elements<M> elements = (Elements<M>) values.objects[number];
       if (elements == null) {
         elements = new Elements<>(codec);
@@ -440,12 +433,11 @@ public final class RecordCodec<T> {
   }
 
   /// @param values empty
-  private static <M> M readNested(RecordCodec<M> codec, CodedInputStream in, Values values)
+  private static <M> M readNested(RecordCodec<M> codec, Forwards in, Values values)
       throws IOException {
-    int limit = in.pushLimit(in.readRawVarint32());
+    int outer = in.enter();
     M nested = codec.read(in, values);
-    in.checkLastTagWas(0);
-    in.popLimit(limit);
+    in.leave(outer);
     return nested;
   }
 }

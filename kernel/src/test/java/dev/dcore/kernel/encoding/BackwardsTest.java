@@ -1,4 +1,4 @@
-package dev.dcore.kernel.transport;
+package dev.dcore.kernel.encoding;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,13 +1,12 @@
-package dev.dcore.kernel.transport;
+package dev.dcore.kernel.encoding;
 
-import com.google.protobuf.CodedOutputStream;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Slice;
 import org.jspecify.annotations.Nullable;
 
 /// Bytes that are written from the last to the first. So the length of a nested record is known
 /// when it is due, and a record is walked once. Long arrays are copied only by [#toSlice].
-final class Backwards {
+public final class Backwards {
   private static final int SHORT_BYTES_MAX = 64;
 
   /// @param after number of the short bytes that follow it
@@ -20,16 +19,16 @@ final class Backwards {
   private @Nullable Kept first;
   private int length;
 
-  int length() {
+  public int length() {
     return length;
   }
 
-  void varint(long number) {
+  public void varint(long number) {
     if (number >>> 7 == 0) {
       octet((int) number);
       return;
     }
-    int bytes = CodedOutputStream.computeUInt64SizeNoTag(number);
+    int bytes = (Long.SIZE - Long.numberOfLeadingZeros(number) + 6) / 7;
     reserve(bytes);
     for (int i = 0; i < bytes; i++) {
       shorts[at + i] = (byte) (number >>> (7 * i) | 0x80);
@@ -38,17 +37,17 @@ final class Backwards {
   }
 
   /// Little endian.
-  void fixed(long number) {
+  public void fixed(long number) {
     reserve(Long.BYTES);
     Bytes.putLong(shorts, at, Long.reverseBytes(number));
   }
 
-  void octet(int number) {
+  public void octet(int number) {
     reserve(1);
     shorts[at] = (byte) number;
   }
 
-  void bytes(byte[] bytes) {
+  public void bytes(byte[] bytes) {
     if (bytes.length > SHORT_BYTES_MAX) {
       first = new Kept(bytes, shorts.length - at, first);
       length = Math.addExact(length, bytes.length);
@@ -71,7 +70,7 @@ final class Backwards {
 
   /// @param before free bytes before them, in the same array
   /// @param after free bytes after them
-  Slice toSlice(int before, int after) {
+  public Slice toSlice(int before, int after) {
     byte[] all = new byte[before + length + after];
     int from = at;
     int to = before;

@@ -1,0 +1,149 @@
+package dev.dcore.kernel.encoding;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Slice;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/// Reads untrusted bytes from the first to the last. Bytes that break the format are an
+/// `IOException`. A length or tag is cut to 32 bits, as in the Protocol Buffers library.
+///
+/// ```text
+/// varint      1 to 10 bytes of 7 bits, lowest first; the top bit says that another follows
+/// tag         varint: field number << 3 | wire type
+/// fixed       8 bytes, little endian
+/// delimited   length as a varint, then that many bytes
+/// ```
+public final class Forwards {
+  public static final int VARINT = 0;
+  public static final int FIXED = 1;
+  public static final int DELIMITED = 2;
+  private static final int GROUP = 3;
+  private static final int FIXED_32 = 5;
+
+  public static final int WIRE_TYPE_BITS = 3;
+
+  private final byte[] bytes;
+  private int at;
+
+  /// The end of the innermost delimited value that was entered.
+  private int limit;
+
+  public Forwards(Slice slice) {
+    this(slice.bytes(), slice.offset(), slice.end());
+  }
+
+  private Forwards(byte[] bytes, int at, int limit) {
+    this.bytes = bytes;
+    this.at = at;
+    this.limit = limit;
+  }
+
+  public boolean hasMore() {
+    return at < limit;
+  }
+
+  public int octet() throws IOException {
+    return Byte.toUnsignedInt(bytes[take(1)]);
+  }
+
+  /// Bits beyond the 64th are dropped.
+  public long varint() throws IOException {
+    if (at < limit && bytes[at] >= 0) {
+      return bytes[at++];
+    }
+    return longVarint();
+  }
+
+  private long longVarint() throws IOException {
+    long number = 0;
+    for (int next = at, shift = 0; next < limit && shift < Long.SIZE; shift += 7) {
+      byte part = bytes[next++];
+      number |= (part & 0x7FL) << shift;
+      if (part >= 0) {
+        at = next;
+        return number;
+      }
+    }
+    throw new IOException("a number has no end");
+  }
+
+  public int tag() throws IOException {
+    int tag = (int) varint();
+    if (tag >>> WIRE_TYPE_BITS == 0) {
+      throw new IOException("a field has the number 0");
+    }
+    return tag;
+  }
+
+  public long fixed() throws IOException {
+    return Long.reverseBytes(Bytes.getLong(bytes, take(Long.BYTES)));
+  }
+
+  public byte[] bytes() throws IOException {
+    int from = take((int) varint());
+    return Arrays.copyOfRange(bytes, from, at);
+  }
+
+  public String text() throws IOException {
+    int from = take((int) varint());
+    String text = new String(bytes, from, at - from, StandardCharsets.UTF_8);
+    // The JDK puts this character in place of what it cannot decode, but senders may use it too.
+    if (text.indexOf('\uFFFD') >= 0) {
+      byte[] again = Bytes.utf8(text);
+      if (!Arrays.equals(again, 0, again.length, bytes, from, at)) {
+        throw new IOException("a text is not UTF-8");
+      }
+    }
+    return text;
+  }
+
+  /// Returns a reader of the delimited value that follows. This one continues after the value,
+  /// wherever the other stops.
+  public Forwards nested() throws IOException {
+    int from = take((int) varint());
+    return new Forwards(bytes, from, at);
+  }
+
+  /// Limits reading to the delimited value that follows. Unlike [#nested], it allocates nothing.
+  ///
+  /// @return the argument for [#leave]
+  public int enter() throws IOException {
+    int outer = limit;
+    int from = take((int) varint());
+    limit = at;
+    at = from;
+    return outer;
+  }
+
+  /// Lifts the limit of [#enter], once the value has been read.
+  public void leave(int outer) {
+    limit = outer;
+  }
+
+  /// Skips the value that follows this tag.
+  ///
+  /// @throws IllegalArgumentException for a group: valid, but no record of ours has one
+  public void skip(int tag) throws IOException {
+    long _ =
+        switch (tag & ((1 << WIRE_TYPE_BITS) - 1)) {
+          case VARINT -> varint();
+          case FIXED -> take(Long.BYTES);
+          case DELIMITED -> take((int) varint());
+          case FIXED_32 -> take(Integer.BYTES);
+          case GROUP -> throw new IllegalArgumentException("a field of the unsupported type group");
+          default -> throw new IOException("a field has no valid wire type");
+        };
+  }
+
+  /// @return where these bytes begin
+  private int take(int length) throws IOException {
+    if (length < 0 || length > limit - at) {
+      throw new IOException("a field is cut short");
+    }
+    int from = at;
+    at += length;
+    return from;
+  }
+}
