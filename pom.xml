@@ -21,6 +21,7 @@
     <module>kernel</module>
     <module>io</module>
     <module>node</module>
+    <module>client</module>
     <module>sim</module>
     <module>adapters</module>
     <module>etcd-server</module>
@@ -166,6 +167,11 @@
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
+        <artifactId>dcore-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
         <artifactId>dcore-etcd</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -224,6 +230,18 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
+        <exclusions>
+          <!-- The text formats, which modules declare with it, are enough. -->
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-exposition-formats</artifactId>
+          </exclusion>
+          <!-- Percentiles of ours are computed where the metrics are collected. -->
+          <exclusion>
+            <groupId>org.hdrhistogram</groupId>
+            <artifactId>HdrHistogram</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -34,6 +34,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Only so that it is packaged first. It must follow dcore-cli, which brings all libraries. -->
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-testbed</artifactId>

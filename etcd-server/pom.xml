@@ -47,6 +47,20 @@
       <artifactId>gson</artifactId>
       <version>${gson.version}</version>
     </dependency>
+    <!-- What a member needs, even if Maven takes dcore-node from dcore-client (client/pom.xml). -->
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>${prometheus-client.version}</version>
+    </dependency>
     <!-- For tests that use @EtcdCluster; a program that serves the API does not need it. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -24,10 +24,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-kernel</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.dcore</groupId>
       <artifactId>dcore-node</artifactId>
     </dependency>
     <dependency>
@@ -45,6 +41,41 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <!-- What a member needs, even if Maven takes dcore-node from dcore-client (client/pom.xml). Naming
+         dcore-io or dcore-kernel here would give their libraries the client's scope instead of `test`. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-dns</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>${prometheus-client.version}</version>
     </dependency>
     <!-- For tests that use @Seeds; who embeds the simulator otherwise does not need it. -->
     <dependency>

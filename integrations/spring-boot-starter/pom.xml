@@ -55,6 +55,19 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>
+    <!-- What a member needs, even if Maven takes dcore-node from dcore-client (client/pom.xml). -->
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>dev.dcore</groupId>

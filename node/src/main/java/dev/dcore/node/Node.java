@@ -49,6 +49,8 @@ public abstract class Node implements Dcore {
   protected Node() {}
 
   /// Returns a builder, on which only the name has to be set before [NodeBuilder#start].
+  ///
+  /// @throws IllegalStateException if the program has only the libraries of `dcore-client`
   public static NodeBuilder builder() {
     return Implementation.of(NodeProvider.class).builder();
   }

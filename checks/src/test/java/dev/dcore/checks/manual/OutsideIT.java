@@ -2,10 +2,12 @@ package dev.dcore.checks.manual;
 
 import static dev.dcore.checks.manual.ManualPage.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.checks.manual.ManualPage.Kind;
 import dev.dcore.checks.released.ModulePath;
+import dev.dcore.testbed.maven.ManualSection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,6 +132,34 @@ class OutsideIT {
 
       // Maven ends with a code for the terminal.
       hello().compare(said.lines().findFirst().orElse(""));
+    }
+
+    /// `LightClientIT` has the short form.
+    @Test
+    void aClientProjectHasALightTreeAndTestsWithMembers() throws Exception {
+      layPom(page("simulated-programs"));
+      String client = ManualSection.of("embedding", "Dependency").blocks("xml").getLast();
+      Path pom = directory.resolve("pom.xml");
+      Files.writeString(
+          pom, Files.readString(pom).replace("<dependencies>", "<dependencies>" + client));
+      Files.writeString(
+          Files.createDirectories(directory.resolve("src/main/java")).resolve("Program.java"),
+          ManualSection.of("messaging", "Publish and subscribe").blocks("java").getLast());
+      Files.writeString(
+          Files.createDirectories(directory.resolve("src/test/java")).resolve("OrdersTest.java"),
+          ManualSection.of("embedding", "Testing").block("java"));
+
+      String tree =
+          run("mvn -B org.apache.maven.plugins:maven-dependency-plugin:3.11.0:tree", directory);
+      String said = run("mvn -B test", directory);
+
+      assertTrue(tree.contains("dcore-kernel"), tree);
+      assertFalse(
+          Pattern.compile("(netty|bouncycastle|protobuf|micrometer).*:(compile|runtime)")
+              .matcher(tree)
+              .find(),
+          tree);
+      assertTrue(said.contains("Tests run: 1, Failures: 0"), said);
     }
 
     @Test

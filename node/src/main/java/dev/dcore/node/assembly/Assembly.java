@@ -51,12 +51,14 @@ public final class Assembly
 
   @Override
   public NodeBuilder builder() {
+    MemberLibrary.NETTY.require();
     return new MemberBuilder();
   }
 
   @Override
   public LocalCluster localCluster(int count, Consumer<NodeBuilder> more)
       throws NodeFailed, InterruptedException {
+    MemberLibrary.NETTY.require();
     return JvmCluster.launch(count, more);
   }
 

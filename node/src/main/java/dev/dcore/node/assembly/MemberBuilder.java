@@ -322,6 +322,7 @@ public final class MemberBuilder extends NodeBuilder {
 
   @Override
   public NodeBuilder admin(String address) {
+    MemberLibrary.PROMETHEUS.require();
     admin = address;
     return this;
   }
@@ -346,12 +347,14 @@ public final class MemberBuilder extends NodeBuilder {
 
   @Override
   public NodeBuilder credentials(Path value) {
+    MemberLibrary.BOUNCY_CASTLE.require();
     credentials = value;
     return this;
   }
 
   @Override
   public NodeBuilder authorityDirectory(Path value) {
+    MemberLibrary.BOUNCY_CASTLE.require();
     authority = new AuthorityDirectory(value);
     return this;
   }
@@ -364,6 +367,7 @@ public final class MemberBuilder extends NodeBuilder {
 
   @Override
   public NodeBuilder joinToken(String value) {
+    MemberLibrary.BOUNCY_CASTLE.require();
     joinToken = JoinToken.parse(value);
     return this;
   }

@@ -1,0 +1,207 @@
+package dev.dcore.checks.client;
+
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.checks.client.EveryHandle.Mail;
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.kernel.store.StateHistory;
+import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.kernel.store.StateReader;
+import dev.dcore.kernel.store.StateWriter;
+import dev.dcore.node.Node;
+import dev.dcore.testbed.maven.ManualSection;
+import dev.dcore.testbed.maven.OutsideProject;
+import dev.dcore.testbed.process.Child;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class LightClientIT {
+  private static final String CLASS_PATH =
+      "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
+
+  private static final Set<String> LIGHT =
+      Set.of(
+          "dcore-client",
+          "dcore-node",
+          "dcore-io",
+          "dcore-kernel",
+          "jackson-core",
+          "jackson-jr-objects",
+          "jspecify",
+          "slf4j-api");
+
+  @TempDir private Path scratch;
+
+  @Test
+  void everyHandleWorksOnTheJarsThatMavenResolves() throws Exception {
+    OutsideProject project = OutsideProject.in(scratch);
+    project.write("pom.xml", pom("client", client()));
+    project.maven(CLASS_PATH, "-Dmdep.outputFile=runtime");
+    assertEquals(LIGHT, artifacts(project, "runtime"));
+
+    String said = runEveryHandle(Files.readString(project.directory().resolve("runtime")));
+
+    assertEquals(
+        """
+        transaction: written
+        watch: seen
+        locks: 1
+        configuration: 1
+        service: 8080
+        queue: Mail[to=ann]
+        durable topic: Mail[to=ann]
+        topic: Mail[to=ann]
+        request: Mail[to=ann]
+        members: n1
+        crdt: 3
+        aggregate: Optional.empty
+        state machine: e
+        stranger: UNAUTHENTICATED
+        """
+            + ("member: a member needs Netty, which dcore-client leaves out:"
+                    + " depend on dev.dcore:dcore-node\n")
+                .repeat(2),
+        said.lines().map(line -> line + "\n").collect(Collectors.joining()));
+  }
+
+  private String runEveryHandle(String jars) throws Exception {
+    Path home = scratch.resolve("n1");
+    Path issuer = scratch.resolve("issuer");
+    Credentials.makeAuthority(issuer, "dcore");
+    Path program =
+        Path.of(EveryHandle.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    try (Node node =
+        Node.builder()
+            .name("n1")
+            .dataDirectory(home)
+            .expect(1)
+            .authorityDirectory(issuer)
+            .stateMachine("echo", new Echo())
+            .admin()
+            .start()) {
+      node.messages().on(Mail.class, (mail, _) -> mail);
+      List<String> command =
+          List.of(
+              Child.ofJdk("java"),
+              "-XX:TieredStopAtLevel=1",
+              "-XX:+UseSerialGC",
+              "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+              "-Dslf4j.internal.verbosity=WARN",
+              "-cp",
+              program + File.pathSeparator + jars,
+              EveryHandle.class.getName(),
+              home.toString(),
+              issuer.resolve("authority.pem").toString(),
+              PATIENCE.toString());
+      return Child.run(PATIENCE.multipliedBy(3), command, 1, "").out();
+    }
+  }
+
+  /// The exclusions of `dcore-client` hit whichever module reaches `dcore-node` after it.
+  @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  void anotherModuleKeepsItsLibrariesInEitherOrder() throws Exception {
+    List<String> modules =
+        List.of("node", "sim", "etcd", "adapters", "spring-boot-starter", "vertx", "jackson");
+    OutsideProject project = OutsideProject.in(scratch);
+    List<String> names = new ArrayList<>();
+    for (String module : modules) {
+      String scope = module.equals("sim") ? "<scope>test</scope>" : "";
+      String other = client().replace("client</artifactId>", module + "</artifactId>" + scope);
+      names.add(lay(project, module + "-alone", other));
+      names.add(lay(project, module + "-first", other + client()));
+      names.add(lay(project, module + "-last", client() + other));
+    }
+    String reactor =
+        "<packaging>pom</packaging><modules><module>%s</module></modules></project>"
+            .formatted(String.join("</module><module>", names));
+    project.write("pom.xml", pom("all", "").replace("</project>", reactor));
+
+    project.maven(CLASS_PATH, "-Dmdep.outputFile=test");
+    project.maven(CLASS_PATH, "-Dmdep.outputFile=runtime", "-DincludeScope=runtime");
+
+    for (String module : modules) {
+      assertEquals(Set.of(), lost(project, module, "first"), module);
+      if (!module.equals("jackson")) {
+        assertEquals(Set.of(), lost(project, module, "last"), module);
+      }
+    }
+    assertEquals(LIGHT, artifacts(project, "sim-last/runtime"));
+    Set<String> jackson = artifacts(project, "jackson-last/runtime");
+    jackson.removeAll(LIGHT);
+    assertEquals(Set.of("dcore-jackson", "jackson-annotations", "jackson-databind"), jackson);
+  }
+
+  private static String lay(OutsideProject project, String name, String dependencies)
+      throws IOException {
+    project.write(name + "/pom.xml", pom(name, dependencies));
+    return name;
+  }
+
+  private static Set<String> lost(OutsideProject project, String module, String order)
+      throws IOException {
+    Set<String> lost = artifacts(project, module + "-alone/test");
+    lost.removeAll(artifacts(project, module + "-" + order + "/test"));
+    lost.remove("protobuf-java"); // Modules that use it declare it.
+    return lost;
+  }
+
+  /// The names of a class path's jars, with their classifiers and without their versions.
+  private static Set<String> artifacts(OutsideProject project, String file) throws IOException {
+    Set<String> names = new TreeSet<>();
+    String path = Files.readString(project.directory().resolve(file));
+    for (String each : path.split(File.pathSeparator, -1)) {
+      Path jar = Path.of(each);
+      String version = "-" + jar.getParent().getFileName();
+      names.add(jar.getFileName().toString().replace(version, "").replace(".jar", ""));
+    }
+    return names;
+  }
+
+  private static String client() throws IOException {
+    return ManualSection.of("embedding", "Dependency").blocks("xml").getLast();
+  }
+
+  private static String pom(String name, String dependencies) {
+    return """
+    <project>
+      <modelVersion>4.0.0</modelVersion>
+      <groupId>com.example</groupId>
+      <artifactId>%s</artifactId>
+      <version>1</version>
+      <dependencies>%s</dependencies>
+    </project>
+    """
+        .formatted(name, dependencies);
+  }
+
+  private static final class Echo implements StateMachine {
+    @Override
+    public byte[] apply(byte[] command, StateWriter state) {
+      return command;
+    }
+
+    @Override
+    public byte[] query(byte[] query, StateHistory state) {
+      return query;
+    }
+
+    @Override
+    public String refusal(byte[] command, StateReader state) {
+      return "";
+    }
+  }
+}
