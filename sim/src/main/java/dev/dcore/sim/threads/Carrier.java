@@ -191,6 +191,17 @@ public final class Carrier extends Thread {
     return carrier != null ? carrier.really(work) : work.get();
   }
 
+  /// Unparks a real thread as [#really] would, but without a lambda that would have to be linked.
+  void unparkOutside(Thread thread) {
+    boolean before = real;
+    real = true;
+    try {
+      LockSupport.unpark(thread);
+    } finally {
+      real = before;
+    }
+  }
+
   /// Lets the points of classes that outlive a run count too.
   public void preemptSharedClasses() {
     preemptsSharedClasses = true;

@@ -148,9 +148,9 @@ public final class Installation implements ClassFileTransformer {
     for (Class<?> type : needed) {
       MethodHandles.lookup().ensureInitialized(type);
     }
-    // These calls load what they need. The second also reads a monitor, since this thread has one.
+    // These calls load what they need.
     boolean _ = SharedState.initializesClass();
-    Locking _ = Locking.of(Thread.currentThread());
+    Internals.link();
     for (String name : INITIALIZED) {
       Class.forName(name);
     }

@@ -37,6 +37,9 @@ final class Internals {
   static final int TIMED_WAIT = constant("TIMED_WAIT");
   static final int TERMINATED = constant("TERMINATED");
 
+  /// The JDK compiles a method handle by its 128th call at the latest.
+  private static final int CALLS_TO_COMPILE = 130;
+
   private static final MethodHandle CREATE;
   private static final MethodHandle SCHEDULER;
   private static final MethodHandle STATE;
@@ -110,6 +113,24 @@ final class Internals {
   }
 
   private Internals() {}
+
+  /// Links and compiles the handles that run while other threads wait for the caller, as in
+  /// [Monitors]. Both steps update the JDK's table of method types, and would deadlock if one of
+  /// those threads had locked a bucket of it.
+  static void link() {
+    Thread unstarted = newThread(DEFAULT_SCHEDULER, null, 0, () -> {});
+    Object monitor = new Object();
+    for (int i = 0; i < CALLS_TO_COMPILE; i++) {
+      SimThread _ = simulated(unstarted);
+      int _ = state(unstarted);
+      unblock(unstarted);
+      unparkCarrier(carrier());
+      parkCarrier(1);
+      synchronized (monitor) {
+        Locking _ = Locking.of(Thread.currentThread());
+      }
+    }
+  }
 
   static Thread newThread(
       Executor scheduler, @Nullable String name, int characteristics, Runnable task) {

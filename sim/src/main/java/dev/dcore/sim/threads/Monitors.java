@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// ([ThreadHooks#unblock]); instead each blocked thread tries again after the step of another.
 ///
 /// The monitor's other waiters are blocked until that retry. So nothing here may load a class or
-/// link a lambda: the monitor could be that of a jar.
+/// link a lambda or a [method handle][Internals#link]: the monitor could be that of a jar, or a
+/// bucket of the JDK's method types.
 final class Monitors {
   /// Tries for something that a thread outside the run holds: at least ten seconds.
   static final int TRIES_MAX = 200_000;

@@ -182,7 +182,8 @@ final class ThreadHooks {
     return awaitReaders(carrier);
   }
 
-  /// A simulated writer polls, see [#awaitReaders].
+  /// A simulated writer polls, see [#awaitReaders]. The writer has locked the bucket, which may be
+  /// one of the JDK's method types. So neither hook may link anything: see [Internals#link].
   @Patch(
       value = "java/util/concurrent/locks/LockSupport.unpark(Ljava/lang/Thread;)",
       callsIn = TREE_BIN)
@@ -191,13 +192,11 @@ final class ThreadHooks {
       return Patch.DONE;
     }
     Carrier own = Carrier.of(carrier);
-    return own == null
-        ? null
-        : own.really(
-            () -> {
-              LockSupport.unpark(writer);
-              return Patch.DONE;
-            });
+    if (own == null) {
+      return null;
+    }
+    own.unparkOutside(writer);
+    return Patch.DONE;
   }
 
   private static boolean releasesLock(StackTraceElement frame) {
