@@ -22,6 +22,9 @@ final class Preemptibility {
 
   private static final String TABLE = ConcurrentHashMap.class.getName();
 
+  /// It calls the program's `equals` under a read lock, for which writers wait in real time.
+  private static final String CROWDED_BUCKET = TABLE + "$TreeBin";
+
   private Preemptibility() {}
 
   /// The line of the caller's preemption point; empty if the thread must not be preempted.
@@ -48,6 +51,7 @@ final class Preemptibility {
       if (frame.isNativeMethod()
           || frame.getMethodName().equals("<clinit>")
           || Stacks.isAmong(JVM_WIDE, type)
+          || type.equals(CROWDED_BUCKET)
           || (shared && type.startsWith(TABLE))
           || (jvm != null && isOfTest(frame.getDeclaringClass(), jvm))) {
         return "";

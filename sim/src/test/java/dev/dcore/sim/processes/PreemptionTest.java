@@ -404,6 +404,40 @@ final class PreemptionTest {
         .forEach(Trials::assertPassed);
   }
 
+  /// A writer of a crowded bucket waits for its readers in real time.
+  static final class ReadsACrowdedBucket {
+    static final AtomicInteger COMPARISONS = new AtomicInteger();
+
+    record Key(int number) {
+      @Override
+      public boolean equals(Object other) {
+        if (number < 0) {
+          COMPARISONS.incrementAndGet();
+        }
+        return other instanceof Key key && key.number == number;
+      }
+
+      @Override
+      public int hashCode() {
+        return 1;
+      }
+    }
+
+    void main() {
+      Map<Key, Integer> table = new ConcurrentHashMap<>(128);
+      for (int number = 0; number < 16; number++) {
+        table.put(new Key(number), number);
+      }
+      new Thread(() -> say(table.get(new Key(-1)))).start();
+      new Thread(() -> say(table.remove(new Key(0)))).start();
+    }
+  }
+
+  @Test
+  void aWriterNeverWaitsForAPreemptedReaderOfItsBucket() {
+    runs(Preemption.SYNCHRONIZATION, ReadsACrowdedBucket.class).forEach(Trials::assertPassed);
+  }
+
   public static final class Checker {
     public synchronized void check(Runnable claim) {
       claim.run();
