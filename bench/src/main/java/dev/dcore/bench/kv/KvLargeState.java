@@ -32,7 +32,7 @@ record KvLargeState(Dcore dcore, Consumer<String> progress) {
           "writes go on after a restart with " + GIB + " GiB of state", "s", RESTART_MAX_SECONDS);
 
   List<Row> rows() throws InterruptedException {
-    try (KvSystem system = new KvSystem(new KvPlace(dcore, KvKind.DCORE), List.of(), OPTIONS)) {
+    try (KvSystem system = new KvSystem(new KvPlace(dcore, KvKind.DCORE), OPTIONS)) {
       system.start();
       KvMeasured whole;
       double small;

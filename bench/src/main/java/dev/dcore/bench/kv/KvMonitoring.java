@@ -108,7 +108,7 @@ final class KvMonitoring {
         throws TestbedFailed, InterruptedException {
       Dcore own =
           new Dcore(dcore.root(), dcore.java(), dcore.classPath(), dcore.scratch().resolve(name));
-      KvSystem system = new KvSystem(new KvPlace(own, KvKind.DCORE), List.of(), options);
+      KvSystem system = new KvSystem(new KvPlace(own, KvKind.DCORE), options);
       boolean started = false;
       try {
         system.start();

@@ -85,7 +85,7 @@ final class KvRights {
         Agent.at(dcore.root(), place.home(), new ThisHost(), KvPlace.HOST, 1, KvSystem.NODES)) {
       each.certify(place.home().resolve("authority"));
     }
-    return new KvSystem(place, List.of(), options);
+    return new KvSystem(place, options);
   }
 
   private static AdminClient owner(Path home) throws IOException {

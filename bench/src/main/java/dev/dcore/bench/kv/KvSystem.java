@@ -28,19 +28,16 @@ public final class KvSystem implements AutoCloseable {
   private final KvServers servers;
 
   private final List<Integer> all;
-  private final List<String> launcher;
   private final List<String> options;
   private final Map<Integer, Child> running = new TreeMap<>();
 
   public KvSystem(KvPlace place) throws TestbedFailed {
-    this(place, List.of(), List.of());
+    this(place, List.of());
   }
 
-  /// @param launcher goes before the command of each server
   /// @param options that each server gets beside the usual ones
-  KvSystem(KvPlace place, List<String> launcher, List<String> options) throws TestbedFailed {
+  KvSystem(KvPlace place, List<String> options) throws TestbedFailed {
     this.place = place;
-    this.launcher = launcher;
     this.options = options;
 
     this.servers = place.kind().servers(place);
@@ -67,8 +64,7 @@ public final class KvSystem implements AutoCloseable {
       if (!running.containsKey(node)) {
         String name = place.kind().title() + " n" + node;
         Path said = place.home().resolve("n" + node + ".out");
-        List<String> command = new ArrayList<>(launcher);
-        command.addAll(servers.command(node));
+        List<String> command = new ArrayList<>(servers.command(node));
         command.addAll(options);
         running.put(node, Child.start(name, command, said));
       }
