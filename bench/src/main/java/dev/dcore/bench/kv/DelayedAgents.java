@@ -7,6 +7,7 @@ import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.store.GroupApi;
 import dev.dcore.node.store.KvApi;
+import dev.dcore.sim.costs.Link;
 import dev.dcore.sim.costs.Regions;
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.cluster.Namespace;
@@ -77,14 +78,14 @@ final class DelayedAgents implements AutoCloseable {
   static Regions links(String placement) {
     Regions regions = Regions.of(placement);
     List<String> names = regions.names();
-    StringBuilder table = new StringBuilder("from,to,rtt\n");
+    List<Link> links = new ArrayList<>();
     for (int from = 0; from < names.size(); from++) {
       for (int to = 0; to < names.size(); to++) {
         long millis = from == to ? 0 : oneWayMillis(regions, from, to);
-        table.append("%s,%s,%s%n".formatted(names.get(from), names.get(to), 2 * millis));
+        links.add(new Link(Duration.ofMillis(2 * millis).toNanos(), 0, 0));
       }
     }
-    return Regions.parse(table.toString());
+    return new Regions(names, links);
   }
 
   private static long oneWayMillis(Regions regions, int from, int to) {

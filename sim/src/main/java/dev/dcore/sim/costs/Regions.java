@@ -26,11 +26,10 @@ public final class Regions {
   private static final Pattern FILE = Pattern.compile("(?i).*(/.*|\\.(csv|tsv|txt))");
 
   private final List<String> names;
-
-  /// Row by row: the links from the first region come first.
   private final List<Link> links;
 
-  Regions(List<String> names, List<Link> links) {
+  /// @param links row by row: those from the first region come first
+  public Regions(List<String> names, List<Link> links) {
     this.names = List.copyOf(names);
     this.links = List.copyOf(links);
   }
