@@ -100,11 +100,10 @@ final class EtcdCalls {
 
   CompletableFuture<EtcdResponse.Txn> txn(EtcdRequest.Txn txn) {
     try {
+      EtcdRequest.Txn sent = admitted(txn);
       if (LongTxn.is(txn, limits)) {
-        return write(LongTxn.nested(txn), EtcdResponse.Txn.class).thenApply(LongTxn::flattened);
+        return write(sent, EtcdResponse.Txn.class).thenApply(LongTxn::flattened);
       }
-      EtcdRules.check(txn, limits); // It bounds the depth of what follows.
-      EtcdRules.checkDuplicates(txn);
     } catch (EtcdFailed e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -118,16 +117,23 @@ final class EtcdCalls {
     return read(txn, serializable ? ReadLevel.LOCAL : ReadLevel.FOLLOWER, EtcdResponse.Txn.class);
   }
 
+  /// Checks a transaction, and returns the form in which it is sent.
+  private EtcdRequest.Txn admitted(EtcdRequest.Txn txn) throws EtcdFailed {
+    if (LongTxn.is(txn, limits)) {
+      return LongTxn.nested(txn);
+    }
+    EtcdRules.check(txn, limits); // It bounds the depth of what follows.
+    EtcdRules.checkDuplicates(txn);
+    return txn;
+  }
+
   /// As [EtcdService#check].
   void check(EtcdRequest.Op request) throws EtcdFailed {
     EtcdRequest.Op sent = request;
-    if (!(request instanceof EtcdRequest.Txn txn)) {
-      EtcdRules.check(request, limits);
-    } else if (LongTxn.is(txn, limits)) {
-      sent = LongTxn.nested(txn);
+    if (request instanceof EtcdRequest.Txn txn) {
+      sent = admitted(txn);
     } else {
-      EtcdRules.check(txn, limits);
-      EtcdRules.checkDuplicates(txn);
+      EtcdRules.check(request, limits);
     }
     if (sent instanceof EtcdRequest.Command command
         && (!(sent instanceof EtcdRequest.Txn txn) || txn.writes())) {
