@@ -21,7 +21,6 @@ final class Values {
   private static final Pattern NUMBER = Pattern.compile("(\\d{1,12}(?:\\.\\d*)?|\\.\\d+)(k|%)?");
   private static final Pattern WHOLE = Pattern.compile("\\d+|[\\d.]+k");
   private static final Pattern BANDWIDTH = Pattern.compile("([\\d.]+)([kmg]?)(?:bit(?:/s)?|bps)?");
-  private static final Pattern SHORT_TIME = Pattern.compile("([\\d.]+)(ns|us|µs|μs)");
 
   /// A comma before a group such as `000` separates thousands, since no value begins like that.
   private static final Pattern COMMA = Pattern.compile("(?!(?<=\\d),0\\d\\d(?!\\d))[,;]");
@@ -88,9 +87,8 @@ final class Values {
     return (int) number;
   }
 
-  /// Takes `0`, `10us` and all that [TypedSpan] does.
   static Duration time(String name, String typed) {
-    return Duration.ofNanos(Math.round(nanos(name, typed)));
+    return Duration.ofNanos(Math.round(TypedSpan.nanos(name, typed)));
   }
 
   /// Like [#time], but keeps fractions, and needs a unit: nobody means seconds by `sync=5`.
@@ -99,25 +97,11 @@ final class Values {
       throw new IllegalArgumentException(
           name + " needs a unit, such as ms, us or ns, after " + typed);
     }
-    return nanos(name, typed);
+    return TypedSpan.nanos(name, typed);
   }
 
   static Duration cost(String name, String typed) {
     return Duration.ofNanos(Math.round(costNanos(name, typed)));
-  }
-
-  private static double nanos(String name, String typed) {
-    Matcher brief = SHORT_TIME.matcher(compact(typed));
-    if (brief.matches()) {
-      double units = number(name, brief.group(1));
-      return brief.group(2).equals("ns") ? units : units * 1e3;
-    }
-    return TypedSpan.millis(typed)
-        .map(millis -> millis.doubleValue() * 1e6)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    name + " takes times such as 2s, 1ms or 10us, not \"" + typed + "\""));
   }
 
   static double bitsPerSecond(String name, String typed) {

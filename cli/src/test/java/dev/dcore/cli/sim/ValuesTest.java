@@ -2,7 +2,9 @@ package dev.dcore.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.sim.experiment.Experiment;
 import java.time.Duration;
+import java.util.Map;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +34,13 @@ class ValuesTest {
     assertEquals(Duration.ZERO, Values.cost("sync", "0"));
     assertEquals(0.25, Values.costNanos("byte", "0.25ns"));
     assertEquals(1e8, Values.bitsPerSecond("bandwidth", "100 Mbit/s"));
+  }
+
+  @Test
+  void aParameterTakesTheSameTimes() {
+    Experiment experiment = new Experiment(3, Map.of("batch", "250us"));
+
+    assertEquals(Duration.ofNanos(250_000), experiment.parameter("batch", Duration.ZERO));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.dcore.kernel.base;
 import dev.dcore.kernel.annotations.Internal;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +17,7 @@ public final class TypedSpan {
   private static final String NUMBER = "(\\d{1,15}(?:\\.\\d{1,15})?)";
   private static final Pattern SECONDS = Pattern.compile(NUMBER);
   private static final Pattern PART = Pattern.compile(NUMBER + "(ms|s|m|h|d)");
+  private static final Pattern BRIEF = Pattern.compile("(\\d{1,12}(?:\\.\\d*)?|\\.\\d+)([nuµμ])s");
 
   private TypedSpan() {}
 
@@ -32,6 +34,23 @@ public final class TypedSpan {
     return millis(text)
         .filter(millis -> millis.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) <= 0)
         .map(millis -> Duration.ofMillis(millis.longValue()));
+  }
+
+  /// As [#millis], but in nanoseconds, and also takes `10us` and `0.25ns`.
+  ///
+  /// @param name of the setting
+  /// @throws IllegalArgumentException with a sentence for the user, for any other text
+  public static double nanos(String name, String text) {
+    Matcher brief = BRIEF.matcher(text.toLowerCase(Locale.ROOT).replaceAll("[\\s\\h_]", ""));
+    if (brief.matches()) {
+      return Double.parseDouble(brief.group(1)) * (brief.group(2).equals("n") ? 1 : 1e3);
+    }
+    return millis(text)
+        .map(millis -> millis.doubleValue() * 1e6)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    name + " takes times such as 2s, 1ms or 10us, not \"" + text + "\""));
   }
 
   /// Of parts that follow each other, the longest unit first.

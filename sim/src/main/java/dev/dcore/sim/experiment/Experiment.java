@@ -78,15 +78,7 @@ public final class Experiment {
   /// @throws IllegalArgumentException if the value is no time
   public Duration parameter(String name, Duration usual) {
     String typed = typed(name);
-    if (typed == null) {
-      return usual;
-    }
-    return TypedSpan.millis(typed)
-        .map(millis -> Duration.ofNanos((long) (millis.doubleValue() * 1e6)))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    name + " takes times such as 500ms, not \"" + typed + "\""));
+    return typed == null ? usual : Duration.ofNanos(Math.round(TypedSpan.nanos(name, typed)));
   }
 
   private @Nullable String typed(String name) {
