@@ -80,6 +80,14 @@ final class SimMeasureTest {
   }
 
   @Test
+  void failedOperationsHaveTheirReason() {
+    String text =
+        measure("Chain.java --load 99 --fault crash:n1@500ms --for 1s --runs 1").succeeded().out();
+
+    assertTrue(text.contains("The first failed operation of Chain.java: n1 has stopped"), text);
+  }
+
+  @Test
   void namesStayTextInASpreadsheet() throws IOException {
     Path links = Files.writeString(directory.resolve("links.csv"), "from,to,rtt\n=A1,@b,2\n");
 

@@ -7,7 +7,9 @@ import dev.dcore.sim.experiment.Measurement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The runs of one protocol in one variant, a run for each seed.
 record Point(String protocol, Variant variant, List<Measurement> runs) {
@@ -28,6 +30,15 @@ record Point(String protocol, Variant variant, List<Measurement> runs) {
   List<String> placement() {
     List<String> names = variant.setup().costs().regions().names();
     return variant.setup().placement().stream().map(names::get).toList();
+  }
+
+  /// Why the first operation failed, in the first run that has a failure; null if none has.
+  @Nullable String firstFailure() {
+    return runs.stream()
+        .map(Measurement::firstFailure)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   boolean isSaturated() {

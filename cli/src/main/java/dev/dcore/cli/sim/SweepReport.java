@@ -48,7 +48,19 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
         + " Every history behind these figures is linearizable."
         + (saturated
             ? "\nA saturated system falls behind its load, so its latency keeps growing."
-            : "");
+            : "")
+        + failedOperations();
+  }
+
+  /// A line for each protocol with failed operations, with the reason in its first such row.
+  private String failedOperations() {
+    Map<String, String> reasons = new LinkedHashMap<>();
+    for (Point point : sweep.points()) {
+      reasons.computeIfAbsent(point.protocol(), _ -> point.firstFailure());
+    }
+    return reasons.entrySet().stream()
+        .map(it -> "\nThe first failed operation of " + it.getKey() + ": " + it.getValue())
+        .collect(Collectors.joining());
   }
 
   String failures() {
@@ -161,7 +173,8 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
         .with("outageMillis", point.estimate(Measurement::outageMillis).json())
         .with("recovered", point.hasRecovered())
         .with("seconds", point.estimate(Measurement::seconds).json())
-        .with("regions", regions);
+        .with("regions", regions)
+        .with("firstFailure", point.firstFailure());
   }
 
   private static JsonObject latency(Point point, Function<Measurement, Latency> of) {

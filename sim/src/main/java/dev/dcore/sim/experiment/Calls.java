@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Carries each request from its client's region to the nearest running node, and its answer back.
 /// It keeps the history.
@@ -54,6 +55,7 @@ final class Calls implements Observer {
     private boolean isRejected;
     private long answeredNanos = Operation.NEVER;
     private long answer;
+    private @Nullable String failure;
 
     private Call(Request request, int region, SimProcess node, Consumer<Call> onEnd) {
       this.request = request;
@@ -64,6 +66,11 @@ final class Calls implements Observer {
 
     boolean succeeded() {
       return answeredNanos != Operation.NEVER;
+    }
+
+    /// Null unless it has failed.
+    @Nullable String failure() {
+      return failure;
     }
 
     long latencyNanos() {
@@ -112,6 +119,7 @@ final class Calls implements Observer {
 
     private void fail(String why) {
       if (!ended) {
+        failure = why;
         lastFailure = why;
         end();
       }

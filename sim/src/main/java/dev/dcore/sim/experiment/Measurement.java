@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The figures of one run under load. A figure without any sample is NaN.
 ///
 /// @param seconds the virtual time that was measured
 /// @param throughput successful operations per second
 /// @param failed the share of the operations that failed or timed out
+/// @param firstFailure why the first of those failed; null if none did
 /// @param saturated whether an open load was more than the nodes could serve. Latencies then grow
 ///   with the length of the run
 /// @param regions the latencies by the name of the clients' region
@@ -29,6 +31,7 @@ public record Measurement(
     double seconds,
     double throughput,
     double failed,
+    @Nullable String firstFailure,
     boolean saturated,
     Latency latency,
     Latency reads,

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Counts the requests that are sent, and those that end, during a stretch of a run.
 final class Window {
@@ -38,6 +39,7 @@ final class Window {
   private long sent;
   private long succeeded;
   private long failed;
+  private @Nullable String firstFailure;
 
   /// When the last write succeeded, or the last read if there are only reads.
   private long servedNanos;
@@ -62,7 +64,9 @@ final class Window {
 
   void onEnded(Calls.Call call, long nowNanos) {
     if (!call.succeeded()) {
-      failed++;
+      if (failed++ == 0) {
+        firstFailure = call.failure();
+      }
       failedSinceServed = true;
       return;
     }
@@ -110,6 +114,7 @@ final class Window {
         seconds,
         succeeded / seconds,
         failed / (double) Math.max(1, ended()),
+        firstFailure,
         calm && load.arrivals() instanceof Load.Open && succeeded < KEEPING_UP * sent,
         latency(samples.values().stream()),
         latency(Stream.of(reads.build().toArray())),
