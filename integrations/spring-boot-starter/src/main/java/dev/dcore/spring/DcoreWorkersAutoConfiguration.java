@@ -2,6 +2,10 @@ package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.Subscription;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -34,10 +38,31 @@ public final class DcoreWorkersAutoConfiguration {
 
   /// No other bean asks for a worker, so a lazy one would never start.
   @Bean
-  static LazyInitializationExcludeFilter dcoreEagerWorkers() {
+  static BeanFactoryPostProcessor dcoreEagerWorkerMethods() {
+    return beans -> {
+      for (String name : beans.getBeanDefinitionNames()) {
+        BeanDefinition definition = beans.getBeanDefinition(name);
+        if (definition.isLazyInit() && hasWorkerMethods(beans, name)) {
+          definition.setLazyInit(false);
+        }
+      }
+    };
+  }
+
+  private static boolean hasWorkerMethods(BeanFactory beans, String name) {
+    try {
+      Class<?> type = beans.getType(name, false);
+      return type != null && !WorkerMethods.of(type).isEmpty();
+    } catch (BeansException | IllegalStateException | LinkageError _) {
+      return false; // A bean may be lazy because a class that it needs is missing.
+    }
+  }
+
+  /// A subscription stays lazy only if it is marked so: the application then starts it on demand.
+  @Bean
+  static LazyInitializationExcludeFilter dcoreEagerSubscriptions() {
     return (_, definition, type) ->
         Subscription.class.isAssignableFrom(type)
-            || SubscriptionBeans.matches(definition.getResolvableType())
-            || !WorkerMethods.of(type).isEmpty();
+            || SubscriptionBeans.matches(definition.getResolvableType());
   }
 }

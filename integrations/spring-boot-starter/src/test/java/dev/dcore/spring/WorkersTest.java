@@ -33,6 +33,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -182,6 +183,32 @@ class WorkersTest {
     duringTheLongJob(app::close);
 
     assertThat(journal.lines).containsExactly("ended", "destroyed", "returned");
+  }
+
+  @Lazy
+  record LazyWorker(Journal journal) {
+    @JobWorker(queue = "${name}")
+    void handle(String text) throws InterruptedException {
+      journal.handle(text);
+    }
+  }
+
+  static class LazySubscriberBean {
+    @Bean
+    @Lazy
+    Subscriber subscriber(Journal journal) {
+      return new Subscriber(journal);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {LazyWorker.class, LazySubscriberBean.class})
+  void theMethodOfALazyBeanStartsWithTheContext(Class<?> type) throws Exception {
+    start(beans(type));
+
+    send("first");
+
+    assertThat(journal.next()).isEqualTo("first");
   }
 
   @ParameterizedTest
