@@ -79,9 +79,9 @@ final class AuthCalls {
             token -> onToken(name, token));
         return;
       }
-      // A team's client must not continue with the wider rights of its connection.
-      boolean needed =
-          call.caller().needsPassword() || identities.passes().ofCertificate(name).isPresent();
+      // A client with a bad token must not continue with the wider rights of its connection. The
+      // answer does not depend on the name, or it would show which names have had rights.
+      boolean needed = call.caller().needsPassword() || Passes.resemblesToken(in.getPassword());
       call.finish(Status.of(needed ? EtcdError.AUTH_FAILED : EtcdError.AUTH_NOT_ENABLED));
     }
 

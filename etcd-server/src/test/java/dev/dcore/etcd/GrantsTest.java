@@ -138,13 +138,33 @@ class GrantsTest {
         .anyMatch(line -> List.of(parts).stream().allMatch(line::contains));
   }
 
-  @Test
-  void aGrantBindsTheOpenConnectionOfACertificateWithItsName() throws Exception {
-    Path files = directory.resolve("mail");
-    new Client("dcore", "mail").issue(authority, Authority.VALID, files);
+  private static GrpcClient connectAs(String name) throws Exception {
+    Path files = directory.resolve(name);
+    new Client("dcore", name).issue(authority, Authority.VALID, files);
     ClientCertificate own =
         ClientCertificate.read(files.resolve(Client.CERTIFICATE), files.resolve(Client.KEY));
-    try (GrpcClient client = connect(trusting().keyManager(own.key(), own.chain()))) {
+    return connect(trusting().keyManager(own.key(), own.chain()));
+  }
+
+  @Test
+  void aFailedLoginDoesNotShowWhetherTheNameHasHadRights() throws Exception {
+    String revoked = grant("billing");
+    owner.delete("/v1/access", "name", "billing");
+    try (GrpcClient client = connectAs("visitor")) {
+      for (String name : List.of("billing", "nobody")) {
+        assertEquals(
+            "FAILED_PRECONDITION etcdserver: authentication is not enabled",
+            logIn(client, name, "word").end());
+        assertEquals(
+            "INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password",
+            logIn(client, name, revoked).end());
+      }
+    }
+  }
+
+  @Test
+  void aGrantBindsTheOpenConnectionOfACertificateWithItsName() throws Exception {
+    try (GrpcClient client = connectAs("mail")) {
       assertEquals("OK ", outcome(client, "", "KV/Range", "ready"));
 
       grant("mail");

@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
 import java.util.HashMap;
@@ -81,6 +82,11 @@ public final class Passes {
   /// As [#ofToken], for an API that takes a name and a password. The token is the password.
   public Optional<Pass> ofPassword(String name, String password) {
     return ofToken(password).filter(pass -> pass.name().equals(name));
+  }
+
+  /// Returns whether a password has the form of a granted token, valid or not.
+  public static boolean resemblesToken(String password) {
+    return password.strip().startsWith(Tokens.GRANTED);
   }
 
   /// Finds the holder of a client certificate, if its name has ever had rights by name. After a
