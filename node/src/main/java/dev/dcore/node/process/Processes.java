@@ -36,8 +36,10 @@ public final class Processes {
         .filter(handle -> proc ? uses(home, handle, startedAt) : startedThen(handle, startedAt));
   }
 
+  /// On Windows the path names an ordinary directory of the current drive.
   static boolean hasProc() {
-    return Files.exists(PROC.resolve("self", "stat"));
+    return OperatingSystem.current() == OperatingSystem.LINUX
+        && Files.exists(PROC.resolve("self", "stat"));
   }
 
   private static boolean uses(Path home, ProcessHandle handle, Instant startedAt) {
@@ -85,6 +87,9 @@ public final class Processes {
   }
 
   private static Optional<Character> state(long pid) {
+    if (!hasProc()) {
+      return Optional.empty();
+    }
     try {
       String stat = Files.readString(PROC.resolve(Long.toString(pid), "stat"));
       return Optional.of(stat.charAt(stat.lastIndexOf(')') + 2));
