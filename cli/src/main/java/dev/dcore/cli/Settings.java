@@ -2,6 +2,7 @@ package dev.dcore.cli;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.base.TypedText;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -214,7 +215,8 @@ final class Settings {
       return System.getProperty("user.home") + path.substring(1);
     }
     Path directory = file.getParent();
-    boolean complete = path.isEmpty() || path.startsWith("/") || directory == null;
+    boolean absolute = path.startsWith("/") || new File(path).isAbsolute();
+    boolean complete = path.isEmpty() || absolute || directory == null;
     return complete ? path : directory + "/" + path;
   }
 
