@@ -4,7 +4,6 @@ import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.secrets.Secrets;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -12,35 +11,13 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.List;
-import org.bouncycastle.asn1.ASN1OctetString;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x500.X500NameBuilder;
-import org.bouncycastle.asn1.x500.style.BCStyle;
-import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
-import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.bc.BcX509ExtensionUtils;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /// A small authority for clusters: it signs the certificates of nodes and of clients.
 @Internal
@@ -59,10 +36,10 @@ public final class Authority {
   private static final Duration AUTHORITY_VALID = Duration.ofDays(3650);
 
   /// Clocks of machines differ: by hours where one takes the local time for the world's.
-  private static final Duration EARLIER = Duration.ofDays(1);
+  static final Duration EARLIER = Duration.ofDays(1);
 
-  private static final int SERIAL_BITS = 120;
-  private static final SecureRandom RANDOM = new SecureRandom();
+  /// The object identifier of the subject key identifier (RFC 5280, 4.2.1.2).
+  static final String KEY_IDENTIFIER = "2.5.29.14";
 
   private final X509Certificate certificate;
   private final PrivateKey key;
@@ -90,19 +67,8 @@ public final class Authority {
   /// Makes an authority that is in no directory yet.
   public static Authority generate(String cluster) throws IOException {
     KeyPair pair = newKeys();
-    X500Name name = name(cluster + NAME_SUFFIX);
     Instant ends = Instant.now().plus(AUTHORITY_VALID);
-    return new Authority(root(name, pair.getPublic(), pair.getPrivate(), ends), pair.getPrivate());
-  }
-
-  private static X509Certificate root(X500Name name, PublicKey of, PrivateKey key, Instant ends)
-      throws IOException {
-    return sign(
-        unsigned(name, name, of, ends)
-            .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
-            .addExtension(
-                Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)),
-        key);
+    return new Authority(Signer.root(cluster + NAME_SUFFIX, pair, ends), pair.getPrivate());
   }
 
   /// Whether a directory has the key of an authority.
@@ -143,17 +109,14 @@ public final class Authority {
     for (X509Certificate each : Pem.certificates(directory.resolve(CERTIFICATE))) {
       boolean outdated =
           each.getPublicKey().equals(certificate.getPublicKey()) && lacksKeyIdentifier(each);
-      all.add(
-          outdated
-              ? root(subject(each), each.getPublicKey(), key, each.getNotAfter().toInstant())
-              : each);
+      all.add(outdated ? new Signer(each, key).rootAgain() : each);
     }
     return all;
   }
 
   /// Whether it is a root that [#create] made without one.
   private static boolean lacksKeyIdentifier(X509Certificate root) {
-    return root.getExtensionValue(Extension.subjectKeyIdentifier.getId()) == null
+    return root.getExtensionValue(KEY_IDENTIFIER) == null
         && root.getSubjectX500Principal().equals(root.getIssuerX500Principal())
         && root.getSubjectX500Principal().getName().endsWith(NAME_SUFFIX);
   }
@@ -227,80 +190,16 @@ public final class Authority {
   /// @param hosts further names and addresses under which its admin API is reached
   public X509Certificate issue(Peer node, PublicKey of, List<String> hosts, Duration valid)
       throws IOException {
-    List<GeneralName> names = new ArrayList<>();
-    names.add(new GeneralName(GeneralName.uniformResourceIdentifier, node.uri()));
-    names.add(new GeneralName(GeneralName.dNSName, "localhost"));
-    names.add(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
-    names.add(new GeneralName(GeneralName.iPAddress, "::1"));
-    for (String host : hosts) {
-      names.add(name(node, host));
-    }
-    return issue(
-        name(node.name()),
-        names,
-        of,
-        valid,
-        KeyPurposeId.id_kp_serverAuth,
-        KeyPurposeId.id_kp_clientAuth);
+    return new Signer(certificate, key).issue(node, of, hosts, valid);
   }
 
   X509Certificate issue(Client client, PublicKey of, Duration valid) throws IOException {
-    GeneralName uri = new GeneralName(GeneralName.uniformResourceIdentifier, client.uri());
-    return issue(name(client.name()), List.of(uri), of, valid, KeyPurposeId.id_kp_clientAuth);
-  }
-
-  private X509Certificate issue(
-      X500Name subject,
-      List<GeneralName> names,
-      PublicKey of,
-      Duration valid,
-      KeyPurposeId... purposes)
-      throws IOException {
-    GeneralNames alternatives = new GeneralNames(names.toArray(new GeneralName[0]));
-    return sign(
-        unsigned(subject(certificate), subject, of, Instant.now().plus(valid))
-            .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier())
-            .addExtension(Extension.subjectAlternativeName, false, alternatives)
-            .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-            .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes)),
-        key);
-  }
-
-  /// The one that the authority's certificate has: verifiers compare both (RFC 5280, 4.2.1.1).
-  private AuthorityKeyIdentifier keyIdentifier() {
-    byte[] extension = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
-    SubjectKeyIdentifier own =
-        extension == null
-            ? keyIdentifier(certificate.getPublicKey())
-            : SubjectKeyIdentifier.getInstance(ASN1OctetString.getInstance(extension).getOctets());
-    return new AuthorityKeyIdentifier(own.getKeyIdentifier());
-  }
-
-  private static SubjectKeyIdentifier keyIdentifier(PublicKey of) {
-    return new BcX509ExtensionUtils()
-        .createSubjectKeyIdentifier(SubjectPublicKeyInfo.getInstance(of.getEncoded()));
-  }
-
-  private static X500Name subject(X509Certificate of) {
-    return X500Name.getInstance(of.getSubjectX500Principal().getEncoded());
+    return new Signer(certificate, key).issue(client, of, valid);
   }
 
   /// When an authority of this kind signed a certificate.
   static Instant issuedAt(X509Certificate certificate) {
     return certificate.getNotBefore().toInstant().plus(EARLIER);
-  }
-
-  private static GeneralName name(Peer node, String host) throws IOException {
-    boolean address = host.indexOf(':') >= 0 || host.matches("[0-9.]+");
-    int scope = host.indexOf('%');
-    try {
-      return address
-          ? new GeneralName(GeneralName.iPAddress, scope < 0 ? host : host.substring(0, scope))
-          : new GeneralName(GeneralName.dNSName, host);
-    } catch (IllegalArgumentException e) {
-      throw new IOException(
-          "the certificate of " + node.name() + " cannot name the address " + host, e);
-    }
   }
 
   /// Keys for a certificate.
@@ -314,29 +213,7 @@ public final class Authority {
     }
   }
 
-  private static X509v3CertificateBuilder unsigned(
-      X500Name issuer, X500Name subject, PublicKey of, Instant ends) throws IOException {
-    return new JcaX509v3CertificateBuilder(
-            issuer,
-            new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
-            Date.from(Instant.now().minus(EARLIER)),
-            Date.from(ends),
-            subject,
-            of)
-        .addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(of));
-  }
-
-  private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey by)
-      throws IOException {
-    try {
-      return new JcaX509CertificateConverter()
-          .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm(by)).build(by)));
-    } catch (OperatorCreationException | GeneralSecurityException | IllegalArgumentException e) {
-      throw new IOException("the authority cannot sign: " + e.getMessage(), e);
-    }
-  }
-
-  private static String algorithm(PrivateKey key) {
+  static String algorithm(PrivateKey key) {
     return switch (key.getAlgorithm()) {
       case "EC", "ECDSA" -> "SHA256withECDSA";
       case "RSA" -> "SHA256withRSA";
@@ -359,9 +236,5 @@ public final class Authority {
     } catch (GeneralSecurityException _) {
       return false; // Of different kinds.
     }
-  }
-
-  private static X500Name name(String common) {
-    return new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, common).build();
   }
 }

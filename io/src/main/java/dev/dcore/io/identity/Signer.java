@@ -1,0 +1,174 @@
+package dev.dcore.io.identity;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.bc.BcX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+
+/// Builds and signs the certificates of an [Authority].
+///
+/// Only this class may name the types of Bouncy Castle for that. The JVM loads some of them as soon
+/// as it verifies a class that does, and then checks the signature of their jars. That takes a
+/// second and keeps 4 MiB, in every node that only asks whether it has an authority.
+final class Signer {
+  private static final int SERIAL_BITS = 120;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final X509Certificate certificate;
+  private final PrivateKey key;
+
+  Signer(X509Certificate certificate, PrivateKey key) {
+    this.certificate = certificate;
+    this.key = key;
+  }
+
+  /// The certificate of a new authority.
+  static X509Certificate root(String commonName, KeyPair pair, Instant ends) throws IOException {
+    return root(name(commonName), pair.getPublic(), pair.getPrivate(), ends);
+  }
+
+  private static X509Certificate root(X500Name name, PublicKey of, PrivateKey key, Instant ends)
+      throws IOException {
+    return sign(
+        unsigned(name, name, of, ends)
+            .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+            .addExtension(
+                Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)),
+        key);
+  }
+
+  /// The authority's own certificate, signed again with its name, key and expiry.
+  X509Certificate rootAgain() throws IOException {
+    Instant ends = certificate.getNotAfter().toInstant();
+    return root(subject(certificate), certificate.getPublicKey(), key, ends);
+  }
+
+  X509Certificate issue(Peer node, PublicKey of, List<String> hosts, Duration valid)
+      throws IOException {
+    List<GeneralName> names = new ArrayList<>();
+    names.add(new GeneralName(GeneralName.uniformResourceIdentifier, node.uri()));
+    names.add(new GeneralName(GeneralName.dNSName, "localhost"));
+    names.add(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
+    names.add(new GeneralName(GeneralName.iPAddress, "::1"));
+    for (String host : hosts) {
+      names.add(name(node, host));
+    }
+    return issue(
+        name(node.name()),
+        names,
+        of,
+        valid,
+        KeyPurposeId.id_kp_serverAuth,
+        KeyPurposeId.id_kp_clientAuth);
+  }
+
+  X509Certificate issue(Client client, PublicKey of, Duration valid) throws IOException {
+    GeneralName uri = new GeneralName(GeneralName.uniformResourceIdentifier, client.uri());
+    return issue(name(client.name()), List.of(uri), of, valid, KeyPurposeId.id_kp_clientAuth);
+  }
+
+  private X509Certificate issue(
+      X500Name subject,
+      List<GeneralName> names,
+      PublicKey of,
+      Duration valid,
+      KeyPurposeId... purposes)
+      throws IOException {
+    GeneralNames alternatives = new GeneralNames(names.toArray(new GeneralName[0]));
+    return sign(
+        unsigned(subject(certificate), subject, of, Instant.now().plus(valid))
+            .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier())
+            .addExtension(Extension.subjectAlternativeName, false, alternatives)
+            .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+            .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes)),
+        key);
+  }
+
+  /// The one that the authority's certificate has: verifiers compare both (RFC 5280, 4.2.1.1).
+  private AuthorityKeyIdentifier keyIdentifier() {
+    byte[] extension = certificate.getExtensionValue(Authority.KEY_IDENTIFIER);
+    SubjectKeyIdentifier own =
+        extension == null
+            ? keyIdentifier(certificate.getPublicKey())
+            : SubjectKeyIdentifier.getInstance(ASN1OctetString.getInstance(extension).getOctets());
+    return new AuthorityKeyIdentifier(own.getKeyIdentifier());
+  }
+
+  private static SubjectKeyIdentifier keyIdentifier(PublicKey of) {
+    return new BcX509ExtensionUtils()
+        .createSubjectKeyIdentifier(SubjectPublicKeyInfo.getInstance(of.getEncoded()));
+  }
+
+  private static X500Name subject(X509Certificate of) {
+    return X500Name.getInstance(of.getSubjectX500Principal().getEncoded());
+  }
+
+  private static GeneralName name(Peer node, String host) throws IOException {
+    boolean address = host.indexOf(':') >= 0 || host.matches("[0-9.]+");
+    int scope = host.indexOf('%');
+    try {
+      return address
+          ? new GeneralName(GeneralName.iPAddress, scope < 0 ? host : host.substring(0, scope))
+          : new GeneralName(GeneralName.dNSName, host);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          "the certificate of " + node.name() + " cannot name the address " + host, e);
+    }
+  }
+
+  private static X500Name name(String common) {
+    return new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, common).build();
+  }
+
+  private static X509v3CertificateBuilder unsigned(
+      X500Name issuer, X500Name subject, PublicKey of, Instant ends) throws IOException {
+    return new JcaX509v3CertificateBuilder(
+            issuer,
+            new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
+            Date.from(Instant.now().minus(Authority.EARLIER)),
+            Date.from(ends),
+            subject,
+            of)
+        .addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(of));
+  }
+
+  private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey by)
+      throws IOException {
+    try {
+      return new JcaX509CertificateConverter()
+          .getCertificate(
+              builder.build(new JcaContentSignerBuilder(Authority.algorithm(by)).build(by)));
+    } catch (OperatorCreationException | GeneralSecurityException | IllegalArgumentException e) {
+      throw new IOException("the authority cannot sign: " + e.getMessage(), e);
+    }
+  }
+}
