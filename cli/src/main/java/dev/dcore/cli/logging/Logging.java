@@ -3,9 +3,6 @@ package dev.dcore.cli.logging;
 import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.PatternLayout;
-import ch.qos.logback.classic.pattern.MessageConverter;
-import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
@@ -20,7 +17,6 @@ import ch.qos.logback.core.rolling.TriggeringPolicyBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import dev.dcore.cli.command.Output;
 import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.node.TraceLog;
 import dev.dcore.node.admin.AgentLog;
@@ -54,8 +50,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
       return name().toLowerCase(Locale.ROOT);
     }
   }
-
-  private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %msg\n%ex";
 
   /// With one older file, at most twice this, and some lines.
   private static final long FILE_BYTES_MAX = 8 << 20;
@@ -184,22 +178,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
   }
 
-  /// On its line, whatever is in it.
-  private static final class ShownMessage extends MessageConverter {
-    @Override
-    public String convert(ILoggingEvent event) {
-      return ShownText.of(super.convert(event));
-    }
-  }
-
-  /// Indented, so that no line of a message passes for one of the log.
-  private static final class ShownThrowable extends ThrowableProxyConverter {
-    @Override
-    public String convert(ILoggingEvent event) {
-      return ShownText.lines(super.convert(event)).replaceAll("\\n(?=[^\\t])", "\n  ");
-    }
-  }
-
   /// Logback's own looks once a minute, in which an agent that logs every step writes a gigabyte.
   private static final class BySize extends TriggeringPolicyBase<ILoggingEvent> {
     private static final int LINES_BETWEEN = 64;
@@ -264,17 +242,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
   }
 
   private static Layout<ILoggingEvent> layout(LoggerContext context, Format format) {
-    Layout<ILoggingEvent> layout = format == Format.JSON ? new JsonLayout() : text();
+    Layout<ILoggingEvent> layout = format == Format.JSON ? new JsonLayout() : new TextLayout();
     layout.setContext(context);
     layout.start();
-    return layout;
-  }
-
-  private static Layout<ILoggingEvent> text() {
-    PatternLayout layout = new PatternLayout();
-    layout.getInstanceConverterMap().put("msg", ShownMessage::new);
-    layout.getInstanceConverterMap().put("ex", ShownThrowable::new);
-    layout.setPattern(PATTERN);
     return layout;
   }
 

@@ -1,0 +1,44 @@
+package dev.dcore.cli.logging;
+
+import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.LayoutBase;
+import dev.dcore.kernel.base.ShownText;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+/// Lines of a log as text:
+///
+/// ```text
+/// 2026-01-31T12:00:00.000+01:00 INFO  raft-role role=leader term=2
+/// ```
+///
+/// A message stays on its line, and a stack trace is indented, so that no part of either passes for
+/// a line of the log. Logback's `PatternLayout` would load over a hundred classes for this.
+final class TextLayout extends LayoutBase<ILoggingEvent> {
+  private static final int LEVEL_WIDTH = 5;
+
+  private final DateTimeFormatter time =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
+          .withZone(ZoneId.systemDefault());
+
+  @Override
+  public String doLayout(ILoggingEvent event) {
+    String level = event.getLevel().toString();
+    return time.format(event.getInstant())
+        + " "
+        + level
+        + " ".repeat(LEVEL_WIDTH + 1 - level.length())
+        + ShownText.of(String.valueOf(event.getFormattedMessage()))
+        + "\n"
+        + (event.getThrowableProxy() == null ? "" : stackTrace(event));
+  }
+
+  private String stackTrace(ILoggingEvent event) {
+    ThrowableProxyConverter converter = new ThrowableProxyConverter();
+    converter.setContext(getContext());
+    converter.start();
+    return ShownText.lines(converter.convert(event)).replaceAll("\\n(?=[^\\t])", "\n  ");
+  }
+}
