@@ -45,14 +45,11 @@ final class WindowsClusterTest {
     start(homes.get(0));
     Node node = start(homes.get(1));
     node.keyValues().put("kept", "first");
-    for (Node each : running) {
-      each.keyValues().put("by", each.name());
-      var _ = each.group().orElseThrow().compact().get(PATIENCE_SECONDS, SECONDS);
-    }
-    stop();
-
-    start(homes.get(0));
+    running.removeLast().halt();
     node = start(homes.get(1));
+    for (Node each : running) {
+      truncateLog(each);
+    }
     start(homes.get(2));
     assertTrue(installed.await(PATIENCE_SECONDS, SECONDS), "the late voter gets a snapshot");
     Path backup = root.resolve("backup.dcb");
@@ -67,13 +64,21 @@ final class WindowsClusterTest {
     var _ = Group.backupOffline(homes.get(0), root.resolve("offline.dcb"));
     assertEquals(2, NodeStore.verify(root.resolve("offline.dcb")));
     start(homes.get(0));
-    assertEquals(Optional.of("first"), start(homes.get(2)).keyValues().get("kept"));
+    assertEquals(Optional.of("first"), start(homes.get(1)).keyValues().get("kept"));
     stop();
 
     for (Path home : homes) {
       assertEquals(List.of(), PrivateFiles.openToOthers(home));
     }
     PrivateFiles.deleteTree(root);
+  }
+
+  private static void truncateLog(Node node) throws Exception {
+    Group group = node.group().orElseThrow();
+    do {
+      node.keyValues().put("by", node.name());
+      var _ = group.compact().get(PATIENCE_SECONDS, SECONDS);
+    } while (group.status().get(PATIENCE_SECONDS, SECONDS).raft().boundary() < 2);
   }
 
   private Node start(Path home) throws Exception {

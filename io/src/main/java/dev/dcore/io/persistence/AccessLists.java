@@ -23,6 +23,11 @@ final class AccessLists implements Privacy {
   private record InitialAcl(String name, List<AclEntry> value)
       implements FileAttribute<List<AclEntry>> {}
 
+  /// They can read every file anyway, as root can. Where Windows translates these names, they count
+  /// as other users, which errs on the safe side.
+  private static final Set<String> ADMINISTRATORS =
+      Set.of("NT AUTHORITY\\SYSTEM", "BUILTIN\\Administrators");
+
   /// Cached, because looking up a user may ask a domain controller.
   private static volatile @Nullable AccessLists last;
 
@@ -53,9 +58,13 @@ final class AccessLists implements Privacy {
   @Override
   public boolean isOpen(Path path) throws IOException {
     AclFileAttributeView view = view(path);
-    return view.getOwner().equals(self)
-        && view.getAcl().stream()
-            .anyMatch(each -> each.type() == AclEntryType.ALLOW && !each.principal().equals(self));
+    return view.getOwner().equals(self) && view.getAcl().stream().anyMatch(this::admitsOthers);
+  }
+
+  private boolean admitsOthers(AclEntry entry) {
+    return entry.type() == AclEntryType.ALLOW
+        && !entry.principal().equals(self)
+        && !ADMINISTRATORS.contains(entry.principal().getName());
   }
 
   @Override

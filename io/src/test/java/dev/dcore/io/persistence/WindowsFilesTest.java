@@ -16,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.AclEntry;
 import java.nio.file.attribute.AclEntryFlag;
+import java.nio.file.attribute.AclEntryType;
 import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.List;
@@ -96,6 +97,21 @@ final class WindowsFilesTest extends DiskContract {
 
     assertEquals(List.of(), PrivateFiles.openToOthers(home));
     assertEquals(Files.getOwner(token), onlyEntry(token).principal());
+  }
+
+  @Test
+  void theSystemIsNoOtherUser() throws IOException {
+    AclEntry system =
+        AclEntry.newBuilder()
+            .setType(AclEntryType.ALLOW)
+            .setPrincipal(
+                windows
+                    .getUserPrincipalLookupService()
+                    .lookupPrincipalByName("NT AUTHORITY\\SYSTEM"))
+            .build();
+    Files.setAttribute(directory, "acl:acl", List.of(system));
+
+    assertEquals(List.of(), PrivateFiles.openToOthers(directory));
   }
 
   @Test
