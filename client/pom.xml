@@ -14,10 +14,6 @@
   <name>client</name>
   <description>For a program that is only a client: dcore-node without the libraries of a member.</description>
 
-  <properties>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-  </properties>
-
   <dependencies>
     <!-- Maven follows only the nearest path to an artifact, or the first of equally near ones, so these
          exclusions can also hit a module that is declared next to this one. Modules that start members
@@ -49,25 +45,4 @@
       </exclusions>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <!-- Maven Central requires this jar. Like the others, it has only a note. -->
-          <execution>
-            <id>javadoc</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>javadoc</classifier>
-              <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -122,6 +123,30 @@ class OutsideIT {
       String printed = run("./dcore install -Dmaven.javadoc.skip=true", ROOT);
 
       assertTrue(tutorial().text().contains(dependencyIn(printed)), printed);
+    }
+
+    @Test
+    void aReleaseHasTheFilesThatMavenCentralRequires() throws Exception {
+      String deploy = "mvn -B -q deploy -Pbuilt,release -DskipTests -Dspotless.check.skip";
+      run(deploy + " -DaltDeploymentRepository=staging::" + directory.toUri(), ROOT);
+
+      String bom = Files.readString(ROOT.resolve("bom/pom.xml"));
+      List<String> named =
+          Pattern.compile("dcore-[a-z-]+").matcher(bom).results().map(MatchResult::group).toList();
+      assertEquals(
+          named.stream().sorted().toList(),
+          run("ls", directory.resolve("dev/dcore")).lines().sorted().toList());
+      for (String artifact : named) {
+        Path versions = directory.resolve("dev/dcore").resolve(artifact);
+        String pom = run("cat */*.pom", versions);
+        assertTrue(pom.contains("<name>") && pom.contains("<description>"), artifact);
+        assertTrue(pom.contains("<licenses>") != pom.contains("<parent>"), artifact);
+        run("ls */*.pom.md5 */*.pom.sha1", versions);
+        if (!pom.contains("<packaging>pom")) {
+          run("ls */*[0-9].jar.sha1 */*-sources.jar.sha1 */*-javadoc.jar.sha1", versions);
+        }
+      }
+      assertFalse(run("cat dev/dcore/dcore-bom/*/*.pom", directory).contains("netty"));
     }
 
     @Test
