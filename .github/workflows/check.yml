@@ -1,5 +1,6 @@
-# Runs the gate for each push and pull request, and the long forms of the tests every night. Both
-# install what the tests need, and run as root, which network namespaces require.
+# Runs the gate and the plain Maven build for each push and pull request, and the long forms of the
+# tests every night. The gate and the long forms install what the tests need, and run as root, which
+# network namespaces require.
 name: check
 on:
   push:
@@ -24,10 +25,46 @@ jobs:
           java-version: 25
       - run: sudo --preserve-env=JAVA_HOME .ci/run
 
+  maven:
+    if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # As on a laptop, where a test is skipped if its program is missing.
+      - run: CI=false mvn -B verify --fail-at-end
+      - run: mvn -B install -Prelease,dist -DskipTests -Ddcore.dist.runtime=true
+      - name: Unpack the archive
+        run: mkdir archive && tar -xzf target/dcore-*.tar.gz -C archive --strip-components 1
+      - name: Run a cluster from the archive
+        if: runner.os != 'Windows'
+        working-directory: archive
+        run: |
+          /bin/bash bin/dcore up --detach
+          /bin/bash bin/dcore kv put greeting hello
+          /bin/bash bin/dcore down
+      - name: Run a cluster from the archive, on Windows
+        if: runner.os == 'Windows'
+        working-directory: archive
+        shell: cmd
+        run: call bin\dcore.cmd up --detach && call bin\dcore.cmd kv put greeting hello && call bin\dcore.cmd down
+
   soak:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v4
         with:
