@@ -15,7 +15,7 @@
 
   <target name="content">
     <available property="built" file="${root}/cli/target/lib/dcore-cli.jar"/>
-    <fail unless="built" message="the command is not built: run mvn package -Pdist -DskipTests"/>
+    <fail unless="built" message="the command is not built: run mvn package -Dquick -Pdist"/>
     <delete dir="${work}"/>
     <mkdir dir="${root}/target"/>
     <copy todir="${content}">
