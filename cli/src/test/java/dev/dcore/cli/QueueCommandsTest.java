@@ -190,6 +190,7 @@ class QueueCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void aCommandEndsWithItsKilledWorker() throws Exception {
     ChildCommand.killAndAwaitDescendants(startWorker("killed", directory.resolve("killed")));
   }

@@ -160,6 +160,7 @@ class StoreCommandsTest {
   }
 
   @Test
+  @Needs("posix")
   void whatIsNeitherAFileNorAPipeStays() throws Exception {
     Path socket = directory.resolve("socket");
     try (ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -254,6 +255,7 @@ class StoreCommandsTest {
   }
 
   @Test
+  @Needs("linux")
   void aBackupIsRestoredIntoRocksDbOnANewMachine() throws Exception {
     String file = directory.resolve("large").toString();
     succeeds("backup", file);

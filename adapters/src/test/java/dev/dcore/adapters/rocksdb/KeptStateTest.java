@@ -14,6 +14,7 @@ import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateFailed;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Needs("linux")
 class KeptStateTest extends OrderedBytesContract {
   @TempDir private Path directory;
 

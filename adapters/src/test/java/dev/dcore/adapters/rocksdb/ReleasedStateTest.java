@@ -10,6 +10,7 @@ import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateStore;
+import dev.dcore.kernel.testing.Needs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// States that a released commit kept in RocksDB open whole, and are written to.
+@Needs("linux")
 class ReleasedStateTest {
   private static final int POSITIONS = 59;
 

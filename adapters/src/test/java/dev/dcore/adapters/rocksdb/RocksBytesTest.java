@@ -22,6 +22,7 @@ import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateFailed;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -40,6 +41,7 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
+@Needs("linux")
 class RocksBytesTest extends StateStoreContract {
   @TempDir private Path directory;
 

@@ -74,6 +74,7 @@ class ClusterFileTest {
 
   /// Whatever the clock says now, and whatever a copied directory names.
   @Test
+  @Needs("linux")
   void anAgentIsTheProcessThatUsesItsDirectory(@TempDir Path home, @TempDir Path copy)
       throws IOException {
     ProcessHandle self = ProcessHandle.current();

@@ -52,6 +52,7 @@ class DoctorTest {
   }
 
   @Test
+  @Needs("posix")
   void anEmptyDirectoryIsWell() {
     assertTrue(levels().stream().noneMatch(level -> level == Finding.Level.WRONG), this::said);
   }

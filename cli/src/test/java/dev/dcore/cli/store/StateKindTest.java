@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.store.HistoryUsage;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Group;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node opens its directory whole with whichever kind of state it is started.
+@Needs("linux")
 class StateKindTest {
 
   private static final int HISTORY_BYTES = 100_000;

@@ -107,6 +107,7 @@ class AdminServerTest {
   }
 
   @Test
+  @Needs("linux")
   void anAgentOfTheEarlierReleaseGetsALastingTokenOnlyWhileItsProcessRuns(@TempDir Path home)
       throws Exception {
     Path file = Files.writeString(home.resolve(AdminServer.TOKEN_FILE), "mine");
