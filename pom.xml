@@ -602,6 +602,10 @@
                 <exclude>dev/dcore/bench/**</exclude>
                 <exclude>dev/dcore/checks/**</exclude>
               </excludes>
+              <!-- Under Git Bash, picocli takes any output for a terminal. -->
+              <systemPropertyVariables>
+                <picocli.ansi>false</picocli.ansi>
+              </systemPropertyVariables>
             </configuration>
           </plugin>
           <plugin>
