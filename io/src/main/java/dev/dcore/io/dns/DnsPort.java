@@ -62,6 +62,9 @@ public final class DnsPort implements AutoCloseable {
   /// further ones are answered from the address that the system chooses.
   private static final int SOURCES_MAX = 256;
 
+  /// Attempts to find a free port: a number that is free for UDP may be in use for TCP.
+  private static final int PICKS_MAX = 20;
+
   private static final int HEADER_BYTES = 12;
   private static final int RESPONSE_BIT = 0x80;
 
@@ -86,10 +89,18 @@ public final class DnsPort implements AutoCloseable {
   /// @param own the addresses of this machine, for a port on all addresses
   DnsPort(InetSocketAddress bind, List<InetAddress> own) throws IOException {
     try {
-      datagrams = LoopThread.bound(bindDatagrams(bind, bind.getAddress().isAnyLocalAddress()));
-      streams =
-          LoopThread.bound(
-              thread.server(ALLOCATOR, this::prepareStream).bind(datagrams.localAddress()));
+      Channel picked;
+      ChannelFuture twin;
+      for (int pick = 1; ; pick++) {
+        picked = LoopThread.bound(bindDatagrams(bind, bind.getAddress().isAnyLocalAddress()));
+        twin = thread.server(ALLOCATOR, this::prepareStream).bind(picked.localAddress());
+        if (twin.awaitUninterruptibly().isSuccess() || bind.getPort() != 0 || pick == PICKS_MAX) {
+          break;
+        }
+        var _ = picked.close();
+      }
+      datagrams = picked;
+      streams = LoopThread.bound(twin);
       if (!(datagrams.config() instanceof EpollDatagramChannelConfig)) {
         bindEach(own);
       }

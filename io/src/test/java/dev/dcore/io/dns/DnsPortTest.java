@@ -2,6 +2,7 @@ package dev.dcore.io.dns;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE_MILLIS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
@@ -207,6 +209,28 @@ class DnsPortTest {
   void withoutEpollItAnswersFromTheListedAddressThatWasAsked() throws Exception {
     List<InetAddress> listed = HOSTS.stream().map(InetAddress::ofLiteral).toList();
     assertAnswersFromEachHost(LoopThread.onNio(() -> new DnsPort(ALL_ADDRESSES, listed)));
+  }
+
+  /// About one pick in thirty hits one of the TCP ports.
+  @Test
+  void anyFreePortIsFreeForTcpToo() throws Exception {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    List<ServerSocket> others = new ArrayList<>();
+    try {
+      for (int i = 0; i < 900; i++) {
+        others.add(new ServerSocket(0, 1, loopback));
+      }
+      List<Integer> used = others.stream().map(ServerSocket::getLocalPort).toList();
+      for (int i = 0; i < 150; i++) {
+        try (DnsPort any = DnsPort.take(new InetSocketAddress(loopback, 0))) {
+          assertFalse(used.contains(any.address().getPort()));
+        }
+      }
+    } finally {
+      for (ServerSocket each : others) {
+        each.close();
+      }
+    }
   }
 
   @Test
