@@ -42,6 +42,9 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <!-- Whatever skips the unit tests also skips the integration tests, and their start-up caches. -->
+    <skipITs>${skipTests}</skipITs>
+    <skipTests>${maven.test.skip}</skipTests>
 
     <!-- What main code uses. -->
     <jackson-jr.version>2.23.0</jackson-jr.version>

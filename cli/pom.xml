@@ -14,12 +14,6 @@
   <name>cli</name>
   <description>The dcore command and the dashboard.</description>
 
-  <properties>
-    <!-- Whatever skips the integration tests also skips the start-up caches. -->
-    <skipITs>${skipTests}</skipITs>
-    <skipTests>${maven.test.skip}</skipTests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.dcore</groupId>
