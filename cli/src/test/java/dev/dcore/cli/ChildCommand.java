@@ -8,18 +8,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A command in a JVM of its own, for tests of signals. It needs no packaged build.
+/// A command in a JVM of its own, for tests of signals and of the working directory. It needs no
+/// packaged build.
 final class ChildCommand {
   private ChildCommand() {}
 
   /// Starts it as the launcher does for a user whose `LC_ALL` is `POSIX`.
   static Process start(String... arguments) throws IOException {
+    return builder(arguments).start();
+  }
+
+  static ProcessBuilder builder(String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
     command.add("-Ddcore.given.LC_ALL=POSIX");
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
     command.addAll(List.of(arguments));
-    return new ProcessBuilder(command).start();
+    return new ProcessBuilder(command);
   }
 
   /// Kills it, and waits until all that it has started has ended.

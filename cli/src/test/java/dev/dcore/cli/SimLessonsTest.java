@@ -30,8 +30,14 @@ final class SimLessonsTest {
   void aFileThatWasChangedIsNotOverwritten() throws Exception {
     Path mine = Files.writeString(directory.resolve("Bank.java"), "my work");
 
-    var _ = new Dcore(directory).runProcess("sim", "lessons", "1").succeeded();
+    Process lesson =
+        ChildCommand.builder("sim", "lessons", "1")
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String said = lesson.inputReader().readAllAsString();
 
+    assertEquals(0, lesson.waitFor(), said);
     assertEquals("my work", Files.readString(mine));
   }
 
