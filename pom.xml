@@ -595,6 +595,9 @@
           <name>!linux</name>
         </os>
       </activation>
+      <properties>
+        <skipITs>true</skipITs>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -609,12 +612,6 @@
               <systemPropertyVariables>
                 <picocli.ansi>false</picocli.ansi>
               </systemPropertyVariables>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipITs>true</skipITs>
             </configuration>
           </plugin>
         </plugins>
@@ -687,6 +684,7 @@
                 </goals>
                 <configuration>
                   <classifier>javadoc</classifier>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
                   <classesDirectory>${project.build.directory}/apidocs</classesDirectory>
                   <skipIfEmpty>true</skipIfEmpty>
                 </configuration>

@@ -75,8 +75,7 @@
         </executions>
       </plugin>
       <!-- target/lib is what runs: our jar and all it needs. It is emptied first, so that no older
-           version of a library stays in it, and so that a running agent keeps the files it opened.
-           Our jar is written last, so ./dcore takes its time for that of the build. -->
+           version of a library stays in it, and so that a running agent keeps the files it opened. -->
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>

@@ -83,6 +83,7 @@ install='' all_turns=''
 read_arguments() {
   local command=$1 argument
   shift
+  [[ $OSTYPE == linux* ]] || fail "$command needs Linux: here, run \`mvn verify\` or \`./dcore test\`"
   chosen='' given_options=()
   for argument in "$@"; do
     case $argument in
@@ -133,7 +134,7 @@ check_above_kernel() {
 
 check_above_simulator() {
   trap 'exit 130' INT
-  build all || return
+  build_all || return
   stage 'structure, links and released API'
   make_caches >&3 | test_part check static || return
   stage "the other tests, with the scenarios of $scenarios"
@@ -155,7 +156,7 @@ check_chosen() {
 soak_parts() {
   local part status=0
   stage 'compile'
-  build all && make_caches || return
+  build_all && make_caches || return
   for part in "$@"; do
     stage "part $part"
     test_part soak "$part" || status=1
@@ -194,6 +195,11 @@ check_format() {
 build() {
   # With the default initial heap, the compiler's growing trees cause one full collection after another.
   MAVEN_OPTS="-Xms2g ${MAVEN_OPTS:-}" step "build-$1" --threads 2 --fail-at-end package -DskipTests "${@:2}" "${options[@]}"
+}
+
+build_all() {
+  begin_build
+  build all && end_build cli bench
 }
 
 # Tests start hundreds of JVMs: with their start-up caches, as people do.

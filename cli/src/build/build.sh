@@ -56,20 +56,35 @@ project_version() {
   sed -n '/<version>/{s/.*<version>\(.*\)<.*/\1/p;q;}' "$root/pom.xml"
 }
 
-# is_built cli|bench: whether the module's jar, which Maven writes last, is newer than all that it needs.
+# is_built cli|bench: whether no source has changed since the last build began, and no other run of
+# Maven has replaced that build.
 is_built() {
-  local jar=$root/$1/target/lib/dcore-$1.jar inputs=("$root/pom.xml" "$root/.mvn") module
+  local target=$root/$1/target inputs=("$root/pom.xml" "$root/.mvn") module
   local modules=(kernel io node sim adapters etcd-server cli)
   [[ $1 == cli ]] || modules+=(testbed bench)
   for module in "${modules[@]}"; do
     inputs+=("$root/$module/pom.xml" "$root/$module/src/main")
   done
-  [[ -f $jar && -z $(find "${inputs[@]}" -newer "$jar" -print -quit) ]]
+  [[ -f $target/lib/dcore-$1.jar && ! $target/lib/dcore-$1.jar -nt $target/build-ended ]] \
+    && [[ -z $(find "${inputs[@]}" -newer "$target/build-began" -print -quit) ]]
+}
+
+begin_build() {
+  : >"$logs/build-began"
+}
+
+# end_build MODULE…
+end_build() {
+  local module
+  for module in "$@"; do
+    mkdir -p "$root/$module/target"
+    touch -r "$logs/build-began" "$root/$module/target/build-began"
+    touch "$root/$module/target/build-ended"
+  done
 }
 
 # ensure_built cli|bench: builds the module and what it needs, unless that is up to date.
 ensure_built() {
-  local started=$logs/build-started jar
   if [[ -n ${DCORE_NO_BUILD:-} ]]; then
     [[ -f $lib/dcore-cli.jar ]] || fail "is not built, and DCORE_NO_BUILD says not to: unset it"
     return
@@ -78,12 +93,9 @@ ensure_built() {
   lock
   if ! is_built "$1"; then
     if [[ -d $root/cli/target/quick ]]; then echo 'building…'; else echo 'building (the first time this takes a few minutes)…'; fi >&2
-    : >"$started"
+    begin_build
     maven_or_fail build package -Dquick --threads 2 -pl "$1" --also-make
-    # What was edited during the build is built again next time.
-    for jar in cli "$1"; do
-      touch -r "$started" "$root/$jar/target/lib/dcore-$jar.jar"
-    done
+    end_build cli "$1"
   fi
   unlock "$logs/lock"
 }

@@ -6,7 +6,7 @@ find_shell_id() {
 }
 
 # try_lock FILE: takes the lock unless another process has it. It lasts until `unlock` or the end of
-# this shell. Without flock, as on macOS, it is a link to the holder's process id.
+# this shell. Without flock, as on macOS and in Git Bash, it is a file with the holder's process id.
 try_lock() {
   local holder shell_id
   true 2>/dev/null >>"$1" || fail "cannot write $1: check the owner and the rights of its directory"
@@ -15,10 +15,10 @@ try_lock() {
     return
   fi
   find_shell_id
-  if holder=$(readlink "$1.pid") && is_over "$holder"; then
+  if holder=$(cat "$1.pid" 2>/dev/null) && [[ -n $holder ]] && is_over "$holder"; then
     rm -f "$1.pid"
   fi
-  [[ $holder == "$shell_id" ]] || ln -s "$shell_id" "$1.pid" 2>/dev/null
+  [[ $holder == "$shell_id" ]] || (set -C && echo "$shell_id" >"$1.pid") 2>/dev/null
 }
 
 # wait_for_lock FILE
@@ -29,5 +29,5 @@ wait_for_lock() {
 # unlock FILE
 unlock() {
   exec 9>&-
-  [[ ! -L $1.pid ]] || rm -f "$1.pid"
+  rm -f "$1.pid"
 }

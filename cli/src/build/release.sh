@@ -9,10 +9,12 @@ release_install() {
     set -- -Pbuilt -DskipTests -Dspotless.check.skip=true "$@"
   else
     lock
+    begin_build
     set -- -Dquick "$@"
     printf 'installing dcore %s: this takes a few minutes\n' "$version" >&2
   fi
   maven_or_fail installation install -Prelease --threads 2 -pl '!bench,!checks,!examples' "$@"
+  [[ -n ${DCORE_NO_BUILD:-} ]] || end_build cli
   cat <<END
 dcore $version is in the local Maven repository. To use it, paste into a pom.xml:
 

@@ -80,7 +80,7 @@ class GateTest {
   }
 
   @Test
-  void aCommandCallsMavenOnlyAfterASourceHasChanged() throws Exception {
+  void aCommandCallsMavenOnlyAfterAnEditOrAnotherBuild() throws Exception {
     write("bin/mvn", MAVEN + "mkdir -p cli/target/lib; touch cli/target/lib/dcore-cli.jar\n");
     write(
         "cli/src/build/build.sh",
@@ -93,14 +93,24 @@ class GateTest {
             echo edit >>calls
             touch -t 209901010000 io/src/main/Edited.java
             ensure_built cli
+            touch -t 200001010000 io/src/main/Edited.java
+            ensure_built cli
+            echo maven >>calls
+            touch -t 209901010000 cli/target/lib/dcore-cli.jar
+            ensure_built cli
             exit
             """);
 
     dcore(Map.of(), "version").is(0);
 
     assertEquals(
-        List.of("-Dquick", "edit", "-Dquick"),
+        List.of("-Dquick", "edit", "-Dquick", "maven", "-Dquick"),
         read("calls").lines().map(call -> call.replaceAll(".*(-Dquick).*", "$1")).toList());
+  }
+
+  @Test
+  void offLinuxTheGateNamesWhatToRunInstead() throws Exception {
+    dcore(Map.of("OSTYPE", "darwin24"), "check").is(1, "check needs Linux", "mvn verify");
   }
 
   @Test

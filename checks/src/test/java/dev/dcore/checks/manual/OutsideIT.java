@@ -146,6 +146,7 @@ class OutsideIT {
           run("ls */*[0-9].jar.sha1 */*-sources.jar.sha1 */*-javadoc.jar.sha1", versions);
         }
       }
+      assertFalse(run("ls cli/target/lib", ROOT).contains("javadoc"));
       assertFalse(run("cat dev/dcore/dcore-bom/*/*.pom", directory).contains("netty"));
     }
 
