@@ -5,6 +5,7 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Codec;
@@ -98,7 +99,7 @@ public abstract class DcoreClient implements Dcore {
   public static DcoreClient of(Directory directory) throws IOException {
     List<AdminClient> agents = directory.agents();
     if (agents.isEmpty()) {
-      throw new IOException("no agent runs");
+      throw new ClientFailed(ErrorCode.UNAVAILABLE, "no agent runs", null);
     }
     return Implementation.of(ClientProvider.class).client(agents, directory);
   }
@@ -262,7 +263,10 @@ public abstract class DcoreClient implements Dcore {
       }
     }
     if (found.isEmpty()) {
-      throw new IOException("no agent runs in " + dataDirectory + ": start some with `dcore up`");
+      throw new ClientFailed(
+          ErrorCode.UNAVAILABLE,
+          "no agent runs in " + dataDirectory + ": start some with `dcore up`",
+          null);
     }
     return found;
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Awaited;
 import dev.dcore.node.KeptMessage;
@@ -61,8 +62,12 @@ class DcoreClientTest {
 
   @Test
   void aClientUsesTheClusterAndGoesToAnotherAgentWhenItsOwnIsGone() throws Exception {
-    assertThrows(IOException.class, () -> DcoreClient.connect(directory));
-    assertThrows(IOException.class, () -> DcoreClient.of(List::of));
+    assertEquals(
+        ErrorCode.UNAVAILABLE,
+        assertThrows(ClientFailed.class, () -> DcoreClient.connect(directory)).code());
+    assertEquals(
+        ErrorCode.UNAVAILABLE,
+        assertThrows(ClientFailed.class, () -> DcoreClient.of(List::of)).code());
     Agent one = start("n1");
     try (Agent two = start("n2", one.node().address().toString())) {
       DcoreClient client = DcoreClient.connect(directory);
