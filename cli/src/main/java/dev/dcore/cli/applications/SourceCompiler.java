@@ -74,7 +74,7 @@ public final class SourceCompiler {
       throw new CommandFailed(
           "compiling Java sources needs a JDK, but "
               + System.getProperty("java.home")
-              + " is a JRE: set JAVA_HOME to a JDK 25 or later, or pass an application as a JAR");
+              + " is a JRE: set JAVA_HOME to a JDK 25 or later");
     }
     DiagnosticCollector<JavaFileObject> said = new DiagnosticCollector<>();
     try (StandardJavaFileManager files =

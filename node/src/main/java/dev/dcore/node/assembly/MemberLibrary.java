@@ -3,7 +3,7 @@ package dev.dcore.node.assembly;
 /// The libraries that `dcore-client` leaves out. Each is checked only when a member is about to
 /// need it, because a program may have excluded the others by itself.
 enum MemberLibrary {
-  NETTY("a member needs Netty", "io.netty.channel.epoll.Epoll"),
+  NETTY("a member needs Netty 4.2", "io.netty.channel.epoll.Epoll"),
   BOUNCY_CASTLE(
       "a member's certificates need Bouncy Castle", "org.bouncycastle.cert.X509CertificateHolder"),
   PROMETHEUS(
