@@ -1,7 +1,9 @@
 package dev.dcore.io.dns;
 
 import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.transport.Sockets;
 import dev.dcore.kernel.annotations.Internal;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -36,6 +38,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -62,9 +65,6 @@ public final class DnsPort implements AutoCloseable {
   /// further ones are answered from the address that the system chooses.
   private static final int SOURCES_MAX = 256;
 
-  /// Attempts to find a free port: a number that is free for UDP may be in use for TCP.
-  private static final int PICKS_MAX = 20;
-
   private static final int HEADER_BYTES = 12;
   private static final int RESPONSE_BIT = 0x80;
 
@@ -89,18 +89,13 @@ public final class DnsPort implements AutoCloseable {
   /// @param own the addresses of this machine, for a port on all addresses
   DnsPort(InetSocketAddress bind, List<InetAddress> own) throws IOException {
     try {
-      Channel picked;
-      ChannelFuture twin;
-      for (int pick = 1; ; pick++) {
-        picked = LoopThread.bound(bindDatagrams(bind, bind.getAddress().isAnyLocalAddress()));
-        twin = thread.server(ALLOCATOR, this::prepareStream).bind(picked.localAddress());
-        if (twin.awaitUninterruptibly().isSuccess() || bind.getPort() != 0 || pick == PICKS_MAX) {
-          break;
-        }
-        var _ = picked.close();
-      }
-      datagrams = picked;
-      streams = LoopThread.bound(twin);
+      Sockets bound =
+          Sockets.bind(
+              bind,
+              thread.server(ALLOCATOR, this::prepareStream),
+              datagramSocket(bind, bind.getAddress().isAnyLocalAddress()));
+      datagrams = Objects.requireNonNull(bound.datagrams());
+      streams = bound.streams();
       if (!(datagrams.config() instanceof EpollDatagramChannelConfig)) {
         bindEach(own);
       }
@@ -146,7 +141,7 @@ public final class DnsPort implements AutoCloseable {
     boolean onlyIpv4 = address().getAddress() instanceof Inet4Address;
     for (InetAddress each : own) {
       if (ofAddresses.size() < SOURCES_MAX && (each instanceof Inet4Address || !onlyIpv4)) {
-        ChannelFuture bound = bindDatagrams(new InetSocketAddress(each, address().getPort()), true);
+        ChannelFuture bound = bindShared(new InetSocketAddress(each, address().getPort()));
         if (bound.awaitUninterruptibly().isSuccess()) {
           ofAddresses.add(bound.channel());
         }
@@ -154,12 +149,15 @@ public final class DnsPort implements AutoCloseable {
     }
   }
 
+  private ChannelFuture bindShared(InetSocketAddress address) {
+    return datagramSocket(address, true).bind(address);
+  }
+
   /// @param shared whether the socket on all addresses and those of [#send] share the port
-  private ChannelFuture bindDatagrams(InetSocketAddress address, boolean shared) {
+  private Bootstrap datagramSocket(InetSocketAddress address, boolean shared) {
     return thread
         .datagrams(address.getAddress(), ALLOCATOR)
-        .handler(LoopThread.preparing(channel -> prepareDatagrams(channel, shared)))
-        .bind(address);
+        .handler(LoopThread.preparing(channel -> prepareDatagrams(channel, shared)));
   }
 
   private void prepareDatagrams(Channel channel, boolean shared) {
@@ -183,7 +181,7 @@ public final class DnsPort implements AutoCloseable {
         && !asked.getAddress().isAnyLocalAddress()
         && !asked.equals(received.localAddress())
         && sources.size() < SOURCES_MAX) {
-      source = bindDatagrams(asked, true);
+      source = bindShared(asked);
       source.channel().config().setAutoRead(true);
       sources.put(asked, source);
     }

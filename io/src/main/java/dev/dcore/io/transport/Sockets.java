@@ -1,6 +1,7 @@
 package dev.dcore.io.transport;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The sockets that listen: one for TCP, and one for UDP on the same port if datagrams go there.
-record Sockets(Channel streams, @Nullable Channel datagrams) {
+public record Sockets(Channel streams, @Nullable Channel datagrams) {
   /// One small pool, which grows by a quarter of a megabyte: the usual ones hold megabytes for each
   /// thread, and without any, each read and write asks the system for memory.
   static final ByteBufAllocator ALLOCATOR =
@@ -45,19 +46,29 @@ record Sockets(Channel streams, @Nullable Channel datagrams) {
       @Nullable ChannelHandler receiver,
       Consumer<Channel> acceptor)
       throws IOException {
+    return bind(
+        where,
+        thread.server(ALLOCATOR, acceptor),
+        receiver == null ? null : datagrams(thread, where, receiver));
+  }
+
+  /// Binds both sockets to one port. Port 0 takes any that is free for both. Not to be called on
+  /// their loop.
+  ///
+  /// @throws IOException with one sentence for people
+  public static Sockets bind(InetSocketAddress where, ServerBootstrap tcp, @Nullable Bootstrap udp)
+      throws IOException {
     for (int pick = 1; ; pick++) {
-      ChannelFuture streams = thread.server(ALLOCATOR, acceptor).bind(where).awaitUninterruptibly();
+      ChannelFuture streams = tcp.bind(where).awaitUninterruptibly();
       if (!streams.isSuccess()) {
         throw refused(where, "TCP", streams.cause());
       }
-      if (receiver == null) {
+      if (udp == null) {
         return new Sockets(streams.channel(), null);
       }
       int port = ((InetSocketAddress) streams.channel().localAddress()).getPort();
       ChannelFuture datagrams =
-          datagrams(thread, where, receiver)
-              .bind(new InetSocketAddress(where.getAddress(), port))
-              .awaitUninterruptibly();
+          udp.bind(new InetSocketAddress(where.getAddress(), port)).awaitUninterruptibly();
       if (datagrams.isSuccess()) {
         return new Sockets(streams.channel(), datagrams.channel());
       }
