@@ -3,6 +3,7 @@ package dev.dcore.cli;
 import dev.dcore.cli.cluster.JvmFlags;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.process.Jvms;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -17,10 +18,6 @@ import java.util.Optional;
 final class Training {
   /// For each step. The training has the lowest priority, perhaps on a busy machine.
   private static final Duration STEP_MAX = Duration.ofMinutes(5);
-
-  /// They would load a user's tools into each JVM, whose ports may be taken.
-  private static final List<String> JVM_OPTIONS =
-      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
   private final String classPath;
   private final Path scratch;
@@ -168,14 +165,12 @@ final class Training {
 
   private Process java(List<String> arguments) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString())
+        Jvms.plain(arguments)
             .directory(scratch.toFile())
             .redirectErrorStream(true)
             .redirectOutput(Redirect.appendTo(log.toFile()));
-    builder.command().addAll(arguments);
     // These name the user's own agent, and its options.
     builder.environment().keySet().removeIf(name -> name.startsWith("DCORE_"));
-    JVM_OPTIONS.forEach(builder.environment()::remove);
     Process process = builder.start();
     started.add(process);
     return process;

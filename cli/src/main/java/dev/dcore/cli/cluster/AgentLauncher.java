@@ -6,6 +6,7 @@ import dev.dcore.cli.applications.ApplicationFiles;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.node.Node;
+import dev.dcore.node.process.Jvms;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -118,8 +119,7 @@ final class AgentLauncher {
   }
 
   static String java() {
-    return System.getProperty(
-        "dcore.java", Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    return System.getProperty("dcore.java", Jvms.java());
   }
 
   private static String classPath() {

@@ -31,19 +31,14 @@ final class JvmGuard {
     } catch (URISyntaxException e) {
       throw new IOException("the classes of dcore are not in a local file", e);
     }
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+    return Jvms.plain(
+        List.of(
             "-Xmx16m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-cp",
             classes.toString(),
-            JvmGuard.class.getName());
-    // They are meant for other programs, and may name a debugger's port or a larger heap.
-    List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
-        .forEach(builder.environment()::remove);
-    return builder;
+            JvmGuard.class.getName()));
   }
 
   public static void main(String[] none) throws IOException, InterruptedException {
