@@ -18,12 +18,11 @@ gate_check() {
     "-Ddcore.seeds.fresh=$(fresh_seed '')" ${given_options[@]+"${given_options[@]}"})
   # More scenarios of all turns at once would starve their servers.
   [[ -z $all_turns ]] || options=(-Ddcore.it.parallel=2 "${options[@]}")
+  [[ -z $chosen ]] || all_turns=yes
+  choose_turns
   if [[ -n $chosen ]]; then
-    all_turns=yes
-    choose_turns
     gate check check_chosen
   else
-    choose_turns
     gate check check_all
   fi
 }
@@ -198,8 +197,7 @@ build() {
 }
 
 build_all() {
-  begin_build
-  build all && end_build cli bench
+  stamped 'cli bench' build all
 }
 
 # Tests start hundreds of JVMs: with their start-up caches, as people do.

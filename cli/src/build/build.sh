@@ -69,14 +69,13 @@ is_built() {
     && [[ -z $(find "${inputs[@]}" -newer "$target/build-began" -print -quit) ]]
 }
 
-begin_build() {
-  : >"$logs/build-began"
-}
-
-# end_build MODULE…
-end_build() {
+# stamped 'MODULE…' COMMAND…: runs a command that packages these modules, and leaves the stamps that
+# is_built reads.
+stamped() {
   local module
-  for module in "$@"; do
+  : >"$logs/build-began"
+  "${@:2}" || return
+  for module in $1; do
     mkdir -p "$root/$module/target"
     touch -r "$logs/build-began" "$root/$module/target/build-began"
     touch "$root/$module/target/build-ended"
@@ -93,9 +92,7 @@ ensure_built() {
   lock
   if ! is_built "$1"; then
     if [[ -d $root/cli/target/quick ]]; then echo 'building…'; else echo 'building (the first time this takes a few minutes)…'; fi >&2
-    begin_build
-    maven_or_fail build package -Dquick --threads 2 -pl "$1" --also-make
-    end_build cli "$1"
+    stamped "cli $1" maven_or_fail build package -Dquick --threads 2 -pl "$1" --also-make
   fi
   unlock "$logs/lock"
 }

@@ -2,19 +2,16 @@
 
 # Puts the libraries into the local Maven repository, with sources and documentation.
 release_install() {
-  local version
+  local version install=(maven_or_fail installation install -Prelease --threads 2 -pl '!bench,!checks,!examples')
   version=$(project_version)
   find_jdk
   if [[ -n ${DCORE_NO_BUILD:-} ]]; then
-    set -- -Pbuilt -DskipTests -Dspotless.check.skip=true "$@"
+    "${install[@]}" -Pbuilt -DskipTests -Dspotless.check.skip=true "$@"
   else
     lock
-    begin_build
-    set -- -Dquick "$@"
     printf 'installing dcore %s: this takes a few minutes\n' "$version" >&2
+    stamped cli "${install[@]}" -Dquick "$@"
   fi
-  maven_or_fail installation install -Prelease --threads 2 -pl '!bench,!checks,!examples' "$@"
-  [[ -n ${DCORE_NO_BUILD:-} ]] || end_build cli
   cat <<END
 dcore $version is in the local Maven repository. To use it, paste into a pom.xml:
 
@@ -47,7 +44,7 @@ release_javadoc() {
   modules=$(printf ',%s' "${libraries[@]}")
   with_maven
   printf 'building the Javadoc: this takes a few minutes\n' >&2
-  maven_or_fail build package dependency:build-classpath -Dquick -pl ".$modules" --also-make \
+  stamped cli maven_or_fail build package dependency:build-classpath -Dquick -pl ".,cli$modules" --also-make \
     -DincludeScope=compile -Dmdep.outputFile="$listed"
   for module in "${libraries[@]}"; do
     paths+=:$root/$module/target/quick/classes:$(<"$root/$module/$listed")
