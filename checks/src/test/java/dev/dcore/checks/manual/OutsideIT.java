@@ -72,6 +72,17 @@ class OutsideIT {
   }
 
   @Test
+  void theArchivePrintsCommandsThatCanBePasted() throws Exception {
+    String onThePath = "PATH='" + archive.resolve("bin") + "':$PATH dcore";
+
+    String byPath = run("bin/dcore sim lessons 1 --hint", archive);
+    String byName = run(onThePath + " sim lessons 1 --hint", directory);
+
+    assertTrue(byPath.contains("More: bin/dcore sim lessons 1 --"), byPath);
+    assertTrue(byName.contains("More: dcore sim lessons 1 --"), byName);
+  }
+
+  @Test
   void theTutorialsProjectRunsOnTheJarsOfTheArchive() throws Exception {
     runOnTheJars(hello());
   }

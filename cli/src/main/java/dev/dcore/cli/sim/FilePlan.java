@@ -129,7 +129,8 @@ record FilePlan(
 
   @Override
   public List<String> command(long seed) {
-    List<String> words = new ArrayList<>(List.of("./dcore", "sim", "run", Output.quoted(source)));
+    List<String> words =
+        new ArrayList<>(List.of(Output.launcher(), "sim", "run", Output.quoted(source)));
     if (!classPath.isEmpty()) {
       words.addAll(List.of("--class-path", Output.quoted(classPath)));
     }

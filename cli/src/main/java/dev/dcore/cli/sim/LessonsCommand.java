@@ -149,7 +149,7 @@ final class LessonsCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailed(file + " cannot be written: " + e, e);
     }
-    String run = "./dcore sim run " + file + " --runs " + RUNS;
+    String run = Output.launcher() + " sim run " + file + " --runs " + RUNS;
     return output.lines(
         new JsonObject()
             .with("file", file.toString())
@@ -160,7 +160,9 @@ final class LessonsCommand implements Callable<Integer> {
             lesson.promise()
                 + "\n\nIt does not hold. Find out why, and mend it:\n\n  "
                 + run
-                + "\n  ./dcore sim check "
+                + "\n  "
+                + Output.launcher()
+                + " sim check "
                 + file
                 + "\n  "
                 + command(wanted + " --hint")
@@ -191,7 +193,8 @@ final class LessonsCommand implements Callable<Integer> {
   }
 
   private String command(String rest) {
-    return "./dcore sim lessons "
+    return Output.launcher()
+        + " sim lessons "
         + (from == null ? "" : "--from " + Output.quoted(from.toString()) + " ")
         + rest;
   }

@@ -1,5 +1,6 @@
 package dev.dcore.cli.sim;
 
+import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.crash.CrashMatrix;
 import dev.dcore.sim.crash.CrashReport;
@@ -178,7 +179,8 @@ record SimCrash(long seed, int runs, boolean matrix) {
   }
 
   private String replay(long failed, boolean points) {
-    return "./dcore sim "
+    return Output.launcher()
+        + " sim "
         + WORD
         + (points ? "" : " --no-matrix")
         + " --runs "
