@@ -20,8 +20,8 @@ public final class NotGranted extends KvStoreFailed {
     this.taken = taken;
   }
 
-  /// Whether the store answered, and others held it.
-  boolean taken() {
+  /// Returns whether others held the lock. False if the store did not answer, and for a barrier.
+  public boolean taken() {
     return taken;
   }
 }

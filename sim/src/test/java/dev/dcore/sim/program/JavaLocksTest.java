@@ -108,6 +108,17 @@ class JavaLocksTest {
   }
 
   @Test
+  void aTimeoutTellsAHeldLockFromASilentStore() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    var _ = cluster.node(2).locks().lock("l").acquire(Duration.ofMinutes(1));
+    var lock = cluster.node(1).locks().lock("l");
+
+    assertTrue(assertThrows(NotGranted.class, () -> lock.acquire(A_WHILE)).taken());
+    cluster.cutOff(1);
+    assertFalse(assertThrows(NotGranted.class, () -> lock.acquire(A_WHILE)).taken());
+  }
+
+  @Test
   void lockIgnoresAnInterruptAndKeepsTheStatus() throws Exception {
     FencedLock lock = locks().lock("l").asJavaLock();
     Thread.currentThread().interrupt();
