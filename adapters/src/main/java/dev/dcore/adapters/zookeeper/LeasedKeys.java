@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -82,25 +83,39 @@ final class LeasedKeys {
   /// about as many members as it now has, so a put costs a constant number of reads on average.
   ///
   /// @param members the directory of its members
-  boolean admits(long lease, Stat members, int more, Call call)
-      throws KvStoreFailed, InterruptedException {
+  boolean hasRoom(long lease, Stat members, int more) {
     int size = members.getNumChildren();
     if (more > 0 && size + more > KEYS_MAX) {
-      prune(lease, call);
-      return count(lease, call) + more <= KEYS_MAX;
+      return false;
     }
     // cversion counts creations plus deletions, and size is creations minus deletions.
     long created = (Integer.toUnsignedLong(members.getCversion()) + size) / 2;
     int period = Integer.highestOneBit(Math.max(TOGETHER, size));
-    if (created / period != (created + more) / period && pruning.add(lease)) {
-      Thread.startVirtualThread(() -> pruneQuietly(lease));
+    if (created / period != (created + more) / period) {
+      pruneLater(lease);
     }
     return true;
   }
 
+  /// Prunes a full lease, and returns whether it then has room for more keys.
+  boolean makeRoom(long lease, int more, Call call) throws KvStoreFailed, InterruptedException {
+    try {
+      return prune(lease, () -> call) + more <= KEYS_MAX;
+    } catch (KvStoreFailed e) {
+      pruneLater(lease); // A retry would run out of time at the same member.
+      throw e;
+    }
+  }
+
+  private void pruneLater(long lease) {
+    if (pruning.add(lease)) {
+      Thread.startVirtualThread(() -> pruneQuietly(lease));
+    }
+  }
+
   private void pruneQuietly(long lease) {
     try {
-      prune(lease, calls.get());
+      int _ = prune(lease, calls);
     } catch (KvStoreFailed | IllegalStateException _) {
       // The next pruning, or the end of the lease, removes the rest.
     } catch (InterruptedException _) {
@@ -110,19 +125,47 @@ final class LeasedKeys {
     }
   }
 
-  private void prune(long lease, Call call) throws KvStoreFailed, InterruptedException {
-    for (List<String> part : parts(members(lease, call))) {
-      prune(lease, part, call);
+  /// @param batches gives the call, and so the deadline, for each batch
+  /// @return the number of keys that belong to the lease
+  private int prune(long lease, Supplier<Call> batches) throws KvStoreFailed, InterruptedException {
+    int keys = 0;
+    for (List<String> part : parts(members(lease, batches.get()))) {
+      Call call = batches.get();
+      List<String> stale = stale(lease, part, call);
+      remove(lease, stale, call);
+      keys += part.size() - stale.size();
     }
+    return keys;
   }
 
-  private void prune(long lease, List<String> members, Call call)
+  /// The members that are gone, or whose keys no longer belong to the lease. This takes half the
+  /// reads of a [#removal].
+  private List<String> stale(long lease, List<String> members, Call call)
+      throws KvStoreFailed, InterruptedException {
+    List<String> paths =
+        call.nodes(members).stream()
+            .filter(Objects::nonNull)
+            .map(member -> space.node(member.data()))
+            .toList();
+    List<@Nullable Znode> keys = call.nodes(paths);
+    Set<String> stale = new LinkedHashSet<>(members);
+    for (int i = 0; i < paths.size(); i++) {
+      Znode key = keys.get(i);
+      if (key != null && key.lease() == lease) {
+        stale.remove(space.member(lease, paths.get(i)));
+      }
+    }
+    return List.copyOf(stale);
+  }
+
+  /// Deletes those of the members that are still stale.
+  private void remove(long lease, List<String> members, Call call)
       throws KvStoreFailed, InterruptedException {
     List<Op> steps = removal(lease, members, false, call).steps();
     if (!steps.isEmpty() && !call.tryCommit(steps) && members.size() > 1) {
       // Fewer keys conflict with fewer other writes.
-      prune(lease, members.subList(0, members.size() / 2), call);
-      prune(lease, members.subList(members.size() / 2, members.size()), call);
+      remove(lease, members.subList(0, members.size() / 2), call);
+      remove(lease, members.subList(members.size() / 2, members.size()), call);
     }
   }
 
@@ -130,7 +173,7 @@ final class LeasedKeys {
   int count(long lease, Call call) throws KvStoreFailed, InterruptedException {
     int keys = 0;
     for (List<String> part : parts(members(lease, call))) {
-      keys += removal(lease, part, true, call).keys();
+      keys += part.size() - stale(lease, part, call).size();
     }
     return keys;
   }

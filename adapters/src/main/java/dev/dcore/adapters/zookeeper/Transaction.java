@@ -78,7 +78,7 @@ final class Transaction {
       boolean writes = succeeded ? thenWrites : otherwiseWrites;
       KvAnswer answer = null;
       if (writes) {
-        answer = new Plan(read, branch).execute(succeeded);
+        answer = new Plan(read, branch).execute(succeeded, needsBarrier);
       } else if (needsBarrier) {
         answer = answer(now, read, branch, succeeded);
       }
@@ -239,8 +239,10 @@ final class Transaction {
       KvAnswer.OfOp answer(long revision, List<OpResult> results);
     }
 
+    /// @param fresh whether the reads followed a barrier, so that a failure is final
     /// @return null on a conflict
-    @Nullable KvAnswer execute(boolean succeeded) throws KvStoreFailed, InterruptedException {
+    @Nullable KvAnswer execute(boolean succeeded, boolean fresh)
+        throws KvStoreFailed, InterruptedException {
       for (KvOp step : branch) {
         KvAnswer failed =
             switch (step) {
@@ -253,7 +255,7 @@ final class Transaction {
           return failed;
         }
       }
-      KvAnswer full = bind();
+      KvAnswer full = bind(fresh);
       if (full != null) {
         return full;
       }
@@ -283,7 +285,7 @@ final class Transaction {
     /// Attaches the written keys to their final leases.
     ///
     /// @return a failure, or null on success
-    private @Nullable KvAnswer bind() throws KvStoreFailed, InterruptedException {
+    private @Nullable KvAnswer bind(boolean fresh) throws KvStoreFailed, InterruptedException {
       Map<Long, Integer> newMembers = new HashMap<>();
       leaseOf.forEach(
           (path, lease) -> {
@@ -301,7 +303,10 @@ final class Transaction {
         if (members == null) {
           return Leases.missing(lease, call);
         }
-        if (!leases.keys().admits(lease, members.stat(), each.getValue(), call)) {
+        int more = each.getValue();
+        // Pruning reads the whole lease, so it waits for the attempt whose failure is final.
+        if (!leases.keys().hasRoom(lease, members.stat(), more)
+            && !(fresh && leases.keys().makeRoom(lease, more, call))) {
           return new KvAnswer.Failed(call.seen(), KvFailure.LEASE_FULL, LeasedKeys.KEYS_MAX);
         }
         writes.add(Op.check(space.leaseNode(lease), -1));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.adapters.coordinators.Recovery;
 import dev.dcore.io.coordinators.KvStore;
@@ -221,7 +222,12 @@ class ZooKeeperLeasesIT {
       putKeys(lease, first, 100);
     }
     KvOp.Put more = new KvOp.Put(KEY, KEY, lease);
-    assertEquals(KvFailure.LEASE_FULL, ((KvAnswer.Failed) get(store.execute(more))).failure());
+    try (Wire wire = servers.wire();
+        KvStore far = wire.connect(name)) {
+      assertEquals(KvFailure.LEASE_FULL, ((KvAnswer.Failed) get(far.execute(more))).failure());
+      int batches = LeasedKeys.KEYS_MAX / LeasedKeys.TOGETHER;
+      assertTrue(wire.requests.get() < 3 * batches, "it reads each member, and its key, once");
+    }
     execute(KvOp.Delete.of(utf8("key0")));
     execute(more);
 
