@@ -48,7 +48,7 @@ final class ConsensusMutants {
               REPLICA,
               "|| (lastTerm == log.lastTerm() && lastIndex >= log.lastIndex());",
               "|| lastIndex >= log.lastIndex();",
-              109),
+              113),
           new Mutant(
               "vote-for-a-shorter-log",
               REPLICA,
