@@ -193,12 +193,6 @@ public final class Output extends HelpOption {
     return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
-  /// The first word of a command that is printed to be pasted. An archive's launcher passes its
-  /// name as it was called.
-  public static String launcher() {
-    return quoted(System.getProperty("dcore.launcher", "./dcore"));
-  }
-
   /// A size in the largest unit that it fills, such as `1.5 MiB`.
   public static String bytes(long value) {
     String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};

@@ -107,7 +107,7 @@ final class CheckCommand implements Callable<Integer> {
   }
 
   private String again(Path source) {
-    List<String> words = new ArrayList<>(List.of(Output.launcher(), "sim", "check"));
+    List<String> words = new ArrayList<>(List.of(Launcher.word(), "sim", "check"));
     words.add(Output.quoted(source.toString()));
     words.addAll(bounds.words());
     return String.join(" ", words);

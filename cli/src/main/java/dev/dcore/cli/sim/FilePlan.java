@@ -130,7 +130,7 @@ record FilePlan(
   @Override
   public List<String> command(long seed) {
     List<String> words =
-        new ArrayList<>(List.of(Output.launcher(), "sim", "run", Output.quoted(source)));
+        new ArrayList<>(List.of(Launcher.word(), "sim", "run", Output.quoted(source)));
     if (!classPath.isEmpty()) {
       words.addAll(List.of("--class-path", Output.quoted(classPath)));
     }

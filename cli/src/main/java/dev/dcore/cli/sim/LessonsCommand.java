@@ -149,7 +149,7 @@ final class LessonsCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailed(file + " cannot be written: " + e, e);
     }
-    String run = Output.launcher() + " sim run " + file + " --runs " + RUNS;
+    String run = Launcher.word() + " sim run " + file + " --runs " + RUNS;
     return output.lines(
         new JsonObject()
             .with("file", file.toString())
@@ -161,7 +161,7 @@ final class LessonsCommand implements Callable<Integer> {
                 + "\n\nIt does not hold. Find out why, and mend it:\n\n  "
                 + run
                 + "\n  "
-                + Output.launcher()
+                + Launcher.word()
                 + " sim check "
                 + file
                 + "\n  "
@@ -193,7 +193,7 @@ final class LessonsCommand implements Callable<Integer> {
   }
 
   private String command(String rest) {
-    return Output.launcher()
+    return Launcher.word()
         + " sim lessons "
         + (from == null ? "" : "--from " + Output.quoted(from.toString()) + " ")
         + rest;

@@ -133,7 +133,7 @@ final class MeasureCommand implements Callable<Integer> {
 
   /// This command for these protocols, with those of its options whose names are kept.
   private List<String> words(List<String> named, Predicate<String> kept) {
-    List<String> words = new ArrayList<>(List.of(Output.launcher(), "sim", "measure"));
+    List<String> words = new ArrayList<>(List.of(Launcher.word(), "sim", "measure"));
     words.addAll(named);
     for (OptionSpec option : spec.options()) {
       if (!option.type().equals(boolean.class) && kept.test(option.longestName().substring(2))) {

@@ -148,7 +148,7 @@ record ScenarioPlan(
   public List<String> command(long seed) {
     List<String> words =
         new ArrayList<>(
-            List.of(Output.launcher(), "sim", scenario.word(), "--nodes", String.valueOf(nodes)));
+            List.of(Launcher.word(), "sim", scenario.word(), "--nodes", String.valueOf(nodes)));
     words.addAll(List.of("--seed", String.valueOf(seed)));
     if (faults != null) {
       words.addAll(List.of("--fault-seconds", String.valueOf(faults.toSeconds())));

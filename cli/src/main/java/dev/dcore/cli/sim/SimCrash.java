@@ -1,6 +1,5 @@
 package dev.dcore.cli.sim;
 
-import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.crash.CrashMatrix;
 import dev.dcore.sim.crash.CrashReport;
@@ -179,7 +178,7 @@ record SimCrash(long seed, int runs, boolean matrix) {
   }
 
   private String replay(long failed, boolean points) {
-    return Output.launcher()
+    return Launcher.word()
         + " sim "
         + WORD
         + (points ? "" : " --no-matrix")
