@@ -46,7 +46,9 @@ final class Publishers {
           change(node);
         }
         publish(node, NUMBER, number(node));
-        publish(node, CLOCK, (double) simulation.queue().nowNanos());
+        if (hasStarted(node)) {
+          publish(node, CLOCK, (double) simulation.queue().nowNanos());
+        }
         publish(node, LOAD, load(node));
       }
     }
@@ -68,6 +70,11 @@ final class Publishers {
       Tag zone = new Tag(Zone.TAG, "z" + draw.below(ZONES));
       node.command(new Command.SetMetadata(new Metadata(List.of(zone))));
     }
+  }
+
+  /// A node that is still reading its identity puts questions off, so its sample would be late too.
+  private static boolean hasStarted(SimProcess node) {
+    return node.prompt() && !node.members().isEmpty();
   }
 
   /// A node that is busy or paused would get the sample late, and take it for a fresh one.
