@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,6 +35,7 @@ public final class Faults extends Timeline {
 
   private final FaultSchedule schedule;
   private final FaultChoice allowed;
+  private final boolean crashesAtBuggifyPoints;
   private final Map<String, Choice> streams = new TreeMap<>();
 
   /// The faults that have no [FaultKind], by name, in the order of the report.
@@ -49,12 +51,21 @@ public final class Faults extends Timeline {
   /// @param period the number of earlier periods in this simulation
   /// @param plan gives the period, and the faults of [Nemesis#RANDOM]
   /// @param allowed restricts [#inject] and [#isolate]
+  /// @param excluded the kinds that the protocol does not claim to survive
   /// @hidden
   @Internal
-  public Faults(Simulation simulation, int period, FaultPlan plan, FaultChoice allowed) {
+  public Faults(
+      Simulation simulation,
+      int period,
+      FaultPlan plan,
+      FaultChoice allowed,
+      Collection<FaultKind> excluded) {
     super(simulation, period, plan.beginNanos(), plan.endNanos());
     this.schedule = new FaultSchedule(simulation, plan, draws("chaos"));
     this.allowed = allowed;
+    this.crashesAtBuggifyPoints =
+        isAllowed(FaultKind.CRASH)
+            && (allowed.kinds().contains(FaultKind.CRASH) || !excluded.contains(FaultKind.CRASH));
     this.injections = choices("injection").choice("happens");
   }
 
@@ -65,7 +76,7 @@ public final class Faults extends Timeline {
   @Internal
   public static Faults of(Simulation simulation, FaultPlan plan, boolean swarm) {
     FaultPlan drawn = swarm ? plan.swarm(simulation.choices("chaos").of("swarm")) : plan;
-    return new Faults(simulation, 0, drawn, FaultChoice.DRAWN);
+    return new Faults(simulation, 0, drawn, FaultChoice.DRAWN, List.of());
   }
 
   /// Divides the period into slots, and runs an action at the start of some of them.
@@ -146,15 +157,19 @@ public final class Faults extends Timeline {
     if (duration.isNegative()) {
       throw new IllegalArgumentException("the duration of a fault must not be negative");
     }
-    if (allowed.strength() != FaultChoice.Strength.NONE
-        && (allowed.kinds().isEmpty() || allowed.kinds().contains(kind))) {
+    if (isAllowed(kind)) {
       after(Duration.ZERO, fault);
     }
   }
 
+  private boolean isAllowed(FaultKind kind) {
+    return allowed.strength() != FaultChoice.Strength.NONE
+        && (allowed.kinds().isEmpty() || allowed.kinds().contains(kind));
+  }
+
   void injectRandomly() {
     if (beginNanos < endNanos) {
-      simulation.log().allowCrashes(true); // at buggify points
+      simulation.log().allowCrashes(crashesAtBuggifyPoints);
       schedule.arm();
     }
   }

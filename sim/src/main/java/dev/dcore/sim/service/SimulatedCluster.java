@@ -287,7 +287,7 @@ public final class SimulatedCluster {
         machine == null ? FaultPlan.over(now, end).returning() : FaultPlan.ofConsensus(now, end);
     Choices draws = simulation.choices("chaos").of("swarm");
     FaultPlan plan = trial.faults().plan(usual, excluded, draws);
-    Faults faults = new Faults(simulation, schedules.size(), plan, trial.faults());
+    Faults faults = new Faults(simulation, schedules.size(), plan, trial.faults(), excluded);
     schedules.add(faults.schedule());
 
     List<String> violations =

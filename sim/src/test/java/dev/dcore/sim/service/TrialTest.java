@@ -1,6 +1,7 @@
 package dev.dcore.sim.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class TrialTest {
@@ -43,6 +45,26 @@ class TrialTest {
             .toArray(FaultKind[]::new);
 
     assertEquals(Set.of(FaultKind.LOSS), faults(all, others));
+  }
+
+  @Test
+  void aBuggifyPointCrashesOnlyAProtocolThatClaimsToSurviveIt() {
+    long seed =
+        LongStream.rangeClosed(1, 1_000)
+            .filter(each -> crashesAtAPoint(each, FaultChoice.DRAWN))
+            .findFirst()
+            .orElseThrow();
+
+    assertFalse(crashesAtAPoint(seed, FaultChoice.DRAWN, FaultKind.CRASH));
+    assertFalse(crashesAtAPoint(seed, new FaultChoice(List.of(FaultKind.LOSS), Strength.LIGHT)));
+    assertFalse(crashesAtAPoint(seed, new FaultChoice(List.of(), Strength.NONE)));
+  }
+
+  private static boolean crashesAtAPoint(long seed, FaultChoice choice, FaultKind... without) {
+    SimulatedCluster cluster = new Trial(seed, 3, choice, _ -> {}).start(Greetings::new);
+    cluster.withoutFaults(without);
+    cluster.runWithFaults(LONG);
+    return cluster.simulation().log().buggified().getOrDefault("crash-between-effects", 0) > 0;
   }
 
   @Test
