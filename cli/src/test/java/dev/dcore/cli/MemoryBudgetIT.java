@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.cluster.FreePorts;
+import dev.dcore.kernel.memory.MemoryBudget;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +40,11 @@ class MemoryBudgetIT {
   private Dcore.Running agent;
 
   @AfterEach
-  void stop() throws InterruptedException {
+  void stop() throws Exception {
+    // A test sees only a closed connection.
+    if (agent.process().waitFor(Duration.ofMillis(300))) {
+      System.out.println("the agent has exited: " + agent.said());
+    }
     agent.process().destroyForcibly().waitFor();
   }
 
@@ -60,6 +66,18 @@ class MemoryBudgetIT {
   void everyBudgetHoldsEverythingAtItsLimit(int mebibytes, int valueBytes, String state)
       throws Exception {
     fillEverything(mebibytes, valueBytes, state);
+  }
+
+  @Test
+  void clientsLeaveRoomForALargeDeletionOnDisk() throws Exception {
+    try (FullAgent full = start(256, LARGE_BYTES, "rocksdb")) {
+      assertSays("watch", full.fillHttpWatches());
+
+      MemoryBudget budget = MemoryBudget.ofProcess(256 << 20, true);
+      double held = full.metric("dcore_memory_held_bytes.*watches");
+      double free = budget.stateBytes() + budget.clientBytes() - held;
+      assertTrue(free >= MemoryBudget.REPLACED_BYTES, "the watches hold " + held);
+    }
   }
 
   /// Release 0.3 held 55 MiB and a history of 32 MiB with this budget.

@@ -18,6 +18,7 @@ import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.memory.MemoryBudget;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.node.NodeRuntime;
 import dev.dcore.kernel.persistence.DiskEvent;
@@ -450,8 +451,9 @@ public final class NodeLoop implements AutoCloseable {
     turnEnds = false;
     take(new RuntimeInput.TurnEnded());
     options.outlet().flush();
-    if (!stopped && options.state().inMemory()) {
-      storeSize.set(runtime.storeBytes());
+    if (!stopped) {
+      storeSize.set(
+          options.state().inMemory() ? runtime.storeBytes() : MemoryBudget.REPLACED_BYTES);
     }
   }
 

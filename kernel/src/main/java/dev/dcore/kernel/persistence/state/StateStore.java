@@ -3,6 +3,7 @@ package dev.dcore.kernel.persistence.state;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.memory.MemoryBudget;
 import dev.dcore.kernel.persistence.state.DueKeys.Due;
 import dev.dcore.kernel.persistence.state.RecentVersions.Replaced;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class StateStore {
   static final long REPLACED_BYTES_MAX = 16L << 20;
 
   /// The same limit for a state with a [JournalSummary]: the size of the smallest default history.
-  private static final long SUMMARIZED_REPLACED_BYTES_MAX = 32L << 20;
+  private static final long SUMMARIZED_REPLACED_BYTES_MAX = MemoryBudget.REPLACED_BYTES;
 
   private final OrderedBytes bytes;
 
