@@ -10,6 +10,7 @@ import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserChangePasswordRequest;
 import io.etcd.jetcd.api.AuthUserDeleteRequest;
+import io.etcd.jetcd.api.AuthUserGetRequest;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
@@ -63,7 +64,7 @@ final class UsersComparison {
       }
       String user = draw.oneIn(30) ? null : caller(draw.of(DrawnAccounts.USERS));
       if (draw.oneIn(5)) {
-        call(draw.oneIn(2) ? caller(ROOT) : user, accounts.call());
+        callAuth(draw.oneIn(2) ? caller(ROOT) : user, accounts.call());
       } else if (user != null && draw.oneIn(20)) {
         comparison.compareCreation(user, watch());
       } else {
@@ -74,6 +75,14 @@ final class UsersComparison {
     for (int call = 0; call < ROUND_CALLS / 20; call++) {
       Message request = accounts.call();
       call(null, request instanceof AuthEnableRequest ? draw.call() : request);
+    }
+  }
+
+  /// etcd takes a client without a user for the user with the empty name, who may look itself up.
+  /// Both refuse that call, but for different reasons.
+  private void callAuth(@Nullable String user, Message request) {
+    if (user != null || !request.equals(AuthUserGetRequest.getDefaultInstance())) {
+      call(user, request);
     }
   }
 
