@@ -274,6 +274,15 @@ public final class RandomTypes {
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
+  /// A set can hold two `ArrayDeque`s with the same items, since they are compared by identity. As
+  /// `Deque`s they are read back equal, so that set is refused. Arrays stay distinct.
+  private List<Object> distinctItems(Drawn item) {
+    Set<String> seen = new HashSet<>();
+    List<Object> items = items(item, true);
+    items.removeIf(each -> !item.source.endsWith("[]") && !seen.add(describe(each)));
+    return items;
+  }
+
   private Drawn collection(Drawn item) {
     return oneOf(
         around("List<%s>", item, true, () -> items(item, true)),
@@ -283,9 +292,9 @@ public final class RandomTypes {
         around("Deque<%s>", item, true, () -> new ArrayDeque<>(items(item, false))),
         around("ArrayDeque<%s>", item, true, () -> new ArrayDeque<>(items(item, false))),
         around("Vector<%s>", item, true, () -> new Vector<>(items(item, true))),
-        around("Set<%s>", item, true, () -> new LinkedHashSet<>(items(item, true))),
-        around("HashSet<%s>", item, true, () -> new HashSet<>(items(item, true))),
-        around("SequencedSet<%s>", item, true, () -> new LinkedHashSet<>(items(item, true))),
+        around("Set<%s>", item, true, () -> new LinkedHashSet<>(distinctItems(item))),
+        around("HashSet<%s>", item, true, () -> new HashSet<>(distinctItems(item))),
+        around("SequencedSet<%s>", item, true, () -> new LinkedHashSet<>(distinctItems(item))),
         new Drawn("Dot[]", true, () -> new Dot[] {new Dot(1), null}));
   }
 
@@ -390,6 +399,7 @@ public final class RandomTypes {
       case Enum<?> constant -> constant.name();
       case Locale locale -> locale.equals(Locale.ROOT) ? "" : locale.toLanguageTag();
       case Date date -> describe(date);
+      case Object array when array.getClass().isArray() -> describeJson(array);
       case null, default -> String.valueOf(scalar);
     };
   }
