@@ -438,6 +438,7 @@ public final class SimProcess {
   }
 
   /// Whether it takes an input at once: it runs, does not stand still, and has nothing else to do.
+  /// If it is still starting, it takes a question but answers it later.
   ///
   /// @hidden
   @Internal

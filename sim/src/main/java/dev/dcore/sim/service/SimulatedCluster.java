@@ -437,7 +437,7 @@ public final class SimulatedCluster {
         subject.ask(node.index(), question, keep);
       }
     }
-    return answers;
+    return new LinkedHashMap<>(answers); // Late answers must not reach the caller's map.
   }
 
   /// Returns the services of this class on all running nodes that would answer immediately, in the
@@ -473,7 +473,7 @@ public final class SimulatedCluster {
             }
           });
     }
-    return answers;
+    return new LinkedHashMap<>(answers);
   }
 
   private List<SimProcess> prompt() {

@@ -45,6 +45,11 @@ class AggregateScenarioTest {
   }
 
   @Test
+  void aNodeThatStartsSlowlyIsNotBlamedForAnOldSample() {
+    assertEquals(List.of(), run(26, 2, true).violations());
+  }
+
+  @Test
   void onePublisherWakesAllAndTheClusterIsSilentWithoutOne() {
     Simulation cluster = start(12);
     SimProcess publisher = cluster.processes().getLast();
