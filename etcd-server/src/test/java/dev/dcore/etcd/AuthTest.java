@@ -164,6 +164,7 @@ class AuthTest {
     }
     assertEquals(DENIED, outcome(shop, "KV/Range", putOf("shop/", utf8("shop1"))));
     assertEquals("OK ", outcome(shop, "Auth/UserGet", putOf("shop", utf8(""))));
+    assertEquals(NO_USER, second.outcome("etcdserverpb.Auth/UserGet", NONE));
     assertTrue(outcome(root, "Maintenance/Snapshot", NONE).contains("--etcd-snapshot-client"));
   }
 

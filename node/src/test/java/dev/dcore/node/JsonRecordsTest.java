@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZonedDateTime;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -295,6 +296,11 @@ class JsonRecordsTest {
     assertEquals(
         "it could not be read back as Opened: open is an object, which is not a valid Open",
         refusal(new Opened(new Dot(1))));
+    record Lines(Set<Deque<Integer>> all) {}
+    Deque<Integer> line = new ArrayDeque<>(List.of(1));
+    assertEquals(
+        "an item of all would be read back as a duplicate, or not at all",
+        refusal(new Lines(Set.of(line, new ArrayDeque<>(line)))));
   }
 
   @Test

@@ -81,7 +81,7 @@ final class UsersComparison {
   /// etcd takes a client without a user for the user with the empty name, who may look itself up.
   /// Both refuse that call, but for different reasons.
   private void callAuth(@Nullable String user, Message request) {
-    if (user != null || !request.equals(AuthUserGetRequest.getDefaultInstance())) {
+    if (!enabled || user != null || !request.equals(AuthUserGetRequest.getDefaultInstance())) {
       call(user, request);
     }
   }
