@@ -76,7 +76,7 @@ class MemoryBudgetIT {
       MemoryBudget budget = MemoryBudget.ofProcess(256 << 20, true);
       double held = full.metric("dcore_memory_held_bytes.*watches");
       double free = budget.stateBytes() + budget.clientBytes() - held;
-      assertTrue(free >= MemoryBudget.REPLACED_BYTES, "the watches hold " + held);
+      assertTrue(free >= MemoryBudget.HISTORY_PER_COMMAND_BYTES_MAX, "the watches hold " + held);
     }
   }
 

@@ -83,7 +83,7 @@ final class LeasedKeys {
   /// about as many members as it now has, so a put costs a constant number of reads on average.
   ///
   /// @param members the directory of its members
-  boolean hasRoom(long lease, Stat members, int more) {
+  boolean admit(long lease, Stat members, int more) {
     int size = members.getNumChildren();
     if (more > 0 && size + more > KEYS_MAX) {
       return false;

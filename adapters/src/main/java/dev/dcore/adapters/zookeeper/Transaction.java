@@ -305,7 +305,7 @@ final class Transaction {
         }
         int more = each.getValue();
         // Pruning reads the whole lease, so it waits for the attempt whose failure is final.
-        if (!leases.keys().hasRoom(lease, members.stat(), more)
+        if (!leases.keys().admit(lease, members.stat(), more)
             && !(fresh && leases.keys().makeRoom(lease, more, call))) {
           return new KvAnswer.Failed(call.seen(), KvFailure.LEASE_FULL, LeasedKeys.KEYS_MAX);
         }

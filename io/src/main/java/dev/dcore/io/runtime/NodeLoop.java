@@ -453,7 +453,9 @@ public final class NodeLoop implements AutoCloseable {
     options.outlet().flush();
     if (!stopped) {
       storeSize.set(
-          options.state().inMemory() ? runtime.storeBytes() : MemoryBudget.REPLACED_BYTES);
+          options.state().inMemory()
+              ? runtime.storeBytes()
+              : MemoryBudget.HISTORY_PER_COMMAND_BYTES_MAX);
     }
   }
 

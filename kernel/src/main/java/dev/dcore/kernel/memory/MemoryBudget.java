@@ -22,9 +22,10 @@ public record MemoryBudget(long heapBytes) {
   /// Below this budget a JVM is lean: it does without the optimizing compiler and the AOT cache.
   public static final long LEAN_PROCESS_BYTES_MAX = 512L << 20;
 
-  /// The most old values that one command adds to the history. A store on disk copies them through
-  /// the heap, so clients cannot borrow this much of its share. It is the same on all replicas.
-  public static final long REPLACED_BYTES = 32L << 20;
+  /// The most that one command adds to the history in old values: the size of the smallest default
+  /// history. A store on disk copies them through the heap, so clients cannot borrow this much of
+  /// its share. It is the same on all replicas.
+  public static final long HISTORY_PER_COMMAND_BYTES_MAX = 32L << 20;
 
   private static final long MIB = 1 << 20;
 

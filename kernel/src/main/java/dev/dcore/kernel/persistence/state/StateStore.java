@@ -39,11 +39,9 @@ public final class StateStore {
   static final int BACKLOG_PER_BATCH = 256;
 
   /// The total size of the replaced versions that one batch of a [#late] store retains. A disk
-  /// backend copies each into memory, and one batch may delete more than fits there.
+  /// backend copies each into memory, and one batch may delete more than fits there. A state with a
+  /// [JournalSummary] has the limit [MemoryBudget#HISTORY_PER_COMMAND_BYTES_MAX] instead.
   static final long REPLACED_BYTES_MAX = 16L << 20;
-
-  /// The same limit for a state with a [JournalSummary]: the size of the smallest default history.
-  private static final long SUMMARIZED_REPLACED_BYTES_MAX = MemoryBudget.REPLACED_BYTES;
 
   private final OrderedBytes bytes;
 
@@ -400,7 +398,9 @@ public final class StateStore {
       this.horizon = Math.max(meta.horizon(), batch.horizon());
       this.backlogMax = BACKLOG_PER_BATCH + 2 * batch.changes().size();
       this.replacedBytesMax =
-          Math.max(replacedBytesLimit, summary.meta().exists() ? SUMMARIZED_REPLACED_BYTES_MAX : 0);
+          Math.max(
+              replacedBytesLimit,
+              summary.meta().exists() ? MemoryBudget.HISTORY_PER_COMMAND_BYTES_MAX : 0);
       this.keys = meta.keys();
       this.keyAndValueBytes = meta.bytes();
     }
