@@ -41,7 +41,7 @@ for /f %%f in ('%%_ask%%') do call set "_flags=%%_flags%% %%f"
 endlocal & set "_flags=%_flags%"
 
 :run
-"%_java%" "@%_lib%\jvm-always.flags" "@%_lib%\jvm-%_kind%.flags" %_flags% "-Ddcore.home=%_root%" -Ddcore.launcher=dcore %DCORE_JVM_FLAGS% -cp "%_lib%\*" dev.dcore.cli.Main %*
+"%_java%" "@%_lib%\jvm-always.flags" "@%_lib%\jvm-%_kind%.flags" %_flags% "-Ddcore.home=%_root%" "-Ddcore.launcher=%~0" %DCORE_JVM_FLAGS% -cp "%_lib%\*" dev.dcore.cli.Main %*
 exit /b %errorlevel%
 
 rem Clears _java unless it is new enough. It prints a line such as `openjdk 25.0.1+8` without a JVM.
