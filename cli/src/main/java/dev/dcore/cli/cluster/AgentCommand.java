@@ -294,7 +294,7 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--app",
       paramLabel = "FILE",
       description = {
-        "Runs an application from a JAR or a directory of Java sources; repeatable.",
+        "Runs an application from a JAR, a Java file or a source directory; repeatable.",
         "The agent runs a copy, so a rebuild takes effect only when the agent restarts."
       })
   private List<Path> applications = List.of();

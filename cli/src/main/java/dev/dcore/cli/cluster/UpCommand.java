@@ -124,7 +124,7 @@ public final class UpCommand extends AskingCommand {
       names = "--app",
       paramLabel = "FILE",
       description = {
-        "Runs an application on every agent, from a JAR or a directory of Java sources; "
+        "Runs an application on every agent, from a JAR, a Java file or a source directory; "
             + "repeatable. `none` stops all applications (default: the previous setting, "
             + "initially none).",
         "Agents that run different applications are restarted one at a time."
