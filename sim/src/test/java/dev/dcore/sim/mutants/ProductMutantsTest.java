@@ -86,7 +86,7 @@ class ProductMutantsTest extends SoakedMutantsTest {
               NODE + "queue/HandlerWorker.java",
               "handling.interrupt();",
               "",
-              811),
+              13),
           new Mutant(
               "lets-new-writes-overtake-those-at-a-lost-leader",
               KERNEL + "store/Client.java",
@@ -98,7 +98,7 @@ class ProductMutantsTest extends SoakedMutantsTest {
               NODE + "queue/Attempts.java",
               "open.computeIfPresent(receipt, (_, calls) -> calls + 1);",
               "open.remove(receipt);",
-              60),
+              552),
           new Mutant(
               "takes-a-refused-renewal-for-a-timeout",
               NODE + "store/RenewedLeases.java",
