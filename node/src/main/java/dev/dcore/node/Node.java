@@ -308,7 +308,7 @@ public abstract class Node implements Dcore {
   public abstract String phaseDetail();
 
   /// Returns a snapshot of the member list, with this node first. A stopped node returns the last
-  /// snapshot that was requested.
+  /// snapshot that was requested, or an empty list if none was.
   ///
   /// @throws IllegalStateException if the node is running but unresponsive or overloaded
   ///   ([TooManyRequests]), because a stale list could be mistaken for a current one

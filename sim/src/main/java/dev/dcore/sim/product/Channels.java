@@ -2,6 +2,7 @@ package dev.dcore.sim.product;
 
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationRun;
 import dev.dcore.node.Dcore;
@@ -71,6 +72,10 @@ final class Channels implements FeatureWorkload {
   private boolean send(Load load, ReliableChannel channel)
       throws DcoreException, InterruptedException {
     var members = load.node().members();
+    if (members.isEmpty()) {
+      check(load.node().phase() != Phase.UP, "%s is up without members", load.incarnation);
+      return false;
+    }
     String to = load.oneOf(members).name();
     int index = sent.size();
     Write write = new Write("letter " + index + " from " + load.incarnation + " to " + to);
