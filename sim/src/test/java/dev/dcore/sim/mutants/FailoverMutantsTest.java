@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class FailoverMutantsTest {
-  private static final int SEEDS = Soak.size("dcore.failover.seeds", 5, 500);
+  /// `soak` multiplies this by ten, as it does for every test that chooses its seeds.
+  private static final int SEEDS = Soak.size("dcore.failover.seeds", 5, 50);
 
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
   private static final String ELECTION = KERNEL + "consensus/Election.java";

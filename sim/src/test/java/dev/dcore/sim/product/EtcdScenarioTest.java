@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.Campaign;
 import dev.dcore.sim.product.ProductScenario.Settings;
 import dev.dcore.sim.runtime.RunChoices;
@@ -37,10 +36,7 @@ class EtcdScenarioTest {
   @Tag("soak-only")
   void swarmsOfProceduresAndFaultsPass() {
     new Campaign()
-        .scenario(
-            Soak.size("dcore.etcdSeeds", 2, 100),
-            "./dcore sim etcd --swarm --seed ",
-            seed -> run(Settings.swarm(seed, 3)))
+        .scenario(10, "./dcore sim etcd --swarm --seed ", seed -> run(Settings.swarm(seed, 3)))
         .assertEveryFaultHappened();
   }
 }

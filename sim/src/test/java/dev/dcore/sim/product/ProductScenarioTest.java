@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.Campaign;
 import dev.dcore.sim.product.ProductScenario.Settings;
 import dev.dcore.sim.runtime.Observer;
@@ -23,8 +22,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("soak")
 class ProductScenarioTest {
-  private static ScenarioResult run(Settings settings) {
-    return new ProductScenario(settings, RunChoices.plain()).withPreemption().run();
+  private static ProductScenario swarm(long seed) {
+    return new ProductScenario(Settings.swarm(seed, 3), RunChoices.plain()).withPreemption();
   }
 
   @Test
@@ -56,10 +55,8 @@ class ProductScenarioTest {
   @Tag("soak-only")
   void swarmsOfWorkloadsProceduresAndFaultsPass() {
     new Campaign()
-        .scenario(
-            Soak.size("dcore.clusterSeeds", 2, 100),
-            "./dcore sim cluster --swarm --seed ",
-            seed -> run(Settings.swarm(seed, 3)))
+        .scenario(10, "./dcore sim cluster --swarm --seed ", seed -> swarm(seed).run())
+        .run(2, Campaign.replayOf(getClass()), seed -> FullDisks.run(swarm(seed)))
         .assertEveryFaultHappened();
   }
 }

@@ -1,0 +1,59 @@
+package dev.dcore.sim.product;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.persistence.DiskFault;
+import dev.dcore.sim.persistence.SimDisk;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.Faults;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Leaves no byte free on any disk while another random fault lasts. The random fault of a full
+/// disk seldom refuses a write of whole nodes: their logs are preallocated, and their other files
+/// are small.
+final class FullDisks implements Observer {
+  private static final List<String> RANDOM =
+      Stream.of(FaultKind.values()).map(Faults::label).toList();
+
+  private final Simulation simulation;
+
+  private FullDisks(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  /// Runs the scenario, which must pass, and returns how many writes were refused.
+  static Map<String, Integer> run(ProductScenario scenario) {
+    List<Simulation> ran = new ArrayList<>();
+    ScenarioResult result =
+        scenario.run(
+            simulation -> {
+              ran.add(simulation);
+              simulation.observe(Observer.both(simulation.observer(), new FullDisks(simulation)));
+            });
+    assertEquals(List.of(), result.violations());
+    long refused = disks(ran.getFirst()).mapToLong(it -> it.counts().of(DiskFault.FULL)).sum();
+    return Map.of(Faults.label(FaultKind.DISK_FULL), Math.toIntExact(refused));
+  }
+
+  @Override
+  public void struck(Fault fault) {
+    if (RANDOM.contains(fault.kind().replace(' ', '_'))) {
+      disks(simulation).forEach(disk -> disk.leave(0));
+      simulation
+          .queue()
+          .in(fault.nanos(), () -> disks(simulation).forEach(it -> it.capacity(Long.MAX_VALUE)));
+    }
+  }
+
+  private static Stream<SimDisk> disks(Simulation simulation) {
+    return simulation.processes().stream().map(SimProcess::disk);
+  }
+}
