@@ -54,6 +54,11 @@ class CrdtScenarioTest {
   }
 
   @Test
+  void aMovedDirectoryIsFoundAlthoughItsOriginalHadTheSameBootNumber() {
+    assertEquals(List.of(), run(736_577_860, 5, true).violations());
+  }
+
+  @Test
   void aSeedIsOneRun() {
     String first = run(1, 3, false).traceHash();
     assertEquals(first, run(1, 3, false).traceHash());

@@ -235,6 +235,10 @@ final class View {
       }
       if (MemberIndex.rank(claim.incarnation(), entry.state()) > self.rank()) {
         refute(step, claim.incarnation(), entry.accuser());
+      } else if (own != null && claim.incarnation() == self.claim().incarnation()) {
+        // A copy of this directory has had the same boot number. Members that hold its claim would
+        // keep it for good, and their indirect probes would still reach this node.
+        refute(step, claim.incarnation(), NodeId.NONE);
       }
       return null;
     }

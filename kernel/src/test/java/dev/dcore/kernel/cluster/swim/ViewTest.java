@@ -90,6 +90,21 @@ class ViewTest {
     assertEquals(List.of(refutation), view.rumors().take(1_000, view.size(), null).claims());
   }
 
+  @Test
+  void theClaimOfACopyWithTheSameBootNumberIsRefutedOnce() {
+    Profile elsewhere = new Profile("copy", new Address("copy", 1), Metadata.EMPTY);
+    Claim ofCopy = Claims.claim(view.self().id(), FIRST, false, elsewhere);
+    view.onClaim(step, view.self().claim());
+    assertEquals(FIRST, view.self().claim().incarnation());
+
+    view.onClaim(step, ofCopy);
+    view.onClaim(step, ofCopy);
+
+    assertEquals(FIRST + 1, view.self().claim().incarnation());
+    assertEquals(
+        List.of(view.self().claim()), view.rumors().take(1_000, view.size(), null).claims());
+  }
+
   /// Its owner would not refute it.
   @Test
   void aBootNumberThatLeapsTooFarIsNotBelieved() {
