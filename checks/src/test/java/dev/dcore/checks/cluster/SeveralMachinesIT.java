@@ -3,6 +3,7 @@ package dev.dcore.checks.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.testbed.cluster.Namespace;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("soak")
 @Tag("turn-8")
+@Needs("unshare")
 class SeveralMachinesIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final Pattern BLOCK = Pattern.compile("```sh hosts\n(.*?)```", Pattern.DOTALL);
