@@ -10,7 +10,6 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.Metadata;
-import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.sim.junit.Seeds;
@@ -20,24 +19,21 @@ import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
-/// A machine is cloned, and both nodes have one identity: the one that is up stays, and the other
-/// stops and says why.
+/// A machine is cloned, so two nodes have one identity. If the original is up, the copy stops and
+/// says why; if not, the copy takes its place.
 final class CopiedDirectoryPropertyTest {
 
   /// What the nodes of one run said.
   private static final class Heard implements Observer {
     private final List<String> failed = new ArrayList<>();
-    private List<Member> members = List.of();
 
     @Override
     public void delivered(SimProcess process, Delivery delivery) {
       if (delivery instanceof Delivery.Failed(String reason)) {
         failed.add(process.address() + " " + reason);
-      }
-      if (delivery instanceof Delivery.Members answer) {
-        members = answer.members();
       }
     }
   }
@@ -73,19 +69,56 @@ final class CopiedDirectoryPropertyTest {
     assertTrue(
         heard.failed.getFirst().contains(original.address().toString()), heard.failed::toString);
     assertEquals(Phase.UP, original.phase());
-    for (SimProcess observer : List.of(original, second, third)) {
-      observer.command(new Command.ListMembers(0));
+    assertAllSee(original, second, third);
+    assertFalse(copy.running() && copy.phase() == Phase.UP);
+  }
+
+  /// The original and its copy each boot once more, and so claim an equal incarnation. Only n3
+  /// hears the original, and only n2 hears the copy, before any of them suspects another.
+  @Seeds(60)
+  void aCopyReplacesItsDeadOriginalEverywhere(long seed) {
+    Simulation simulation = new Simulation(seed, RunChoices.plain(), false);
+    SimProcess original = simulation.add("dcore", "n1", List.of("n3"));
+    SimProcess second = simulation.add("dcore", "n2", List.of("n3"));
+    SimProcess third = simulation.add("dcore", "n3", List.of("n2"));
+    SimProcess copy = simulation.add(copy(List.of("n2")));
+    List.of(original, second, third).forEach(SimProcess::start);
+    simulation.runFor(Duration.ofSeconds(15).toNanos());
+    copy.disk().load(original.disk().image());
+    BitSet side = new BitSet();
+    side.set(second.index());
+    side.set(copy.index());
+    simulation.network().split(side);
+
+    original.losePower();
+    original.start();
+    copy.start();
+    simulation.runFor(Duration.ofMillis(100).toNanos());
+    assertEquals(copy.address(), n1At(second).address());
+    assertEquals(original.address(), n1At(third).address());
+    assertEquals(n1At(second).incarnation(), n1At(third).incarnation());
+    original.losePower();
+    simulation.network().rejoin(side);
+    simulation.runFor(Duration.ofSeconds(20).toNanos());
+
+    assertEquals(Phase.UP, copy.phase());
+    assertAllSee(copy, second, third);
+  }
+
+  private static Member n1At(SimProcess observer) {
+    return observer.members().stream().filter(it -> it.name().equals("n1")).findAny().orElseThrow();
+  }
+
+  private static void assertAllSee(SimProcess n1, SimProcess n2, SimProcess n3) {
+    for (SimProcess observer : List.of(n1, n2, n3)) {
       assertEquals(
           List.of(
-              "n1 alive " + original.address(),
-              "n2 alive " + second.address(),
-              "n3 alive " + third.address()),
-          heard.members.stream()
+              "n1 alive " + n1.address(), "n2 alive " + n2.address(), "n3 alive " + n3.address()),
+          observer.members().stream()
               .map(each -> each.name() + " " + each.state().label() + " " + each.address())
               .sorted()
               .toList());
     }
-    assertFalse(copy.running() && copy.phase() == Phase.UP);
   }
 
   private static NodeConfig copy(List<String> seeds) {

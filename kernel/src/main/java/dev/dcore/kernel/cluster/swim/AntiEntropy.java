@@ -267,11 +267,7 @@ final class AntiEntropy {
     }
     MemberTable table = view.table();
     int before = table.slot(sender);
-    boolean elsewhere =
-        before != MemberTable.NONE
-            && table.participates(before)
-            && !table.address(before).equals(joiner.profile().address());
-    SwimMessage.StateEntry other = elsewhere ? table.stateEntry(before) : null;
+    SwimMessage.StateEntry other = mayBeOfCopy(before, joiner) ? table.stateEntry(before) : null;
     SwimMessage.StateEntry correction = view.onClaim(step, join.claim());
     if (sender.equals(self.id())) {
       return;
@@ -279,7 +275,7 @@ final class AntiEntropy {
     List<SwimMessage.StateEntry> entries = new ArrayList<>();
     entries.add(self.stateEntry());
     if (other != null) {
-      entries.add(other); // A clone may still run at the old address; see IdentityConflicts.
+      entries.add(other);
     }
     if (correction != null) {
       entries.add(correction);
@@ -299,6 +295,19 @@ final class AntiEntropy {
     Address to = joiner.profile().address();
     step.trace(new SwimTrace.ReconciliationSent(to, "welcome", entries.size()));
     step.stream(to, new SwimMessage.Welcome(entries));
+  }
+
+  /// Returns whether the claim in this slot may stem from a copy of the joiner's data directory.
+  /// That copy may still run at its address (see [IdentityConflicts]), or the joiner's claim may
+  /// not supersede it.
+  private boolean mayBeOfCopy(int slot, DecodedClaim joiner) {
+    MemberTable table = view.table();
+    if (slot == MemberTable.NONE || !table.participates(slot)) {
+      return false;
+    }
+    return !table.address(slot).equals(joiner.profile().address())
+        || (table.incarnation(slot) >= joiner.claim().incarnation()
+            && !table.claim(slot).equals(joiner.claim()));
   }
 
   /// Merges a seed's welcome into the view.

@@ -7,6 +7,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The target's and the relay's side of a probe (SWIM section 3.1). It acks pings. As a *relay*, it
@@ -21,6 +22,10 @@ final class PingResponder {
 
   /// The limit of relayed pings in flight, far above normal load. Each expires after two periods.
   private static final int RELAYED_MAX = 4_096;
+
+  /// The shortest interval between two [#echo]es. The address may be spoofed, and members that
+  /// advertise a host name always ping from another one.
+  private static final int ECHO_PERIODS = 10;
 
   /// A ping that this node sent as a relay.
   ///
@@ -39,6 +44,7 @@ final class PingResponder {
   private final Map<Long, Relayed> relayed = new LinkedHashMap<>();
 
   private final BuggifyPoint dropAnswer;
+  private long nextEchoNanos = Long.MIN_VALUE;
 
   PingResponder(
       SwimConfig config, Self self, View view, Pings pings, PeerPaths paths, Choices choices) {
@@ -59,12 +65,26 @@ final class PingResponder {
     }
     boolean own = ping.target() == Pings.shortened(self.id());
     if (own && !dropAnswer.fires()) {
-      // Piggyback rumors only to the member's known address, so a spoofed ping gains little.
-      boolean atKnownAddress =
-          known != MemberTable.NONE && view.table().address(known).equals(from);
-      step.datagram(from, pings.ack(ping.sequence(), atKnownAddress ? known : MemberTable.NONE));
+      // Piggyback gossip only to the member's known address, so a spoofed ping gains little.
+      boolean elsewhere = known != MemberTable.NONE && !view.table().address(known).equals(from);
+      step.datagram(
+          from,
+          elsewhere
+              ? pings.ack(ping.sequence(), echo(step, known))
+              : pings.ack(ping.sequence(), known));
     }
     return own;
+  }
+
+  /// Shows a member that pings from another address which claim this node holds for it. If a copy
+  /// of its data directory made that claim, nothing else prompts a refutation: the digests can be
+  /// equal, and indirect probes succeed.
+  private Rumors echo(Step step, int slot) {
+    if (step.nowNanos() < nextEchoNanos) {
+      return Rumors.NONE;
+    }
+    nextEchoNanos = step.nowNanos() + ECHO_PERIODS * config.probe().periodNanos();
+    return new Rumors(List.of(view.table().claim(slot)), List.of(), List.of());
   }
 
   /// Pings the target at the address in the local table, so that a request cannot direct traffic

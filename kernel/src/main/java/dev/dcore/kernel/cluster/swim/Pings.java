@@ -51,13 +51,12 @@ final class Pings {
   ///
   /// @param slot the receiver's row in the member table, or [MemberTable#NONE]
   SwimMessage.Ack ack(long sequence, int slot) {
+    return ack(sequence, rumors(slot, FIELDS_BYTES_MAX));
+  }
+
+  SwimMessage.Ack ack(long sequence, Rumors rumors) {
     return new SwimMessage.Ack(
-        sequence,
-        0,
-        view.digest(),
-        view.self().stableMark(),
-        rumors(slot, FIELDS_BYTES_MAX),
-        paths.coordinate());
+        sequence, 0, view.digest(), view.self().stableMark(), rumors, paths.coordinate());
   }
 
   /// Builds the ack that a relay forwards.

@@ -236,8 +236,8 @@ final class View {
       if (MemberIndex.rank(claim.incarnation(), entry.state()) > self.rank()) {
         refute(step, claim.incarnation(), entry.accuser());
       } else if (own != null && claim.incarnation() == self.claim().incarnation()) {
-        // A copy of this directory has had the same boot number. Members that hold its claim would
-        // keep it for good, and their indirect probes would still reach this node.
+        // A copy of this data directory made another claim with an equal incarnation. Neither
+        // supersedes the other, so members that hold that one would keep a stale address.
         refute(step, claim.incarnation(), NodeId.NONE);
       }
       return null;
