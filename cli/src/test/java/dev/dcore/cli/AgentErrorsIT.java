@@ -7,6 +7,7 @@ import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.node.Node;
 import dev.dcore.node.process.Processes;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -68,20 +69,24 @@ class AgentErrorsIT {
   }
 
   @Test
-  void upRepeatsWhatAnAgentSaidAndLeavesTheOthers() throws Exception {
+  void upSaysWhyAnAgentDidNotStartAndLeavesTheOthers() throws Exception {
     Dcore dcore = new Dcore(directory);
+    int dns = Dns.freePorts(2);
     ClusterPlan.make(directory, new ClusterPlan.Request(2, null, "gossip", null, true, List.of()))
         .cluster()
+        .withDns(dns)
         .write(directory.resolve(".dcore"));
     RecordedNode second = dcore.cluster().nodes().getLast();
     int port = Integer.parseInt(second.address().substring(second.address().indexOf(':') + 1));
 
+    try (DatagramSocket _ = new DatagramSocket(dns + 1, loopback())) {
+      dcore.run("up", "--detach").says(1, "choose another with --dns");
+    }
     try (ServerSocket _ = new ServerSocket(port, 1, loopback())) {
       Dcore.Ended failed = dcore.run("up", "--detach");
 
       assertEquals(1, failed.exitCode(), failed::err);
-      assertTrue(failed.err().contains("n2 did not start: "), failed::err);
-      assertTrue(failed.err().contains(Integer.toString(port)), failed::err);
+      assertTrue(failed.err().contains("n2 did not start: its port " + port), failed::err);
       assertTrue(failed.err().contains("dcore down"), failed::err);
     }
     assertEquals(

@@ -2,8 +2,8 @@ package dev.dcore.cli;
 
 import dev.dcore.cli.cluster.FreePorts;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
 import javax.naming.directory.Attribute;
@@ -14,13 +14,13 @@ import javax.naming.directory.InitialDirContext;
 final class Dns {
   private Dns() {}
 
-  /// Returns the first of several consecutive free ports.
+  /// Returns the first of several consecutive ports, all free and reserved.
   static int freePorts(int count) throws Exception {
-    int dns;
+    List<Integer> ports;
     do {
-      dns = FreePorts.find(1, Set.of()).getFirst();
-    } while (!IntStream.range(dns, dns + count).allMatch(FreePorts::isFree));
-    return dns;
+      ports = FreePorts.find(count, Set.of());
+    } while (ports.getLast() - ports.getFirst() != count - 1);
+    return ports.getFirst();
   }
 
   /// The number of SRV records at this DNS port; -1 while it does not know the name.

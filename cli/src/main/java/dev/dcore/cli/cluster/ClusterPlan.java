@@ -8,10 +8,9 @@ import dev.dcore.kernel.persistence.log.LogConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -307,27 +306,8 @@ public record ClusterPlan(
   }
 
   private static void addNodes(List<RecordedNode> nodes, int count) throws CommandFailed {
-    int fresh = count - nodes.size();
-    if (fresh <= 0) {
-      return;
-    }
-    Set<Integer> promised = new HashSet<>();
-    for (RecordedNode node : nodes) {
-      promised.add(port(node.address()));
-      promised.add(port(node.admin()));
-    }
-    List<Integer> ports = FreePorts.find(2 * fresh, promised);
-    for (int i = 0; i < fresh; i++) {
-      nodes.add(
-          new RecordedNode(
-              "n" + (nodes.size() + 1),
-              FreePorts.HOST + ":" + ports.get(i),
-              FreePorts.HOST + ":" + ports.get(fresh + i),
-              null));
-    }
-  }
-
-  private static int port(String hostPort) {
-    return Integer.parseInt(hostPort.substring(hostPort.lastIndexOf(':') + 1));
+    List<String> names =
+        IntStream.rangeClosed(nodes.size() + 1, count).mapToObj(number -> "n" + number).toList();
+    nodes.addAll(AgentPorts.choose(names, AgentPorts.of(nodes)));
   }
 }

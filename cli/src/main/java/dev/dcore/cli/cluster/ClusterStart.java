@@ -37,6 +37,8 @@ final class ClusterStart {
   /// join one that is there already.
   private static final int STARTING_MAX = 8;
 
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+
   private static final Duration POLL = Duration.ofMillis(25);
 
   /// It waits this many times as long as the last look at the agents took: to look at dozens takes
@@ -69,16 +71,21 @@ final class ClusterStart {
   /// @throws CommandFailed when one of them ends or they do not see each other in time: the others
   ///   go on, unless this was interrupted
   ClusterFile start(List<RecordedNode> missing) throws CommandFailed, InterruptedException {
+    return start(missing, List.of());
+  }
+
+  /// @param added those of `missing` that start for the first time, whose ports may still change
+  ClusterFile start(List<RecordedNode> missing, List<RecordedNode> added)
+      throws CommandFailed, InterruptedException {
     try {
-      cluster.write(dataDirectory);
-      long deadline =
-          System.nanoTime()
-              + READY_TIMEOUT.plus(READY_TIMEOUT_EACH.multipliedBy(missing.size())).toNanos();
-      for (RecordedNode node : missing) {
-        awaitFewStarting(deadline);
-        startOne(node);
+      try {
+        startAll(missing);
+      } catch (CommandFailed e) {
+        if (gate.isClosed() || !replaceLostPorts(added)) {
+          throw e;
+        }
+        startAll(missing.stream().map(node -> cluster.node(node.name()).orElseThrow()).toList());
       }
-      awaitReady(deadline);
       return cluster;
     } catch (CommandFailed e) {
       if (!gate.isClosed()) {
@@ -88,12 +95,50 @@ final class ClusterStart {
                 + "`dcore down` stops all",
             e);
       }
-      DownCommand.stop(
-          cluster,
-          cluster.nodes().stream().filter(node -> wasStarted(node.name())).toList(),
-          dataDirectory);
+      stopStarted();
       throw e;
     }
+  }
+
+  private void startAll(List<RecordedNode> missing) throws CommandFailed, InterruptedException {
+    cluster.write(dataDirectory);
+    long deadline =
+        System.nanoTime()
+            + READY_TIMEOUT.plus(READY_TIMEOUT_EACH.multipliedBy(missing.size())).toNanos();
+    for (RecordedNode node : missing) {
+      awaitFewStarting(deadline);
+      startOne(node);
+    }
+    awaitReady(deadline);
+  }
+
+  /// Also stops the agents that were started, because their seeds name the lost ports.
+  ///
+  /// @return whether any agent got other ports
+  private boolean replaceLostPorts(List<RecordedNode> added)
+      throws CommandFailed, InterruptedException {
+    if (AgentPorts.lost(cluster, added, dataDirectory).isEmpty()) {
+      return false;
+    }
+    stopStarted();
+    gate.pass(() -> {});
+    // An agent that was still starting may have lost a port too.
+    List<String> lost = AgentPorts.lost(cluster, added, dataDirectory);
+    System.err.println("a new agent's port is in use: starting again with free ports…");
+    cluster = AgentPorts.replace(cluster, lost);
+    return true;
+  }
+
+  private void stopStarted() throws InterruptedException {
+    DownCommand.stop(
+        cluster,
+        cluster.nodes().stream().filter(node -> wasStarted(node.name())).toList(),
+        dataDirectory);
+    // A process holds its ports for a moment after it has let go of its directory.
+    for (Process process : started.values()) {
+      boolean _ = process.waitFor(EXIT_TIMEOUT);
+    }
+    started.clear();
   }
 
   /// Starts one agent, and waits until it listens, whether it sees the others or not.
@@ -236,11 +281,21 @@ final class ClusterStart {
     gate.pass(() -> {});
     for (var each : started.entrySet()) {
       if (!each.getValue().isAlive()) {
-        String why = launcher.lastWords(each.getKey());
+        String why = whyEnded(each.getKey());
         forgetRefusedState(cluster, each.getKey(), dataDirectory);
         throw new CommandFailed("the agent " + each.getKey().name() + " did not start: " + why);
       }
     }
+  }
+
+  /// An agent whose port is in use advises options that `up` does not have.
+  private String whyEnded(RecordedNode node) {
+    String said = launcher.lastWords(node);
+    return AgentPorts.taken(node).stream()
+        .filter(port -> said.contains(port + " is in use"))
+        .map(port -> "its port " + port + " is in use: stop the program that listens there")
+        .findFirst()
+        .orElse(said);
   }
 
   /// An agent that has ended without moving its state would do so at every later start. So the kind

@@ -275,7 +275,8 @@ public final class UpCommand extends AskingCommand {
       throws CommandFailed, InterruptedException {
     System.err.println("starting " + names(plan.missing()) + "…");
     ClusterFile whole = withCoordinator(cluster, dataDirectory);
-    ClusterFile started = new ClusterStart(whole, dataDirectory, gate).start(plan.missing());
+    ClusterFile started =
+        new ClusterStart(whole, dataDirectory, gate).start(plan.missing(), plan.added());
     NewVoters.settle(started, plan, dataDirectory);
     DroppedAgents.forget(started, plan.dropped(), dataDirectory);
     double seconds = (System.nanoTime() - beganNanos) / NANOS_PER_SECOND;

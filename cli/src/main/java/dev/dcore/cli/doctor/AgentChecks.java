@@ -4,15 +4,14 @@ import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.agents.DataDirectory;
+import dev.dcore.cli.cluster.AgentPorts;
 import dev.dcore.cli.cluster.CoordinatorStatus;
-import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.cli.cluster.Readiness;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.chaos.ChaosApi;
@@ -377,18 +376,15 @@ final class AgentChecks {
                   + starter()
                   + (alone ? "" : ", or stop all with `dcore down`")));
     }
-    for (String address : List.of(node.address(), node.admin())) {
-      int port = Address.parse(address).port();
-      if (!FreePorts.isFree(port)) {
-        found.add(
-            Finding.wrong(
-                node.name(),
-                "the port "
-                    + port
-                    + " of "
-                    + node.name()
-                    + " is used by another program: end that, since its members know it there"));
-      }
+    for (int port : AgentPorts.taken(node)) {
+      found.add(
+          Finding.wrong(
+              node.name(),
+              "the port "
+                  + port
+                  + " of "
+                  + node.name()
+                  + " is used by another program: end that, since its members know it there"));
     }
   }
 

@@ -1,0 +1,83 @@
+package dev.dcore.cli.cluster;
+
+import dev.dcore.cli.agents.ClusterFile;
+import dev.dcore.cli.agents.ClusterFile.RecordedNode;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.kernel.transport.Address;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The two ports that `up` chooses for each agent: one for other members, one for the admin API.
+public final class AgentPorts {
+  private AgentPorts() {}
+
+  /// Returns new agents with these names.
+  ///
+  /// @param promised ports that they must not get
+  static List<RecordedNode> choose(List<String> names, Set<Integer> promised) throws CommandFailed {
+    List<Integer> ports = FreePorts.find(2 * names.size(), promised);
+    return IntStream.range(0, names.size())
+        .mapToObj(
+            i ->
+                new RecordedNode(
+                    names.get(i),
+                    FreePorts.HOST + ":" + ports.get(i),
+                    FreePorts.HOST + ":" + ports.get(names.size() + i),
+                    null))
+        .toList();
+  }
+
+  static Set<Integer> of(List<RecordedNode> nodes) {
+    Set<Integer> ports = new HashSet<>();
+    nodes.forEach(node -> of(node).forEach(ports::add));
+    return ports;
+  }
+
+  /// Returns the ports of a stopped agent on which something else listens.
+  public static List<Integer> taken(RecordedNode stopped) {
+    return of(stopped).filter(port -> !FreePorts.isFree(port)).toList();
+  }
+
+  /// Returns the names of those new agents that cannot have their ports. Another program may take a
+  /// port before the agent binds it, and `--dns` or `--etcd` may name it.
+  static List<String> lost(ClusterFile cluster, List<RecordedNode> added, Path dataDirectory) {
+    Set<Integer> named = named(cluster);
+    return added.stream()
+        .map(node -> cluster.node(node.name()).orElseThrow())
+        .filter(
+            node ->
+                of(node).anyMatch(named::contains)
+                    || (node.running(dataDirectory).isEmpty() && !taken(node).isEmpty()))
+        .map(RecordedNode::name)
+        .toList();
+  }
+
+  /// Returns the cluster with other ports for these agents.
+  static ClusterFile replace(ClusterFile cluster, List<String> names) throws CommandFailed {
+    Set<Integer> promised = named(cluster);
+    promised.addAll(of(cluster.nodes()));
+    ClusterFile changed = cluster;
+    for (RecordedNode node : choose(names, promised)) {
+      changed = changed.with(node);
+    }
+    return changed;
+  }
+
+  /// Returns the ports for DNS and etcd's API, which the user has chosen.
+  private static Set<Integer> named(ClusterFile cluster) {
+    Set<Integer> ports = new HashSet<>();
+    for (String name : cluster.names()) {
+      ports.add(cluster.dnsPort(name));
+      ports.add(cluster.etcdPort(name));
+    }
+    return ports;
+  }
+
+  private static Stream<Integer> of(RecordedNode node) {
+    return Stream.of(node.address(), node.admin()).map(each -> Address.parse(each).port());
+  }
+}

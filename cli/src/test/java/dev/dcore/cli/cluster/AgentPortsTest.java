@@ -1,0 +1,28 @@
+package dev.dcore.cli.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.cli.agents.ClusterFile;
+import dev.dcore.kernel.transport.Address;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AgentPortsTest {
+  @Test
+  void aNewAgentYieldsThePortThatWasNamedForDnsOrEtcd(@TempDir Path data) throws Exception {
+    ClusterPlan plan =
+        ClusterPlan.make(data, new ClusterPlan.Request(1, null, "gossip", null, true, List.of()));
+    ClusterFile cluster = plan.cluster();
+    int admin = Address.parse(plan.added().getFirst().admin()).port();
+
+    assertEquals(List.of(), AgentPorts.lost(cluster, plan.added(), data));
+    assertEquals(List.of(), AgentPorts.lost(cluster.withDns(admin), List.of(), data));
+    for (ClusterFile clashing : List.of(cluster.withDns(admin), cluster.withEtcd(admin, true))) {
+      assertEquals(List.of("n1"), AgentPorts.lost(clashing, plan.added(), data));
+      ClusterFile moved = AgentPorts.replace(clashing, List.of("n1"));
+      assertEquals(List.of(), AgentPorts.lost(moved, plan.added(), data));
+    }
+  }
+}
