@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.endpoints.Json;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -26,6 +27,13 @@ public final class Output extends HelpOption {
 
   /// Words that a shell takes as they are.
   private static final Pattern PLAIN = Pattern.compile("[\\w./:=+@%,-]+");
+
+  private static final Pattern PLAIN_IN_CMD = Pattern.compile("[\\w./:+@~\\\\-]+");
+
+  /// What cmd or PowerShell interprets between double quotes. No escape suits both.
+  private static final Pattern ACTIVE_IN_QUOTES = Pattern.compile("[\"%!$`“”„]");
+
+  private static final boolean WINDOWS = File.separatorChar == '\\';
 
   @Option(names = "--json", description = "Prints the output as JSON.")
   private boolean json;
@@ -188,9 +196,33 @@ public final class Output extends HelpOption {
     return value == null || value.toString().isEmpty() ? "-" : value.toString();
   }
 
-  /// A word as an argument for a shell.
+  /// A word as an argument for this system's shell, which is cmd on Windows.
   public static String quoted(String word) {
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    return quoted(word, WINDOWS);
+  }
+
+  static String quoted(String word, boolean windows) {
+    if (!windows) {
+      return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+    // A program reads backslashes before a quote as escapes.
+    return PLAIN_IN_CMD.matcher(word).matches()
+        ? word
+        : '"' + word.replaceFirst("\\\\+\\z", "$0$0") + '"';
+  }
+
+  /// The line below a page that is not the last.
+  ///
+  /// @param last the page's last key or name, which any client may have chosen
+  public static String moreAfter(String last) {
+    return moreAfter(last, WINDOWS);
+  }
+
+  static String moreAfter(String last, boolean windows) {
+    boolean unsafe = windows && ACTIVE_IN_QUOTES.matcher(last).find();
+    return "there are more: continue with --after "
+        + (unsafe ? "and the last one above" : quoted(last, windows))
+        + "\n";
   }
 
   /// A size in the largest unit that it fills, such as `1.5 MiB`.

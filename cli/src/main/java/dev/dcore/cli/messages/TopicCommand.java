@@ -79,9 +79,7 @@ public final class TopicCommand extends CommandGroup {
           rows.add(row(first, each.subscriber(), unread, lost));
         }
       }
-      String last = Output.quoted(topics.getLast().topic());
-      return Output.table(rows)
-          + (listed.more() ? "there are more: continue with --after " + last + "\n" : "");
+      return Output.table(rows) + (listed.more() ? Output.moreAfter(topics.getLast().topic()) : "");
     }
 
     private static List<String> row(List<String> topic, String... subscriber) {

@@ -350,9 +350,7 @@ public final class QueueCommand extends CommandGroup {
                 each.taken() + more,
                 each.dead() + more));
       }
-      String last = Output.quoted(queues.getLast().queue());
-      return Output.table(rows)
-          + (listed.more() ? "there are more: continue with --after " + last + "\n" : "");
+      return Output.table(rows) + (listed.more() ? Output.moreAfter(queues.getLast().queue()) : "");
     }
 
     private static String jobs(List<QueueApi.Listed> jobs, @Nullable String next) {

@@ -348,10 +348,7 @@ public final class KvCommand extends CommandGroup {
       for (KvApi.Item item : keys) {
         rows.add(List.of(key(item.key()), Integer.toString(item.version()), value(item.value())));
       }
-      String more =
-          "there are more: continue with --after "
-              + Output.quoted(key(keys.getLast().key()))
-              + "\n";
+      String more = Output.moreAfter(key(keys.getLast().key()));
       return Output.table(rows) + (listed.more() ? more : "");
     }
   }
