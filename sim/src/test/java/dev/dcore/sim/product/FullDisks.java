@@ -16,14 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Leaves no byte free on any disk while another random fault lasts. The random fault of a full
-/// disk seldom refuses a write of whole nodes: their logs are preallocated, and their other files
-/// are small.
+/// Fills all disks when a random fault begins, and frees them when none lasts. The random fault of
+/// a full disk seldom refuses a write of whole nodes: their logs are preallocated, and their other
+/// files are small.
 final class FullDisks implements Observer {
   private static final List<String> RANDOM =
       Stream.of(FaultKind.values()).map(Faults::label).toList();
 
   private final Simulation simulation;
+  private int lasting;
 
   private FullDisks(Simulation simulation) {
     this.simulation = simulation;
@@ -47,9 +48,14 @@ final class FullDisks implements Observer {
   public void struck(Fault fault) {
     if (RANDOM.contains(fault.kind().replace(' ', '_'))) {
       disks(simulation).forEach(disk -> disk.leave(0));
-      simulation
-          .queue()
-          .in(fault.nanos(), () -> disks(simulation).forEach(it -> it.capacity(Long.MAX_VALUE)));
+      lasting++;
+      simulation.queue().in(fault.nanos(), this::onFaultEnded);
+    }
+  }
+
+  private void onFaultEnded() {
+    if (--lasting == 0) {
+      disks(simulation).forEach(disk -> disk.capacity(Long.MAX_VALUE));
     }
   }
 
