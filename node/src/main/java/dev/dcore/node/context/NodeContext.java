@@ -153,7 +153,7 @@ public final class NodeContext {
     return router.down().copy();
   }
 
-  /// A snapshot, this node first; of a stopped node, the last that was asked for.
+  /// A snapshot, this node first; of a stopped node, the last that was asked for, or an empty list.
   ///
   /// @throws IllegalStateException when the node lives but does not answer, or takes no more
   ///   requests ([TooManyRequests]): an old list would look like a new one

@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -428,16 +429,14 @@ public final class SimulatedCluster {
   /// Returns the answers of all nodes that answer immediately, in the order of [#nodes]. No time
   /// passes, so it can be used in [#always].
   public <A> Map<SimProcess, A> askAll(Question<A> question) {
-    Map<SimProcess, A> answers = new LinkedHashMap<>();
-    for (SimProcess node : prompt()) {
-      Consumer<A> keep = answer -> answers.put(node, answer);
-      if (subject == null) {
-        node.ask(question, keep);
-      } else {
-        subject.ask(node.index(), question, keep);
-      }
-    }
-    return new LinkedHashMap<>(answers); // Late answers must not reach the caller's map.
+    return immediateAnswers(
+        (node, keep) -> {
+          if (subject == null) {
+            node.ask(question, keep);
+          } else {
+            subject.ask(node.index(), question, keep);
+          }
+        });
   }
 
   /// Returns the services of this class on all running nodes that would answer immediately, in the
@@ -463,21 +462,23 @@ public final class SimulatedCluster {
 
   /// Like [#askAll], but queries each replica's local state, which may be stale.
   public Map<SimProcess, byte[]> queryAll(byte[] query) {
-    Map<SimProcess, byte[]> answers = new LinkedHashMap<>();
-    for (SimProcess node : prompt()) {
-      node.ask(
-          ticket -> new Command.Ask(ticket, query, ReadLevel.LOCAL, 1),
-          ended -> {
-            if (outcome(ended) instanceof Outcome.Ok(byte[] body)) {
-              answers.put(node, body);
-            }
-          });
-    }
-    return new LinkedHashMap<>(answers);
+    return immediateAnswers(
+        (node, keep) ->
+            node.ask(
+                ticket -> new Command.Ask(ticket, query, ReadLevel.LOCAL, 1),
+                ended -> {
+                  if (outcome(ended) instanceof Outcome.Ok(byte[] body)) {
+                    keep.accept(body);
+                  }
+                }));
   }
 
-  private List<SimProcess> prompt() {
-    return nodes().stream().filter(SimProcess::prompt).toList();
+  private <A> Map<SimProcess, A> immediateAnswers(BiConsumer<SimProcess, Consumer<A>> ask) {
+    Map<SimProcess, A> answers = new LinkedHashMap<>();
+    for (SimProcess node : nodes().stream().filter(SimProcess::prompt).toList()) {
+      ask.accept(node, answer -> answers.put(node, answer));
+    }
+    return new LinkedHashMap<>(answers); // Late answers must not reach the caller's map.
   }
 
   private <A> Optional<A> await(SimProcess node, Consumer<Consumer<A>> ask) {
