@@ -78,6 +78,15 @@ public final class AgentPorts {
   }
 
   private static Stream<Integer> of(RecordedNode node) {
-    return Stream.of(node.address(), node.admin()).map(each -> Address.parse(each).port());
+    return Stream.of(node.address(), node.admin()).flatMap(AgentPorts::port);
+  }
+
+  /// The file may have been edited. The agent decides what another form of address means.
+  private static Stream<Integer> port(String address) {
+    try {
+      return Stream.of(Address.parse(address).port());
+    } catch (IllegalArgumentException _) {
+      return Stream.empty();
+    }
   }
 }
