@@ -30,11 +30,6 @@ public final class Output extends HelpOption {
 
   private static final Pattern PLAIN_IN_CMD = Pattern.compile("[\\w./:+@~\\\\-]+");
 
-  /// What cmd or PowerShell interprets between double quotes. No escape suits both.
-  private static final Pattern ACTIVE_IN_QUOTES = Pattern.compile("[\"%!$`“”„]");
-
-  private static final boolean WINDOWS = File.separatorChar == '\\';
-
   @Option(names = "--json", description = "Prints the output as JSON.")
   private boolean json;
 
@@ -198,7 +193,7 @@ public final class Output extends HelpOption {
 
   /// A word as an argument for this system's shell, which is cmd on Windows.
   public static String quoted(String word) {
-    return quoted(word, WINDOWS);
+    return quoted(word, File.separatorChar == '\\');
   }
 
   static String quoted(String word, boolean windows) {
@@ -209,20 +204,6 @@ public final class Output extends HelpOption {
     return PLAIN_IN_CMD.matcher(word).matches()
         ? word
         : '"' + word.replaceFirst("\\\\+\\z", "$0$0") + '"';
-  }
-
-  /// The line below a page that is not the last.
-  ///
-  /// @param last the page's last key or name, which any client may have chosen
-  public static String moreAfter(String last) {
-    return moreAfter(last, WINDOWS);
-  }
-
-  static String moreAfter(String last, boolean windows) {
-    boolean unsafe = windows && ACTIVE_IN_QUOTES.matcher(last).find();
-    return "there are more: continue with --after "
-        + (unsafe ? "and the last one above" : quoted(last, windows))
-        + "\n";
   }
 
   /// A size in the largest unit that it fills, such as `1.5 MiB`.

@@ -1,6 +1,7 @@
 package dev.dcore.cli.messages;
 
 import dev.dcore.cli.agents.AskingCommand;
+import dev.dcore.cli.agents.NextPage;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.MemorySize;
@@ -79,7 +80,7 @@ public final class TopicCommand extends CommandGroup {
           rows.add(row(first, each.subscriber(), unread, lost));
         }
       }
-      return Output.table(rows) + (listed.more() ? Output.moreAfter(topics.getLast().topic()) : "");
+      return Output.table(rows) + (listed.more() ? NextPage.after(topics.getLast().topic()) : "");
     }
 
     private static List<String> row(List<String> topic, String... subscriber) {

@@ -2,6 +2,7 @@ package dev.dcore.cli.queue;
 
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
+import dev.dcore.cli.agents.NextPage;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
@@ -350,7 +351,7 @@ public final class QueueCommand extends CommandGroup {
                 each.taken() + more,
                 each.dead() + more));
       }
-      return Output.table(rows) + (listed.more() ? Output.moreAfter(queues.getLast().queue()) : "");
+      return Output.table(rows) + (listed.more() ? NextPage.after(queues.getLast().queue()) : "");
     }
 
     private static String jobs(List<QueueApi.Listed> jobs, @Nullable String next) {

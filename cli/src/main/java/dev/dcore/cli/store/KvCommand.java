@@ -2,6 +2,7 @@ package dev.dcore.cli.store;
 
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
+import dev.dcore.cli.agents.NextPage;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Interrupts;
@@ -348,7 +349,7 @@ public final class KvCommand extends CommandGroup {
       for (KvApi.Item item : keys) {
         rows.add(List.of(key(item.key()), Integer.toString(item.version()), value(item.value())));
       }
-      String more = Output.moreAfter(key(keys.getLast().key()));
+      String more = NextPage.after(key(keys.getLast().key()));
       return Output.table(rows) + (listed.more() ? more : "");
     }
   }

@@ -22,16 +22,6 @@ class OutputTest {
     assertEquals("\"C:\\my apps\\\\\"", Output.quoted("C:\\my apps\\", true));
   }
 
-  @Test
-  void aNameThatAShellOfWindowsWouldInterpretIsNotOfferedForPasting() {
-    String more = "there are more: continue with --after ";
-    assertEquals(more + "\"a & b\"\n", Output.moreAfter("a & b", true));
-    assertEquals(more + "'$(a)'\n", Output.moreAfter("$(a)", false));
-    for (String name : List.of("$(a)", "%PATH%", "a\"&b", "a`")) {
-      assertEquals(more + "and the last one above\n", Output.moreAfter(name, true));
-    }
-  }
-
   /// A second document would break a reader of the first, or of a stream's lines.
   @Test
   void aFailureAddsNoJsonToAnAnswerThatTheCommandPrintsItself() {
