@@ -102,6 +102,8 @@ class StoreRecoveryIT {
   @Order(3)
   void agentsThatAreAddedVoteAndTheStoreSurvivesMore() throws Exception {
     awaitStatus("survives the loss of 1");
+    dcore.run("up", "--nodes", "4", "--detach").succeeded();
+    assertEquals(3, dcore.cluster().voters().size());
     Dcore.Ended up = dcore.run("up", "--nodes", "5", "--detach").succeeded();
     assertEquals(5, dcore.cluster().voters().size(), up.err());
     awaitStatus("5 agents vote, so the store survives the loss of 2");

@@ -14,12 +14,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
 /// Changes the voters of the replicated store when `up` starts more or fewer agents than before.
-/// Agents that are new get a vote, until as many vote as if all had started together: a store that
+/// When it grows, agents get a vote until as many vote as if all had started together: a store that
 /// began on one agent would be lost with it. Agents that are dropped lose theirs: they would count
 /// as lost.
 final class NewVoters {
@@ -42,7 +43,9 @@ final class NewVoters {
       AdminClient leader = leader(cluster, dataDirectory);
       List<String> voters = Caller.of(leader).call(GroupApi.STATUS).voterIds();
       remove = voters.stream().filter(ids(plan.dropped(), dataDirectory)::contains).toList();
-      add = add.stream().limit(Math.max(0, wanted - voters.size())).toList();
+      if (!plan.added().isEmpty()) {
+        add = withoutVote(cluster, voters, dataDirectory, Math.max(0, wanted - voters.size()));
+      }
       if (!add.isEmpty() || !remove.isEmpty()) {
         List<String> ids =
             Caller.of(leader.within(CHANGE_TIMEOUT))
@@ -61,6 +64,18 @@ final class NewVoters {
                   + (remove.isEmpty() ? "" : " --remove " + String.join(",", remove))
                   + "`"));
     }
+  }
+
+  /// The last of an even number of agents has no vote, so not only new agents need one.
+  private static List<String> withoutVote(
+      ClusterFile cluster, List<String> voters, Path dataDirectory, int count) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (RecordedNode node : cluster.nodes().reversed()) {
+      if (names.size() < count && Collections.disjoint(voters, ids(List.of(node), dataDirectory))) {
+        names.addFirst(node.name());
+      }
+    }
+    return names;
   }
 
   private static Set<String> ids(List<RecordedNode> nodes, Path dataDirectory) throws IOException {

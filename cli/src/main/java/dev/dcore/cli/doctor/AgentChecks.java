@@ -384,7 +384,7 @@ final class AgentChecks {
                   + port
                   + " of "
                   + node.name()
-                  + " is used by another program: end that, since its members know it there"));
+                  + " is used by another program: stop that program"));
     }
   }
 
