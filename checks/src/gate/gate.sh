@@ -34,15 +34,13 @@ gate_test() {
   esac
   chosen=yes missing_programs=''
   options=('-Ddcore.test.excludedTags=slow,soak-only' -Dsurefire.failIfNoSpecifiedTests=false "$@")
-  gate test test_chosen test
+  # As in the gate, modules see each other's jars. Maven recompiles all if it gets directories instead.
+  gate test test_chosen package
 }
 
 # Redraws docs/images. The diagrams and plots are golden files; the screenshots need the built command.
 gate_pictures() {
   (($# == 0)) || usage_error 'pictures takes no arguments'
-  find_jdk
-  read_all_flags
-  ensure_built cli
   gate_test -pl bench,checks -Dtest=BenchmarksPageTest,DiagramsTest,Screenshots -Ddcore.golden=rewrite
 }
 

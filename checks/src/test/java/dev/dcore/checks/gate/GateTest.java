@@ -343,6 +343,14 @@ class GateTest {
     }
   }
 
+  /// Any earlier phase would make Maven recompile all that the gate has built.
+  @Test
+  void unitTestsRunOnPackagedModules() throws Exception {
+    dcore(Map.of(), "test", "-pl", "kernel").is(1, "test ran no test");
+
+    assertTrue(read("calls").contains(" package "), read("calls"));
+  }
+
   @Test
   void soakRunsOnlyThePartThatIsNamed() throws Exception {
     dcore(Map.of(), "soak", "Mutants", "-Ddcore.seed=7").is(0, "part mutants\n");
