@@ -7,6 +7,7 @@ import dev.dcore.testbed.process.Child;
 import io.vertx.core.Completable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
@@ -116,10 +117,23 @@ public final class Inherited {
     }
   }
 
+  @SuppressWarnings("JUnitMethodInvoked") // The override extends the inherited test.
   public static class Failover extends HATest {
     @Override
     protected ClusterManager getClusterManager() {
       return manager();
+    }
+
+    /// Vert.x's test ends as soon as the verticle runs again, but asserts that the rest of that
+    /// failover succeeds too, which closing the instance would prevent. The failover holds this
+    /// monitor until it is complete.
+    @Test
+    @Override
+    public void testFailureInFailover() throws Exception {
+      super.testFailureInFailover();
+      synchronized (((VertxImpl) vertx2).haManager()) {
+        assertEquals(1, vertx2.deploymentIDs().size());
+      }
     }
   }
 
