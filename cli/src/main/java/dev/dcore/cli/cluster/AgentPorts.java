@@ -81,7 +81,7 @@ public final class AgentPorts {
     return Stream.of(node.address(), node.admin()).flatMap(AgentPorts::port);
   }
 
-  /// The file may have been edited. The agent decides what another form of address means.
+  /// Skips an address that is not HOST:PORT, as in an edited `cluster.json`. The agent checks it.
   private static Stream<Integer> port(String address) {
     try {
       return Stream.of(Address.parse(address).port());

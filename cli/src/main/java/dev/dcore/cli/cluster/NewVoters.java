@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Changes the voters of the replicated store when `up` starts more or fewer agents than before.
-/// When it grows, agents get a vote until as many vote as if all had started together: a store that
-/// began on one agent would be lost with it. Agents that are dropped lose theirs: they would count
-/// as lost.
+/// Changes the voters of the replicated store when `up` starts more or fewer agents than before. A
+/// cluster that grows gets as many voters as if all agents had started together: a store that began
+/// on one agent would be lost with that agent. Dropped agents lose their votes, because they would
+/// count as failed.
 final class NewVoters {
 
   /// Longer than a new voter has to catch up.
@@ -66,7 +66,8 @@ final class NewVoters {
     }
   }
 
-  /// The last of an even number of agents has no vote, so not only new agents need one.
+  /// Returns up to `count` non-voters, preferring the newest. An existing agent can be among them,
+  /// because a cluster of even size has a non-voter.
   private static List<String> withoutVote(
       ClusterFile cluster, List<String> voters, Path dataDirectory, int count) throws IOException {
     List<String> names = new ArrayList<>();

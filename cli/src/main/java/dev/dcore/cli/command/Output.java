@@ -5,7 +5,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.endpoints.Json;
-import java.io.File;
+import dev.dcore.node.process.OperatingSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -193,7 +193,7 @@ public final class Output extends HelpOption {
 
   /// A word as an argument for this system's shell, which is cmd on Windows.
   public static String quoted(String word) {
-    return quoted(word, File.separatorChar == '\\');
+    return quoted(word, OperatingSystem.current() == OperatingSystem.WINDOWS);
   }
 
   static String quoted(String word, boolean windows) {

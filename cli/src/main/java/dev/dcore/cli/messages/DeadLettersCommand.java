@@ -2,6 +2,7 @@ package dev.dcore.cli.messages;
 
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
+import dev.dcore.cli.agents.NextPage;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
@@ -81,7 +82,7 @@ public final class DeadLettersCommand extends CommandGroup {
                 MessageText.of(letter.body()),
                 letter.unsure() ? reason + "; it may have been handled" : reason));
       }
-      String more = "there are more: continue with --after " + letters.getLast().number() + "\n";
+      String more = NextPage.after(String.valueOf(letters.getLast().number()));
       return Output.table(rows) + (listed.more() ? more : "");
     }
   }
