@@ -36,16 +36,16 @@ final class NewVoters {
     if (cluster.voters().isEmpty() || (plan.added().isEmpty() && plan.dropped().isEmpty())) {
       return;
     }
-    int wanted = ClusterPlan.votersOf(cluster.nodes().size());
-    List<String> add = plan.added().stream().map(RecordedNode::name).limit(wanted).toList();
+    List<RecordedNode> candidates = plan.added().isEmpty() ? List.of() : cluster.nodes();
+    List<String> add = List.of();
     List<String> remove = List.of();
     try {
+      // From the record, for the advice in case no leader answers.
+      add = toPromote(candidates, cluster.voters(), dataDirectory);
       AdminClient leader = leader(cluster, dataDirectory);
       List<String> voters = Caller.of(leader).call(GroupApi.STATUS).voterIds();
+      add = toPromote(candidates, voters, dataDirectory);
       remove = voters.stream().filter(ids(plan.dropped(), dataDirectory)::contains).toList();
-      if (!plan.added().isEmpty()) {
-        add = withoutVote(cluster, voters, dataDirectory, Math.max(0, wanted - voters.size()));
-      }
       if (!add.isEmpty() || !remove.isEmpty()) {
         List<String> ids =
             Caller.of(leader.within(CHANGE_TIMEOUT))
@@ -66,14 +66,16 @@ final class NewVoters {
     }
   }
 
-  /// Returns up to `count` non-voters, preferring the newest. An existing agent can be among them,
-  /// because a cluster of even size has a non-voter.
-  private static List<String> withoutVote(
-      ClusterFile cluster, List<String> voters, Path dataDirectory, int count) throws IOException {
+  /// Returns the names of the agents that need a vote. The oldest come first, because a cluster
+  /// that shrinks keeps those.
+  static List<String> toPromote(List<RecordedNode> nodes, List<String> voters, Path dataDirectory)
+      throws IOException {
+    int missing = ClusterPlan.votersOf(nodes.size()) - voters.size();
     List<String> names = new ArrayList<>();
-    for (RecordedNode node : cluster.nodes().reversed()) {
-      if (names.size() < count && Collections.disjoint(voters, ids(List.of(node), dataDirectory))) {
-        names.addFirst(node.name());
+    for (RecordedNode node : nodes) {
+      if (names.size() < missing
+          && Collections.disjoint(voters, ids(List.of(node), dataDirectory))) {
+        names.add(node.name());
       }
     }
     return names;
