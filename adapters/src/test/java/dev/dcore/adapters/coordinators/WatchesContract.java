@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -135,8 +134,10 @@ interface WatchesContract extends Connected {
   @Test
   default void aSlowWatcherLearnsThatItMissedSomething() throws Exception {
     Follower follower = new Follower(store(), store().range(""));
-    KvOp.Put write = store().putting("a", "v".repeat(512 << 10));
-    Connection.awaitAll(IntStream.range(0, 24).mapToObj(_ -> store().store().execute(write)));
+    // One at a time, since a request's timeout includes its wait behind earlier ones.
+    for (int i = 0; i < 24; i++) {
+      store().put("a", "v".repeat(512 << 10));
+    }
 
     follower.assertFollows(store().put("last", "1").revision());
     follower.assertFollows(store().put("later", "1").revision());
