@@ -94,6 +94,7 @@ final class GroupCallers {
   private final ReplicatedState state;
   private final ResultBudget results;
   private final SessionOrder order = new SessionOrder();
+  private final CommandRetries retries;
   private final SessionDisuse disuse = new SessionDisuse();
 
   /// The logical time at [#clockSetNanos]. A leader timestamps entries with this value plus the
@@ -151,6 +152,7 @@ final class GroupCallers {
     this.companion = companion;
     this.state = state;
     this.results = new ResultBudget(state);
+    this.retries = new CommandRetries(state);
   }
 
   void onRole(long nowNanos, boolean leader) {
@@ -298,12 +300,15 @@ final class GroupCallers {
     for (Proposal each : batch) {
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NO_COMMAND));
+      } else if (obstacle.isEmpty() && retries.absorb(each.operation, each.caller)) {
+        order.onProposed(each.operation); // It is in the log, so its successors may follow.
       } else if (versionRises && waitsForVersion(each, bytes, all)) {
         pending.add(each);
       } else if (!results.admits(each.operation, bytes) && !each.internal && obstacle.isEmpty()) {
         postpone(each);
       } else if (!rejectIfRefused(each, bytes, all, obstacle) && !rejectIfOutOfOrder(each)) {
-        bytes += propose(nowNanos, results.observed(each.caller), each.operation, allowed);
+        Caller caller = results.observed(retries.track(each.operation, each.caller));
+        bytes += propose(nowNanos, caller, each.operation, allowed);
         Operation trim = results.trimDue();
         if (trim != null) {
           bytes += propose(nowNanos, Caller.NONE, trim, allowed);

@@ -10,6 +10,7 @@
 /// ```text
 /// 3.8     persisted state and restarts       BallotSlots, GroupDisk, Recovery, CommitHint
 /// 5.1     snapshots and log compaction       CheckpointPace, SnapshotServer, SnapshotInstaller
+/// 6.3     retries of commands                CommandRetries
 /// 6.4     read-only queries                  RequestServer, GroupCallers
 /// 10.2.1  the leader writes in parallel      GroupLog
 /// 10.2.2  batching and pipelining            GroupProposer, SessionOrder, ResultBudget

@@ -97,7 +97,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// Every operation that a caller is waiting for.
   private final TreeSet<ClientOperation> byDeadline = new TreeSet<>(BY_DEADLINE);
 
-  /// The operations in flight by call id, in the order in which they were sent.
+  /// The operations in flight by call id, in the order in which they were sent. A call does not
+  /// time out before the earlier ones have.
   private final LinkedHashMap<Long, ClientOperation> byCall = new LinkedHashMap<>();
 
   /// The sum of `callBytes` over [#byCall].
@@ -112,6 +113,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   /// The [#commands] that are in flight, in ascending order and all at the same node.
   private final LinkedHashSet<ClientOperation> sent = new LinkedHashSet<>();
+
+  /// None of the [#sent] commands times out before this time.
+  private long commandsDeadlineNanos = Long.MIN_VALUE;
 
   /// The commands that wait for a session, or for room in its window.
   private final TreeSet<ClientOperation> unnumbered = new TreeSet<>(ClientOperation.OLDEST_FIRST);
@@ -481,16 +485,6 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private void onResult(ClientOperation operation, byte[] result, Effects<ClientEffect> effects) {
     answerBytes = Math.max(result.length, answerBytes / 2);
-    if (result.length > LARGE_ANSWER_BYTES && operation.isCommand()) {
-      // The leader executes such commands a few at a time, so later calls are queued, not lost.
-      // Extend their timeouts: a retry would be served only after its result has been evicted.
-      for (ClientOperation later : byCall.sequencedValues().reversed()) {
-        if (later.call < operation.call) {
-          break;
-        }
-        later.callDeadlineNanos = nowNanos + callTimeoutNanos;
-      }
-    }
     complete(operation, new Outcome.Ok(result), effects);
   }
 
@@ -508,6 +502,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     if (operation.route == toLeader && leads) {
       leader = operation.target;
       redirects = 0;
+    }
+    if (operation.isCommand() && !sent.isEmpty() && sent.getFirst().call > operation.call) {
+      // The later commands are queued, not lost. As in TCP, progress restarts their timer.
+      commandsDeadlineNanos = nowNanos + callTimeoutNanos;
     }
   }
 
@@ -613,7 +611,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     }
     List<ClientOperation> timedOut = new ArrayList<>();
     for (ClientOperation each : byCall.values()) {
-      if (each.callDeadlineNanos > nowNanos) {
+      if (callDeadlineNanos(each) > nowNanos) {
         break;
       }
       timedOut.add(each);
@@ -626,6 +624,12 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     if (timedOut.stream().anyMatch(ClientOperation::isCommand)) {
       requeueSentCommands();
     }
+  }
+
+  private long callDeadlineNanos(ClientOperation operation) {
+    return operation.isCommand()
+        ? Math.max(operation.callDeadlineNanos, commandsDeadlineNanos)
+        : operation.callDeadlineNanos;
   }
 
   private boolean mayHaveExecuted(ClientOperation operation) {
@@ -666,7 +670,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     }
     Map.Entry<Long, ClientOperation> oldest = byCall.firstEntry();
     if (oldest != null) {
-      next = Math.min(next, oldest.getValue().callDeadlineNanos);
+      next = Math.min(next, callDeadlineNanos(oldest.getValue()));
     }
     if (next < wakeAtNanos) {
       wakeAtNanos = next;

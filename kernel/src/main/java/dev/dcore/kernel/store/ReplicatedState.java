@@ -348,6 +348,15 @@ public final class ReplicatedState {
     };
   }
 
+  /// Returns the position and result of a command that was executed, without the keys that it
+  /// wrote. Returns null if its session has no result for it.
+  public Applied.@Nullable Executed executed(Operation.Execute command) {
+    return sessions.verdict(command, store.latest())
+            instanceof Sessions.Verdict.Completed(long position, byte[] result)
+        ? new Applied.Executed(position, result, List.of())
+        : null;
+  }
+
   /// A repeated command gets its first answer, even if it would be refused now.
   private boolean isRepeated(Operation.Execute execute) {
     if (execute.session().equals(SessionId.NONE)) {
@@ -481,7 +490,7 @@ public final class ReplicatedState {
       case Sessions.Verdict.New _ -> onNewCommand(position, now, execute, inSession, limited);
       case Sessions.Verdict.OverQuota(String reason) ->
           onOverQuota(position, now, reason, List.of());
-      case Sessions.Verdict.Completed(byte[] result) -> {
+      case Sessions.Verdict.Completed(long _, byte[] result) -> {
         write(position, now, 0, List.of());
         yield new Applied.Repeated(position, result);
       }

@@ -101,7 +101,8 @@ final class Sessions {
   sealed interface Verdict {
     record New() implements Verdict {}
 
-    record Completed(byte[] result) implements Verdict {}
+    /// @param position where the command was executed
+    record Completed(long position, byte[] result) implements Verdict {}
 
     record OverQuota(String reason) implements Verdict {}
 
@@ -182,11 +183,13 @@ final class Sessions {
     }
     boolean inWindow = sequence - session.firstIncomplete < limits.windowMax();
     if (inWindow && session.has(slot(sequence))) {
-      Entry known = state.get(key(session.id, sequence));
-      byte[] value = Invariant.present(known, "a result that is kept is in the state").value();
+      Entry known =
+          Invariant.present(
+              state.get(key(session.id, sequence)), "a result that is kept is in the state");
+      byte[] value = known.value();
       byte[] result = Arrays.copyOfRange(value, Long.BYTES, value.length);
       if (Bytes.getLong(value, 0) >= 0) {
-        return new Verdict.Completed(result);
+        return new Verdict.Completed(known.position(), result);
       }
       return result.length == 0
           ? new Verdict.Refused(Applied.Rejection.RESULT_FORGOTTEN)

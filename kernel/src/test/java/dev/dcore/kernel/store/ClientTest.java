@@ -16,6 +16,8 @@ class ClientTest {
   private static final NodeId LEADER = new NodeId(0, 1);
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final String FULL = "the store is full";
+  private static final ClientReply EXECUTED =
+      new ClientReply.Written(new Applied.Executed(2, new byte[0], List.of()));
 
   private long calls;
   private final Client client = new Client(false, Choices.seeded(1, "client"), () -> ++calls);
@@ -41,8 +43,7 @@ class ClientTest {
   @Test
   void whatIsRefusedWhenItIsSentAgainMayHaveBeenDone() {
     reply(new ClientReply.Indeterminate("the stream broke"));
-    nowNanos += SECOND;
-    step(new ClientInput.Wake());
+    pass(SECOND);
     reply(new ClientReply.Rejected(FULL));
 
     assertEquals(new ClientEffect.Completed(7, new Outcome.Indeterminate(FULL)), completed());
@@ -50,8 +51,7 @@ class ClientTest {
 
   @Test
   void whatIsRefusedAfterSilenceMayHaveBeenDone() {
-    nowNanos += 3 * SECOND;
-    step(new ClientInput.Wake());
+    pass(3 * SECOND);
     reply(new ClientReply.Rejected(FULL));
 
     assertEquals(new ClientEffect.Completed(7, new Outcome.Indeterminate(FULL)), completed());
@@ -89,14 +89,12 @@ class ClientTest {
     }
     int before = calls().size();
     for (int i = 0; i < 50; i++) {
-      nowNanos += SECOND / 20;
-      step(new ClientInput.Wake());
+      pass(SECOND / 20);
       reply(new ClientReply.NotLeader("an election", NodeId.NONE));
     }
     assertEquals(50, calls().size() - before);
 
-    nowNanos += SECOND / 20;
-    step(new ClientInput.Wake());
+    pass(SECOND / 20);
     reply(new ClientReply.Answered(1, new byte[0]));
 
     assertEquals(50 + 1 + 2_000, calls().size() - before);
@@ -120,8 +118,7 @@ class ClientTest {
     reply(new ClientReply.NotLeader("an election", NodeId.NONE));
     long before = nowNanos;
     for (int sent = calls().size(); sent == calls().size(); ) {
-      nowNanos += SECOND / 1_000;
-      step(new ClientInput.Wake());
+      pass(SECOND / 1_000);
     }
     return nowNanos - before;
   }
@@ -179,7 +176,7 @@ class ClientTest {
     assertEquals(List.of("2"), commands());
     assertEquals(1, calls().size());
 
-    reply(new ClientReply.Written(new Applied.Executed(2, new byte[0], List.of())));
+    reply(EXECUTED);
     assertEquals(
         new ClientCall.Write(new Operation.CloseSession(new SessionId(1, 1))),
         calls().getLast().what());
@@ -221,9 +218,57 @@ class ClientTest {
     step(new ClientInput.Replied(sent.get(1).call(), LEADER, back));
     assertEquals(List.of(), commands());
     step(new ClientInput.Replied(sent.get(2).call(), LEADER, back));
-    reply(new ClientReply.Written(new Applied.Executed(2, new byte[0], List.of())));
+    reply(EXECUTED);
 
     assertEquals(List.of("2", "3"), commands());
+  }
+
+  /// The commands are queued at a slow leader, and sending them again would only slow it further.
+  @Test
+  void commandsAreNotSentAgainWhileEarlierOnesAreBeingAnswered() {
+    for (byte i = 2; i <= 4; i++) {
+      step(new ClientInput.Submit(10 + i, new byte[] {i}, 10 * SECOND));
+    }
+    List<ClientEffect.Call> sent = calls().subList(1, 5);
+    effects.clear();
+    for (ClientEffect.Call each : sent.subList(0, 3)) {
+      pass(2 * SECOND);
+      step(new ClientInput.Replied(each.call(), LEADER, EXECUTED));
+    }
+    pass(2 * SECOND);
+    assertEquals(List.of(), commands());
+
+    pass(SECOND);
+    assertEquals(List.of("4"), commands());
+  }
+
+  @Test
+  void aCommandThatItsCallerGivesUpDoesNotTimeOutTheLaterOnes() {
+    step(new ClientInput.Submit(8, new byte[] {2}, 3 * SECOND));
+    step(new ClientInput.Submit(9, new byte[] {3}, 10 * SECOND));
+    ClientEffect.Call first = calls().get(1);
+    effects.clear();
+    pass(2 * SECOND);
+    step(new ClientInput.Replied(first.call(), LEADER, EXECUTED));
+    pass(2 * SECOND);
+
+    assertEquals(List.of(), commands());
+  }
+
+  @Test
+  void aCommandIsSentAgainThoughLaterOnesAreBeingAnswered() {
+    step(new ClientInput.Submit(8, new byte[] {2}, 10 * SECOND));
+    pass(2 * SECOND);
+    reply(EXECUTED);
+    effects.clear();
+    pass(SECOND);
+
+    assertEquals(List.of("1"), commands());
+  }
+
+  private void pass(long nanos) {
+    nowNanos += nanos;
+    step(new ClientInput.Wake());
   }
 
   /// The body of each command that was sent, and the sequence that it follows.

@@ -66,11 +66,6 @@ final class BothRaftsTest {
         assertEquals(position, other.position(), asked);
         assertArrayEquals(result, other.result(), asked);
       }
-      case Applied.Repeated(long position, byte[] result) -> {
-        Applied.Repeated other = (Applied.Repeated) there.ended();
-        assertEquals(position, other.position(), asked);
-        assertArrayEquals(result, other.result(), asked);
-      }
       case ClientReply.Answered(long position, byte[] result) -> {
         ClientReply.Answered other = (ClientReply.Answered) there.ended();
         assertEquals(position, other.position(), asked);

@@ -36,7 +36,7 @@ final class CommandOrderTest {
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
   /// A leader has room for two large values.
-  private static final RaftConfig TIGHT =
+  static final RaftConfig TIGHT =
       new RaftConfig(500_000_000, 100_000_000, 256 << 10, 16, 2 << 20, 1 << 20, 16L << 20);
 
   private final SimulatedGroup group =

@@ -145,6 +145,10 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
     return machine;
   }
 
+  boolean leads() {
+    return role == Role.LEADER;
+  }
+
   boolean open() {
     return node != null;
   }

@@ -7,7 +7,10 @@ import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.replica.GroupTrace;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.ClientCall;
 import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.sim.monitoring.TraceHash;
 import dev.dcore.sim.runtime.RunChoices;
@@ -120,8 +123,16 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
     return syncs;
   }
 
-  /// Asks whoever leads, as often as it takes, and waits for the answer.
+  /// Asks whoever leads, as often as it takes, and waits for the answer. As under our leader, a
+  /// retry whose result is stored is not logged.
   GroupAnswer ask(GroupRequest request) {
+    for (MicroRaftNode node : nodes.values()) {
+      if (node.leads()
+          && request instanceof GroupRequest.Call(ClientCall.Write(Operation.Execute command))
+          && node.machine().state().executed(command) instanceof Applied.Executed executed) {
+        return new GroupAnswer.Replied(new ClientReply.Written(executed));
+      }
+    }
     while (true) {
       for (SimProcess process : lives.keySet()) {
         List<GroupAnswer> answers = new ArrayList<>();
