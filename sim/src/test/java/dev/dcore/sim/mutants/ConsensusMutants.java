@@ -48,7 +48,7 @@ final class ConsensusMutants {
               REPLICA,
               "|| (lastTerm == log.lastTerm() && lastIndex >= log.lastIndex());",
               "|| lastIndex >= log.lastIndex();",
-              113),
+              305),
           new Mutant(
               "vote-for-a-shorter-log",
               REPLICA,
@@ -122,7 +122,7 @@ final class ConsensusMutants {
               READS,
               "return replica.log.term(replica.commit()) == replica.term();",
               "return true;",
-              50),
+              72),
           new Mutant(
               "joint-majority-is-one-of-all",
               CONFIGURATION,
