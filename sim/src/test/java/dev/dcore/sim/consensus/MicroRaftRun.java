@@ -128,9 +128,11 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
   GroupAnswer ask(GroupRequest request) {
     for (MicroRaftNode node : nodes.values()) {
       if (node.leads()
-          && request instanceof GroupRequest.Call(ClientCall.Write(Operation.Execute command))
-          && node.machine().state().executed(command) instanceof Applied.Executed executed) {
-        return new GroupAnswer.Replied(new ClientReply.Written(executed));
+          && request instanceof GroupRequest.Call(ClientCall.Write(Operation.Execute command))) {
+        Applied executed = node.machine().state().executed(command);
+        if (executed != null) {
+          return new GroupAnswer.Replied(new ClientReply.Written(executed));
+        }
       }
     }
     while (true) {
