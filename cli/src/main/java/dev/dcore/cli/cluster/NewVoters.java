@@ -40,7 +40,7 @@ final class NewVoters {
     List<String> add = List.of();
     List<String> remove = List.of();
     try {
-      // From the record, for the advice in case no leader answers.
+      // If no leader answers, the message below names these, going by the recorded voters.
       add = toPromote(candidates, cluster.voters(), dataDirectory);
       AdminClient leader = leader(cluster, dataDirectory);
       List<String> voters = Caller.of(leader).call(GroupApi.STATUS).voterIds();

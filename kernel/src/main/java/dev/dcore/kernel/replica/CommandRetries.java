@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /// Invariant: a command is in flight exactly until its proposal is answered, so none outlives the
 /// term. Only its latest caller waits.
 final class CommandRetries {
-  /// A client that still waits for the earlier call retries once more.
+  /// The reply to a call that a retry has replaced. A client that still awaits it retries again.
   private static final GroupAnswer SUPERSEDED =
       new GroupAnswer.Replied(new ClientReply.Indeterminate("the command was sent again"));
 
@@ -49,9 +49,10 @@ final class CommandRetries {
             Invariant.present(inFlight.remove(key), "a proposal has a caller").accept(answer));
   }
 
-  /// Serves the operation if it is a retry that needs no entry.
+  /// Deduplicates a retry: attaches its caller to the entry in flight, or replays the stored
+  /// result.
   ///
-  /// @return false if it must be proposed
+  /// @return false if the operation must be proposed
   boolean absorb(Operation operation, Caller caller) {
     if (!(operation instanceof Operation.Execute command) || command.sequence() == 0) {
       return false;

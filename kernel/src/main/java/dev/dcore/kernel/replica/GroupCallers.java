@@ -301,7 +301,9 @@ final class GroupCallers {
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NO_COMMAND));
       } else if (obstacle.isEmpty() && retries.absorb(each.operation, each.caller)) {
-        order.onProposed(each.operation); // It is in the log, so its successors may follow.
+        // The command is in the log, so its successors may follow. While the quorum policy blocks
+        // commits, a retry is refused below instead, which tells its caller why.
+        order.onProposed(each.operation);
       } else if (versionRises && waitsForVersion(each, bytes, all)) {
         pending.add(each);
       } else if (!results.admits(each.operation, bytes) && !each.internal && obstacle.isEmpty()) {
