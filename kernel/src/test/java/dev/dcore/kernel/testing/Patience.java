@@ -3,11 +3,14 @@ package dev.dcore.kernel.testing;
 import java.time.Duration;
 
 /// How long a test waits in real time for something that must happen. A passing test never reaches
-/// this limit, so it is far above the stalls of an overloaded machine.
+/// this limit, so a generous value costs no time.
 public final class Patience {
   public static final int PATIENCE_SECONDS = 120;
   public static final int PATIENCE_MILLIS = 1_000 * PATIENCE_SECONDS;
   public static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_SECONDS);
+
+  /// For a whole Maven build, or a program that computes about as long.
+  public static final Duration BUILD_PATIENCE = Duration.ofMinutes(10);
 
   private Patience() {}
 }
