@@ -1,5 +1,6 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -22,7 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Writes keys, remembers those that the store has acknowledged, and checks that it has them all.
 final class AcknowledgedWrites {
   static final String PREFIX = "written/";
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /// Leaves the processors to the agents, and is much shorter than an election timeout.
   private static final Duration PAUSE = Duration.ofMillis(5);
@@ -90,7 +90,7 @@ final class AcknowledgedWrites {
       int wanted = acknowledged.size() + count;
       Dcore.await(
           count + " further writes",
-          TIMEOUT,
+          PATIENCE,
           () -> {
             ended.getNow(null); // Throws what a failed write threw.
             return acknowledged.size() >= wanted;
@@ -102,7 +102,7 @@ final class AcknowledgedWrites {
       failureExpected = true;
       ExecutionException failed =
           assertThrows(
-              ExecutionException.class, () -> ended.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+              ExecutionException.class, () -> ended.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
       return assertInstanceOf(IOException.class, failed.getCause());
     }
 
@@ -111,7 +111,7 @@ final class AcknowledgedWrites {
     public void close() {
       closed = true;
       if (!failureExpected) {
-        ended.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        ended.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
       }
     }
   }

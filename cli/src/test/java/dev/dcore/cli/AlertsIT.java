@@ -1,5 +1,6 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -50,7 +51,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak-only")
 @Needs("prometheus")
 class AlertsIT {
-  private static final Duration SEEN_WITHIN = Duration.ofMinutes(3);
+
+  /// Covers the scrapes, and the time for which a rule wants its condition to hold.
+  private static final Duration FIRES_WITHIN = Duration.ofMinutes(3);
+
   private static final List<String> NAMES = List.of("n1", "n2", "n3", "n4", "n5");
   private static final String LONE = "lone";
 
@@ -93,7 +97,7 @@ class AlertsIT {
     String rules = dcore.run("metrics", "--rules").succeeded().out();
     prometheus = Prometheus.start(directory, rules, agents);
     started.push(prometheus);
-    Dcore.await("all are scraped", SEEN_WITHIN, () -> prometheus.scraped().size() == agents.size());
+    Dcore.await("all are scraped", PATIENCE, () -> prometheus.scraped().size() == agents.size());
     leader = dcore.client(dcore.leader());
     followers = NAMES.stream().filter(name -> !name.equals(leader.name())).toList();
   }
@@ -156,7 +160,7 @@ class AlertsIT {
     String join = "--join=127.0.0.1:" + seed.getLocalPort();
     Dcore.Running agent = dcore.start("agent", "--name", LONE, "--data-dir", "" + home, join);
     started.push(() -> agent.process().destroyForcibly().waitFor());
-    Dcore.await("it listens", SEEN_WITHIN, () -> Files.exists(home.resolve(AgentFacts.FILE)));
+    Dcore.await("it listens", PATIENCE, () -> Files.exists(home.resolve(AgentFacts.FILE)));
     return AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
   }
 
@@ -238,7 +242,7 @@ class AlertsIT {
       String query = "ALERTS{alertstate='firing',alertname='" + each.getKey() + "'}";
       Dcore.await(
           each.getKey() + " fires for " + each.getValue() + "; see " + directory,
-          SEEN_WITHIN,
+          FIRES_WITHIN,
           () -> prometheus.labels("instance", query).contains(each.getValue()));
       fired.add(each.getKey());
     }

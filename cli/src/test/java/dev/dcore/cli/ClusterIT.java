@@ -1,5 +1,6 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -63,12 +63,6 @@ class ClusterIT {
   private static final int RANDOM_FAULTS_MIN = 3;
   private static final long SEED = Long.getLong("dcore.seed", Soak.FRESH_SEED % 1_000_000_000);
 
-  /// Many elections and suspicions long.
-  private static final Duration DETECTION = Duration.ofMinutes(1);
-
-  /// For attempts that a stalled machine can make inconclusive.
-  private static final int ATTEMPTS_MAX = 4;
-
   /// These checks of `doctor` judge the machine that runs the test.
   private static final Set<String> MACHINE_CHECKS =
       Set.of("open files", "clock", "scheduling", "disk", "disk space");
@@ -104,27 +98,13 @@ class ClusterIT {
     dcore.run("down");
   }
 
-  /// On a busy machine an agent can miss a probe between the end of `up` and the test's look. That
-  /// attempt proves nothing, and is repeated.
   @Test
   @Order(1)
   void whenUpReturnsAllSeeAll() throws Exception {
-    for (int attempt = 1; ; attempt++) {
-      List<MemberInfo> notAlive = new ArrayList<>();
-      for (String observer : NAMES) {
-        List<MemberInfo> view = dcore.members(observer);
-        assertEquals(NAMES, view.stream().map(MemberInfo::name).sorted().toList(), observer);
-        view.stream().filter(member -> !member.alive()).forEach(notAlive::add);
-      }
-      if (notAlive.isEmpty()) {
-        return;
-      }
-      assertTrue(
-          attempt < ATTEMPTS_MAX
-              && notAlive.stream().allMatch(member -> member.state().equals("suspect")),
-          notAlive::toString);
-      dcore.run("down").succeeded();
-      startMissing();
+    for (String observer : NAMES) {
+      List<MemberInfo> view = dcore.members(observer);
+      assertEquals(NAMES, view.stream().map(MemberInfo::name).sorted().toList(), observer);
+      assertTrue(view.stream().allMatch(MemberInfo::alive), view::toString);
     }
   }
 
@@ -204,31 +184,22 @@ class ClusterIT {
       dcore.client(name).post("/v1/tags", "set", name.equals(alone) ? "zone=b" : "zone=a");
     }
     for (String name : NAMES) {
-      Dcore.await(name + " knows all zones", DETECTION, () -> knowsAllZones(name));
+      Dcore.await(name + " knows all zones", PATIENCE, () -> knowsAllZones(name));
     }
     // An agent's first write opens its session, which would wait in place of the write.
     writes.add(dcore.client(asked), 1);
     String[] whatIf = {"quorum", "what-if", "--lose", "zone=b"};
     dcore.look(before -> before.exitCode() == 0, whatIf);
-    for (int attempt = 1; ; attempt++) {
-      dcore.run("quorum", "set", "zones=2").succeeded();
-      Dcore.Ended then = dcore.look(it -> it.out().contains("wants voters of 2 zones"), whatIf);
-      assertEquals(1, then.exitCode());
-      long pid = dcore.pid(alone);
-      Dcore.signal("STOP", pid);
-      try {
-        writeWaitsUntilThePolicyIsLifted(asked, alone, "zoned-" + attempt);
-        break;
-      } catch (ExecutionException e) {
-        // The agent gives up on a write after some seconds, which a stall can take.
-        if (attempt == ATTEMPTS_MAX
-            || !String.valueOf(e.getMessage()).contains("not known whether")) {
-          throw e;
-        }
-      } finally {
-        Dcore.signal("CONT", pid);
-        dcore.run("quorum", "set", "none").succeeded();
-      }
+    dcore.run("quorum", "set", "zones=2").succeeded();
+    Dcore.Ended then = dcore.look(it -> it.out().contains("wants voters of 2 zones"), whatIf);
+    assertEquals(1, then.exitCode());
+    long pid = dcore.pid(alone);
+    Dcore.signal("STOP", pid);
+    try {
+      writeWaitsUntilThePolicyIsLifted(asked, alone, "zoned");
+    } finally {
+      Dcore.signal("CONT", pid);
+      dcore.run("quorum", "set", "none").succeeded();
     }
     assertNothingIsLost("after a write that waited");
   }
@@ -248,7 +219,7 @@ class ClusterIT {
     for (String name : others(frozen)) {
       Dcore.await(
           name + " has the write",
-          DETECTION,
+          PATIENCE,
           () -> write.isDone() || dcore.client(name).get("/v1/group").number("durable") > before);
     }
 
@@ -263,7 +234,7 @@ class ClusterIT {
     } catch (TimeoutException _) {
       dcore.run("quorum", "set", "none", "--agent", asked).succeeded();
     }
-    write.get(DETECTION.toSeconds(), TimeUnit.SECONDS);
+    write.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   private boolean knowsAllZones(String agent) throws Exception {
@@ -294,7 +265,7 @@ class ClusterIT {
     assertWatchContinues(watch);
     assertDeathIsExplained(victim, monitor);
     Dcore.await(
-        "its service is unhealthy", DETECTION, () -> Dns.servers("names.service.dcore", dns) == 0);
+        "its service is unhealthy", PATIENCE, () -> Dns.servers("names.service.dcore", dns) == 0);
     dcore.run("service", "remove", "names").succeeded();
 
     startMissing();
@@ -312,7 +283,7 @@ class ClusterIT {
     assertEquals(
         "registered names at 127.0.0.1:" + dns + ", healthy\n", registered.succeeded().out());
     Dcore.await(
-        "DNS has the service", DETECTION, () -> Dns.servers("Names.service.dcore", dns) == 1);
+        "DNS has the service", PATIENCE, () -> Dns.servers("Names.service.dcore", dns) == 1);
   }
 
   private static void assertWatchContinues(Dcore.Running watch) throws Exception {
@@ -392,7 +363,7 @@ class ClusterIT {
     for (String observer : others(leader)) {
       Dcore.await(
           observer + " sees " + leader + " alive with a higher incarnation",
-          DETECTION,
+          PATIENCE,
           () -> {
             MemberInfo thawed = dcore.member(observer, leader);
             return thawed.alive() && thawed.incarnation() > incarnation;
@@ -463,28 +434,22 @@ class ClusterIT {
     for (String name : NAMES) {
       Dcore.await(
           name + " has the updates of both sides",
-          DETECTION,
+          PATIENCE,
           () ->
               crdt(name, "get visits").out().equals("3\n")
                   && crdt(name, "get tags").out().equals("new\n"));
     }
     String agreed = "2 objects on " + NAMES.size() + " agents, with the same digest";
-    Dcore.await(agreed, DETECTION, () -> dcore.run("doctor").out().contains(agreed));
+    Dcore.await(agreed, PATIENCE, () -> dcore.run("doctor").out().contains(agreed));
   }
 
   @Test
   @Order(10)
   void aFaultEndsByItself() throws Exception {
-    // After a stall, it may be over before it is seen.
-    Dcore.await(
-        "a fault that is seen in force",
-        DETECTION,
-        () -> {
-          dcore.run("chaos", "partition", "n2", "--for", "2s").succeeded();
-          return !faults("n2").isEmpty();
-        });
+    dcore.run("chaos", "partition", "n2", "--for", "3s").succeeded();
+    assertFalse(faults("n2").isEmpty());
     for (String name : NAMES) {
-      Dcore.await("the fault ends at " + name, DETECTION, () -> faults(name).isEmpty());
+      Dcore.await("the fault ends at " + name, PATIENCE, () -> faults(name).isEmpty());
     }
     writes.add(dcore.client("n2"), 10);
     assertNothingIsLost("after a short partition");
@@ -519,7 +484,7 @@ class ClusterIT {
       assertEquals(0, up.exitCode(), when + ": " + up.err());
       Dcore.await(
           name + " votes " + when,
-          DETECTION,
+          PATIENCE,
           () -> {
             JsonObject group = dcore.client(name).get("/v1/group");
             String notes = group.textOrNull("notes");
@@ -552,16 +517,16 @@ class ClusterIT {
     return home.relativize(file) + " at byte " + offset;
   }
 
-  /// A run counts only if enough of its faults were injected: the command leaves out those that
-  /// would cost the majority, as when an agent is slow to restart.
+  /// The command leaves out faults that would cost the majority, as while an agent restarts. So the
+  /// runs continue until enough faults were injected. The first fault of a run meets a healthy
+  /// cluster, and is never left out.
   @Test
   @Order(12)
   void clientsLoseNothingUnderRandomFaults() throws Exception {
     PrimitiveIterator.OfLong seeds =
         Courses.seedsWithFaults(SEED, RANDOM_FAULTS_MIN, NAMES, RANDOM_RUN).iterator();
     writes.add(dcore.client("n1"), 10);
-    int inconclusive = 0;
-    for (int counted = 0; counted < RANDOM_RUNS; ) {
+    for (long total = 0; total < (long) RANDOM_RUNS * RANDOM_FAULTS_MIN; ) {
       long seed = seeds.nextLong();
       awaitAllAlive();
       Dcore.Ended run =
@@ -577,14 +542,10 @@ class ClusterIT {
       assertTrue(outcome.flag("linearizable"), run::toString);
       assertEquals(0.0, figures.decimalOrNull("kv.lost"), run::toString);
       long injected = run.err().lines().filter(INJECTED.asMatchPredicate()).count();
-      if (injected >= RANDOM_FAULTS_MIN
-          && figures.decimalOrNull("kv.reads") > 0
-          && figures.decimalOrNull("kv.writes") > 0) {
-        counted++;
-        inconclusive = 0;
-      } else {
-        assertTrue(++inconclusive < ATTEMPTS_MAX, "no run is conclusive; the last: " + run);
-      }
+      assertTrue(injected > 0, run::toString);
+      assertTrue(figures.decimalOrNull("kv.reads") > 0, run::toString);
+      assertTrue(figures.decimalOrNull("kv.writes") > 0, run::toString);
+      total += injected;
       startMissing();
       assertNothingIsLost("after the random faults of -Ddcore.seed=" + seed);
     }
@@ -617,7 +578,7 @@ class ClusterIT {
     for (String observer : others("n3")) {
       awaitState(observer, "n3", "left");
     }
-    Dcore.await("n3 exits", DETECTION, () -> !runs(pid));
+    Dcore.await("n3 exits", PATIENCE, () -> !runs(pid));
     startMissing();
     assertSeenRestarted("n3", incarnation);
     assertNothingIsLost("after n3 left");
@@ -634,14 +595,14 @@ class ClusterIT {
               "agent", "--name", "guest", "--data-dir", home.toString(), "--join", seed, "--quiet");
       Dcore.await(
           "n1 sees the guest",
-          DETECTION,
+          PATIENCE,
           () ->
               dcore.members("n1").stream()
                   .anyMatch(member -> member.name().equals("guest") && member.alive()));
       // A seed lists the guest before its answer has arrived there.
       Dcore.await(
           "the guest has joined",
-          DETECTION,
+          PATIENCE,
           () ->
               dcore
                   .run("members", "--data-dir", home.toString())
@@ -655,7 +616,7 @@ class ClusterIT {
       assertEquals(0, guest.await().exitCode(), how);
       Dcore.await(
           "n1 sees that the guest left, after " + how,
-          DETECTION,
+          PATIENCE,
           () -> dcore.member("n1", "guest").state().equals("left"));
     }
   }
@@ -714,7 +675,7 @@ class ClusterIT {
   private void awaitState(String observer, String name, String state) throws Exception {
     Dcore.await(
         observer + " sees " + name + " " + state,
-        DETECTION,
+        PATIENCE,
         () -> dcore.member(observer, name).state().equals(state));
   }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CrdtCommandsTest {
   private static final Level ONE = new Level("one", Duration.ofSeconds(5));
 
-  /// Any wait for the other agent, however busy the machine is.
+  /// Waits for the other agent, with a timeout that a passing test never reaches.
   private static final String ALL = " --consistency=all --timeout=50s";
 
   @TempDir private static Path directory;

@@ -61,9 +61,6 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
   /// Restores about the JVM's own thresholds, which an agent lowers for the sake of a long life.
   private static final String LATE_COMPILER = "-XX:CompileThresholdScaling=8";
 
-  /// Other tests run beside this one, on few cores.
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
   private static final Duration POLL = Duration.ofMillis(50);
 
   public Dcore(Path workDirectory) {
@@ -124,7 +121,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     }
 
     public Ended await() throws Exception {
-      if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly().waitFor();
         throw new AssertionError("it does not end; so far it said: " + said());
       }
@@ -180,7 +177,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
             });
     Thread thread = Thread.ofPlatform().name("command").daemon().start(exitCode);
     try {
-      int code = exitCode.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      int code = exitCode.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       return new Ended(code, text(out), text(err));
     } catch (ExecutionException e) {
       throw new AssertionError(
@@ -267,7 +264,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     RecordedNode node = cluster().node(agent).orElseThrow();
     Path home = node.directory(dataDirectory());
     String token = AdminClient.token(home.resolve(AdminServer.TOKEN_FILE));
-    return new AdminClient(agent, Address.parse(node.admin()), token).within(TIMEOUT);
+    return new AdminClient(agent, Address.parse(node.admin()), token).within(PATIENCE);
   }
 
   public MemberInfo member(String agent, String name) throws Exception {
@@ -282,7 +279,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     AtomicReference<String> leader = new AtomicReference<>();
     await(
         "a leader",
-        TIMEOUT,
+        PATIENCE,
         () -> {
           leader.set(JsonObject.parse(run("status", "--json").out()).textOrNull("leader"));
           return leader.get() != null;
@@ -320,7 +317,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     if (name.equals("KILL")) {
       await(
           "the end of " + pid,
-          TIMEOUT,
+          PATIENCE,
           () -> ProcessHandle.of(pid).isEmpty() || Processes.isZombie(pid));
     }
   }

@@ -1,5 +1,7 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static dev.dcore.kernel.testing.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,7 +20,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -29,7 +30,6 @@ import java.util.stream.IntStream;
 
 /// Takes all that an agent gives its clients. Each method returns the refusal that ended it.
 final class FullAgent implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /// Far more rounds than any budget of the tests has room for.
   private static final int ROUNDS_MAX = 100_000;
@@ -215,7 +215,7 @@ final class FullAgent implements AutoCloseable {
     Socket socket = new Socket();
     held.add(socket);
     socket.setReceiveBufferSize(4 << 10);
-    socket.setSoTimeout((int) PATIENCE.toMillis());
+    socket.setSoTimeout(PATIENCE_MILLIS);
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     socket.getOutputStream().write(request.getBytes(UTF_8));
     return socket;

@@ -1,5 +1,7 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.ClusterPlan;
@@ -10,7 +12,6 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import java.util.Map;
 ///
 /// Close them before `dcore down`, which would signal this JVM.
 final class LocalAgents implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Map<String, Agent> agents = new LinkedHashMap<>();
 
@@ -44,7 +44,7 @@ final class LocalAgents implements AutoCloseable {
       for (String name : cluster.names()) {
         Dcore.await(
             name + " sees all agents",
-            TIMEOUT,
+            PATIENCE,
             () ->
                 dcore.members(name).stream().filter(MemberInfo::alive).count()
                     == cluster.nodes().size());
@@ -69,7 +69,7 @@ final class LocalAgents implements AutoCloseable {
             .cluster(cluster.cluster())
             .bind(node.address())
             .seeds(seeds)
-            .stopTimeout(TIMEOUT)
+            .stopTimeout(PATIENCE)
             .crdtReplicas(cluster.nodes().size())
             .insecure(true);
     List<String> options = cluster.arguments(Node.findVoters(home));

@@ -1,5 +1,6 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +13,6 @@ import dev.dcore.node.agent.Agent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that send messages, at one agent that is their receiver too.
 class MessageCommandsTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
 
   @TempDir private static Path directory;
   private static Agent agent;
@@ -33,7 +32,7 @@ class MessageCommandsTest {
   static void start() throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     agent = Agent.start(Node.builder().name("n1").tags(Map.of("zone", "a")), directory, any);
-    messages = agent.node().awaitUp(LONG).messages();
+    messages = agent.node().awaitUp(PATIENCE).messages();
   }
 
   @AfterAll
@@ -70,7 +69,7 @@ class MessageCommandsTest {
       assertEquals("sent to n1\n", succeeds("send", "n1", "to one"));
       assertTrue(succeeds("send", "n1", "reliably", "--within", "1h").endsWith("is kept for n1\n"));
       for (String text : new String[] {"to all", "to one", "reliably"}) {
-        assertEquals(text, inbox.next(LONG).map(Published::message).orElseThrow());
+        assertEquals(text, inbox.next(PATIENCE).map(Published::message).orElseThrow());
       }
     }
   }

@@ -1,5 +1,7 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE_MILLIS;
+
 import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.kernel.testing.Programs;
 import dev.dcore.node.admin.AdminClient;
@@ -27,8 +29,6 @@ record Prometheus(Process process, String address) implements AutoCloseable {
         - job_name: dcore
           static_configs:
       """;
-
-  private static final int ANSWER_MILLIS_MAX = 30_000;
 
   /// Scrapes the agents, each with its name as the label `instance`.
   static Prometheus start(Path directory, String rules, List<AdminClient> agents) throws Exception {
@@ -59,7 +59,7 @@ record Prometheus(Process process, String address) implements AutoCloseable {
     String encoded = URLEncoder.encode(query, StandardCharsets.UTF_8);
     URLConnection connection =
         URI.create("http://" + address + "/api/v1/query?query=" + encoded).toURL().openConnection();
-    connection.setReadTimeout(ANSWER_MILLIS_MAX);
+    connection.setReadTimeout(PATIENCE_MILLIS);
     Set<String> values = new TreeSet<>();
     try (InputStream in = connection.getInputStream()) {
       JsonObject answer = JsonObject.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));

@@ -3,7 +3,6 @@ package dev.dcore.cli;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
@@ -75,24 +74,20 @@ class ReplicatedCommandsTest {
     dcore.look(status -> status.out().contains("leads in term"), "status").succeeded();
   }
 
-  /// An attempt is repeated if the machine stalled so long that the key was never seen.
+  /// The key is read while it has an hour to live, and then gets a second.
   @Test
   void keyWithATimeToLiveIsThereAndThenExpires() throws Exception {
+    AdminClient writer = dcore.client("n1");
     AdminClient reader = dcore.client("n2");
     byte[] value = "for a while".getBytes(StandardCharsets.UTF_8);
-    for (long ttlMillis = 1_000; ttlMillis <= 16_000; ttlMillis *= 2) {
-      long began = System.nanoTime();
-      dcore.client("n1").send("PUT", "/v1/kv", value, "key", "lease/a", "ttl", ttlMillis);
-      boolean seen = isThere(reader);
+    writer.send("PUT", "/v1/kv", value, "key", "lease/a", "ttl", 3_600_000);
+    assertTrue(isThere(reader));
 
-      Dcore.await("it expires", PATIENCE.plusMillis(ttlMillis), () -> !isThere(reader));
+    long began = System.nanoTime();
+    writer.send("PUT", "/v1/kv", value, "key", "lease/a", "ttl", 1_000);
 
-      assertTrue(System.nanoTime() - began >= ttlMillis * 1_000_000, "it expired early");
-      if (seen) {
-        return;
-      }
-    }
-    fail("the key was never seen");
+    Dcore.await("it expires", PATIENCE, () -> !isThere(reader));
+    assertTrue(System.nanoTime() - began >= 1_000_000_000, "it expired early");
   }
 
   private static boolean isThere(AdminClient reader) throws IOException {

@@ -16,7 +16,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// An application's HTTP port, as a real client sees it.
@@ -63,14 +62,8 @@ class ApplicationPortTest {
         LocalCluster.start(
             1, node -> node.transport(TransportKind.IN_PROCESS).application(server))) {
       serves.await();
-      // On a busy machine an overview may lack a report that is late.
       String address =
-          Stream.generate(() -> cluster.node(1).cluster().overview().join())
-              .limit(20)
-              .flatMap(overview -> Stream.ofNullable(overview.addresses("server").get("n1")))
-              .findFirst()
-              .orElseThrow()
-              .toString();
+          cluster.node(1).cluster().overview().join().addresses("server").get("n1").toString();
       assertEquals("200 a", get(address, "/here"));
       assertEquals("400 {\"error\":\"say \\\"what\\\"\"}", get(address, "/wrong"));
       assertEquals("404 {\"error\":\"no such page\"}", get(address, "/"));

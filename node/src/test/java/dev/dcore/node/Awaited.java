@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 
-/// What real nodes promise to say soon, but not at each moment: on a busy machine a member that is
-/// well can be suspected, lag behind, or miss a question's time limit.
+/// What real nodes promise to say soon, but not at each moment: views and replicas converge only
+/// eventually.
 public final class Awaited {
   private static final Duration PAUSE = Duration.ofMillis(10);
 

@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Nodes of one cluster coordinate by each coordinator that needs no other servers.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CoordinatorsTest {
-  private static final Duration LONG = Duration.ofSeconds(20);
 
   private LocalCluster cluster;
 
@@ -55,11 +55,11 @@ class CoordinatorsTest {
     LinearizableStore one = cluster.node(1).coordination(coordinator);
     LinearizableStore two = cluster.node(2).coordination(coordinator);
     assertSame(one, cluster.node(1).coordination(coordinator));
-    try (Grant first = one.lock("l").acquire(LONG)) {
+    try (Grant first = one.lock("l").acquire(PATIENCE)) {
       assertTrue(first.fencingToken() > 0);
       assertThrows(NotGranted.class, () -> two.lock("l").acquire(Duration.ZERO));
     }
-    two.lock("l").acquire(LONG).close();
+    two.lock("l").acquire(PATIENCE).close();
   }
 
   @Test
@@ -68,11 +68,11 @@ class CoordinatorsTest {
     var coordinator =
         new Coordinator<>("raft", "unused by other tests", raft.type(), raft.opening());
     LinearizableStore sole = cluster.node(1).coordination(coordinator);
-    Grant ended = sole.lock("shared").acquire(LONG);
+    Grant ended = sole.lock("shared").acquire(PATIENCE);
     sole.close();
     assertFalse(ended.held());
 
-    try (Grant grant = cluster.node(1).coordination(coordinator).lock("shared").acquire(LONG)) {
+    try (Grant grant = cluster.node(1).coordination(coordinator).lock("shared").acquire(PATIENCE)) {
       sole.close();
       LinearizableStore another = cluster.node(1).coordination(coordinator);
       another.close();
@@ -103,14 +103,14 @@ class CoordinatorsTest {
       var _ = jobs.put("while alone").get();
 
       try (Node second = member("second", directory).seeds(first.address().toString()).start()) {
-        second.awaitUp(LONG);
+        second.awaitUp(PATIENCE);
         var _ = Awaited.value(first::members, members -> members.size() == 2);
         for (Future<?> added :
             List.of(jobs.put("lost"), first.durableTopic("news", String.class).publish("lost"))) {
           Throwable refused = assertThrows(ExecutionException.class, added::get).getCause();
           assertTrue(refused.getMessage().contains("--expect"), refused::getMessage);
         }
-        List<Job<String>> held = jobs.take(2, LONG, Duration.ZERO).get();
+        List<Job<String>> held = jobs.take(2, PATIENCE, Duration.ZERO).get();
         assertEquals(1, held.size());
         assertTrue(jobs.ack(held.getFirst().receipt()).get());
       }
@@ -130,7 +130,8 @@ class CoordinatorsTest {
   void membersWithAGroupShareJobsWhereverTheirKeysAre() throws Exception {
     var _ = cluster.node(1).queue("jobs", String.class).put("shared").get();
 
-    assertEquals(1, cluster.node(2).queue("jobs", String.class).take(1, LONG, LONG).get().size());
+    assertEquals(
+        1, cluster.node(2).queue("jobs", String.class).take(1, PATIENCE, PATIENCE).get().size());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static dev.dcore.node.Dcore.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -47,7 +48,6 @@ import org.junit.jupiter.api.function.Executable;
 /// What a program can rely on from a [Dcore], whether it is a member or a client. What waits for a
 /// timeout is in the simulator's `RedeliveryTest`.
 abstract class DcoreContract {
-  static final Duration LONG = Duration.ofMinutes(1);
 
   record Mail(String to) {}
 
@@ -116,18 +116,19 @@ abstract class DcoreContract {
     String key = own("keys/tea & <cake>");
     keys.put(key, "1 % ü");
     try (Watch<KeyChange> watch = at(2).keyValues().watch(own("keys/"))) {
-      assertEquals(new KeyChange.Snapshot(new TreeMap<>(Map.of(key, "1 % ü"))), watch.poll(LONG));
+      assertEquals(
+          new KeyChange.Snapshot(new TreeMap<>(Map.of(key, "1 % ü"))), watch.poll(PATIENCE));
 
       assertEquals(
           new TextKeyValues.Compared(false, Optional.of("1 % ü")), keys.putIfAbsent(key, "2"));
       assertTrue(keys.compareAndSet(key, "1 % ü", "2").set());
-      assertEquals("2", assertInstanceOf(KeyChange.Put.class, watch.poll(LONG)).value());
+      assertEquals("2", assertInstanceOf(KeyChange.Put.class, watch.poll(PATIENCE)).value());
       assertEquals(Map.of(key, "2"), at(3).keyValues().list(own("keys/")));
       assertArrayEquals(
           "2".getBytes(UTF_8), await(keys.bytes().get(key.getBytes(UTF_8))).orElseThrow().value());
 
       assertTrue(keys.delete(key));
-      assertEquals(key, assertInstanceOf(KeyChange.Deleted.class, watch.poll(LONG)).key());
+      assertEquals(key, assertInstanceOf(KeyChange.Deleted.class, watch.poll(PATIENCE)).key());
     }
     assertFalse(keys.delete(key));
     assertEquals(Optional.empty(), keys.get(key));
@@ -148,7 +149,7 @@ abstract class DcoreContract {
       List<Integer> previous = new ArrayList<>();
       KvUpdate next;
       do {
-        next = watch.next(LONG).orElseThrow();
+        next = watch.next(PATIENCE).orElseThrow();
         if (next instanceof KvUpdate.Changes(long _, List<KvChange> changes)) {
           previous.add(changes.getFirst().previous().map(was -> (int) was.value()[0]).orElse(0));
         }
@@ -210,7 +211,7 @@ abstract class DcoreContract {
           return null;
         });
 
-    List<Job<Mail>> jobs = await(mails.take(10, LONG, LONG));
+    List<Job<Mail>> jobs = await(mails.take(10, PATIENCE, PATIENCE));
     assertEquals(2, jobs.size());
     assertEquals(
         List.of("ann", "bob"), List.of(jobs.getFirst().body().to(), jobs.getLast().body().to()));
@@ -223,8 +224,8 @@ abstract class DcoreContract {
     TextKeyValues keys = at(1).keyValues();
     JobQueue<Mail> mails = at(1).queue(key, Mail.class);
     await(mails.put(new Mail("ann")));
-    Job<Mail> lost = await(mails.take(1, Duration.ofMillis(1), LONG)).getFirst();
-    Job<Mail> held = await(mails.take(1, LONG, LONG)).getFirst();
+    Job<Mail> lost = await(mails.take(1, Duration.ofMillis(1), PATIENCE)).getFirst();
+    Job<Mail> held = await(mails.take(1, PATIENCE, PATIENCE)).getFirst();
 
     assertFails(GroupFailed.class, ErrorCode.CONFLICT, () -> bill(keys, key, lost));
     assertEquals(Optional.empty(), keys.get(key));
@@ -265,7 +266,7 @@ abstract class DcoreContract {
   @Test
   void refusalsOfKeysHaveTheirCodes() throws Exception {
     TextKeyValues keys = at(1).keyValues();
-    KeptLease ended = keys.lease(LONG);
+    KeptLease ended = keys.lease(PATIENCE);
     keys.put(own("leased"), "1", ended);
     ended.close();
 
@@ -303,17 +304,17 @@ abstract class DcoreContract {
     String name = own("lock");
     assertSame(at(1).locks(), at(1).locks());
     long first;
-    try (Grant grant = at(1).locks().lock(name).acquire(LONG)) {
+    try (Grant grant = at(1).locks().lock(name).acquire(PATIENCE)) {
       first = grant.fencingToken();
       assertFails(
           KvStoreFailed.class,
           ErrorCode.TIMEOUT,
           () -> at(2).locks().lock(name).acquire(Duration.ofMillis(50)));
     }
-    try (Grant grant = at(2).locks().lock(name).acquire(LONG)) {
+    try (Grant grant = at(2).locks().lock(name).acquire(PATIENCE)) {
       assertTrue(grant.fencingToken() > first);
     }
-    try (Grant _ = at(3).locks().election(name).lead(LONG)) {
+    try (Grant _ = at(3).locks().election(name).lead(PATIENCE)) {
       assertEquals(at(3).name(), at(1).locks().election(name).leader().orElseThrow().name());
     }
   }
@@ -350,25 +351,27 @@ abstract class DcoreContract {
     Requests requests = at(1).requests();
     Price tea = new Price("tea", 350);
 
-    assertEquals(700, await(requests.toMember("n2", tea, Integer.class, LONG)));
-    assertEquals(700, await(requests.toMember("n3", "Price", tea, Integer.class, LONG)));
+    assertEquals(700, await(requests.toMember("n2", tea, Integer.class, PATIENCE)));
+    assertEquals(700, await(requests.toMember("n3", "Price", tea, Integer.class, PATIENCE)));
     assertFails(
         MessageFailed.class,
         ErrorCode.NOT_FOUND,
-        () -> await(requests.toMember("n7", tea, Integer.class, LONG)));
+        () -> await(requests.toMember("n7", tea, Integer.class, PATIENCE)));
     assertFails(
         MessageFailed.class,
         ErrorCode.UNSUPPORTED,
-        () -> await(requests.toMember("n2", new Other(1), Integer.class, LONG)));
+        () -> await(requests.toMember("n2", new Other(1), Integer.class, PATIENCE)));
     assertFails(
         MessageFailed.class,
         ErrorCode.INDETERMINATE,
         () ->
-            await(requests.toMember("n2", new Price("its handler fails", 0), Integer.class, LONG)));
+            await(
+                requests.toMember(
+                    "n2", new Price("its handler fails", 0), Integer.class, PATIENCE)));
     assertFails(
         MessageFailed.class,
         ErrorCode.INDETERMINATE,
-        () -> await(requests.toMember("n2", tea, Mail.class, LONG)));
+        () -> await(requests.toMember("n2", tea, Mail.class, PATIENCE)));
   }
 
   @Test
@@ -377,12 +380,13 @@ abstract class DcoreContract {
     Requests requests = at(2).requests();
     Mail ann = new Mail("ann");
 
-    assertEquals("Mail ann", await(requests.toResource(own("room"), ann, String.class, LONG)));
-    assertEquals("hi ann", await(requests.toResource(own("room"), "hi", ann, String.class, LONG)));
+    assertEquals("Mail ann", await(requests.toResource(own("room"), ann, String.class, PATIENCE)));
+    assertEquals(
+        "hi ann", await(requests.toResource(own("room"), "hi", ann, String.class, PATIENCE)));
     assertFails(
         MessageFailed.class,
         ErrorCode.NOT_FOUND,
-        () -> await(requests.toResource("none", ann, String.class, LONG)));
+        () -> await(requests.toResource("none", ann, String.class, PATIENCE)));
   }
 
   @Test
@@ -394,7 +398,7 @@ abstract class DcoreContract {
     Requests requests = at(3).requests();
     Mail ann = new Mail("ann");
 
-    assertEquals("Mail ann", await(requests.toKey("room", from, ann, String.class, LONG)));
+    assertEquals("Mail ann", await(requests.toKey("room", from, ann, String.class, PATIENCE)));
     assertFails(
         MessageFailed.class,
         ErrorCode.NOT_FOUND,
@@ -427,7 +431,7 @@ abstract class DcoreContract {
   void workersThatWaitGetEachJobOnce() throws Exception {
     List<CompletableFuture<List<Job<Mail>>>> waiting = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
-      waiting.add(at(1 + i % 3).queue(own("mails"), Mail.class).take(1, LONG, LONG));
+      waiting.add(at(1 + i % 3).queue(own("mails"), Mail.class).take(1, PATIENCE, PATIENCE));
     }
     for (int i = 0; i < 30; i++) {
       var _ = at(1 + i % 2).queue(own("mails"), Mail.class).put(new Mail("m" + i)).get();
@@ -448,7 +452,7 @@ abstract class DcoreContract {
     for (String each : List.of("a", "b")) {
       var _ = queue.put(each, JobOptions.DEFAULT.withAttempts(1)).get();
     }
-    for (Job<String> job : queue.take(2, LONG, LONG).get()) {
+    for (Job<String> job : queue.take(2, PATIENCE, PATIENCE).get()) {
       assertTrue(job.release(Duration.ZERO).get());
     }
     assertEquals(2, queue.list(true, new byte[0], 10).get().jobs().size());
@@ -457,14 +461,14 @@ abstract class DcoreContract {
     assertTrue(queue.retry(first).get());
     assertFalse(queue.retry(first).get());
     assertEquals(1, queue.deleteDead().get());
-    assertEquals(first, queue.take(1, LONG, LONG).get().getFirst().number());
+    assertEquals(first, queue.take(1, PATIENCE, PATIENCE).get().getFirst().number());
   }
 
   @Test
   void jobOfAnotherTypeAndWhatIsTooMuchAreSaidInOneSentence() throws Exception {
     JobQueue<Other> others = at(1).queue(own("others"), Other.class);
     var _ = at(1).queue(own("others"), Mail.class).put(new Mail("me")).get();
-    Job<Other> job = others.take(1, LONG, LONG).get().getFirst();
+    Job<Other> job = others.take(1, PATIENCE, PATIENCE).get().getFirst();
     assertThrows(IOException.class, job::body);
 
     CompletableFuture<Boolean> strange = others.ack("strange");
@@ -481,13 +485,13 @@ abstract class DcoreContract {
     var _ = queue.put("first").get();
     assertEquals("first", handled.take());
     assertTrue(Awaited.value(() -> isEmpty(queue), empty -> empty));
-    CompletableFuture<List<Job<String>>> cancelled = queue.take(1, LONG, LONG);
+    CompletableFuture<List<Job<String>>> cancelled = queue.take(1, PATIENCE, PATIENCE);
 
     worker.close();
     cancelled.cancel(false);
     var _ = queue.put("second", JobOptions.DEFAULT.withAttempts(1)).get();
 
-    assertEquals("second", queue.take(1, LONG, LONG).get().getFirst().body());
+    assertEquals("second", queue.take(1, PATIENCE, PATIENCE).get().getFirst().body());
     assertEquals(List.of(), List.copyOf(handled));
   }
 
@@ -502,13 +506,13 @@ abstract class DcoreContract {
     long number = await(queue.put(new Mail("a"), once));
     assertFalse(await(queue.add(new Mail("b"), once)).added());
 
-    Job<Mail> first = await(queue.take(5, LONG, LONG)).getFirst();
+    Job<Mail> first = await(queue.take(5, PATIENCE, PATIENCE)).getFirst();
     assertEquals(List.of(number, "a", 1), List.of(first.number(), first.id(), first.attempts()));
-    assertTrue(await(first.extend(LONG)));
+    assertTrue(await(first.extend(PATIENCE)));
     assertTrue(await(first.giveBack()));
-    assertFalse(await(first.extend(LONG)));
+    assertFalse(await(first.extend(PATIENCE)));
 
-    assertEquals(1, await(queue.take(1, LONG, LONG)).getFirst().attempt());
+    assertEquals(1, await(queue.take(1, PATIENCE, PATIENCE)).getFirst().attempt());
     assertEquals(1, await(queue.deleteAll()));
   }
 
@@ -522,10 +526,10 @@ abstract class DcoreContract {
             queue.ack("strange"),
             queue.put(new byte[1], JobOptions.DEFAULT.withAttempts(0)),
             queue.put(new byte[1], JobOptions.DEFAULT.withDelay(Duration.ofSeconds(-1))),
-            queue.take(0, LONG, LONG),
+            queue.take(0, PATIENCE, PATIENCE),
             at(1).queue("", byte[].class).put(new byte[1]),
             at(1).durableTopic("", byte[].class).publish(new byte[1]),
-            topic.retention(LONG, 1))) {
+            topic.retention(PATIENCE, 1))) {
       assertFails(GroupFailed.class, ErrorCode.INVALID_ARGUMENT, () -> await(call));
     }
     assertFails(GroupFailed.class, ErrorCode.LIMIT_EXCEEDED, () -> await(queue.put(large)));
@@ -540,7 +544,7 @@ abstract class DcoreContract {
     JobQueue<String> queue = at(1).queue(own("recurring"), String.class);
     JobOptions daily = new JobOptions("daily", Duration.ZERO, 3);
     var _ = queue.put("first", daily).get();
-    Job<String> first = queue.take(1, LONG, Duration.ZERO).get().getFirst();
+    Job<String> first = queue.take(1, PATIENCE, Duration.ZERO).get().getFirst();
     TextKeyValues.Work<Boolean, RuntimeException> continued =
         tx -> {
           first.continueIn(tx, "second", Duration.ZERO);
@@ -551,7 +555,7 @@ abstract class DcoreContract {
     assertThrows(GroupFailed.class, () -> at(1).keyValues().transact(continued));
 
     assertFalse(queue.add("duplicate", daily).get().added());
-    List<Job<String>> left = queue.take(9, LONG, Duration.ZERO).get();
+    List<Job<String>> left = queue.take(9, PATIENCE, Duration.ZERO).get();
     assertEquals(List.of("daily"), left.stream().map(Job::id).toList());
     assertEquals("second", left.getFirst().body());
     assertEquals(1, left.getFirst().attempt());
@@ -628,7 +632,7 @@ abstract class DcoreContract {
   @Test
   void readerWithoutANameBeginsAtATimeAndIsToldWhatIsGone() throws Exception {
     KeptTopic<byte[]> topic = at(1).durableTopic(own("large"), byte[].class);
-    topic.retention(LONG, 1 << 20).get();
+    topic.retention(PATIENCE, 1 << 20).get();
     byte[] large = new byte[400 << 10];
     var _ = topic.publish(large).get();
     Instant later = Instant.now().plusMillis(1);
@@ -640,12 +644,12 @@ abstract class DcoreContract {
     try (Subscription _ = topic.subscribe(later, (_, message) -> seen.add(message))) {
       assertEquals(2, next(seen).number());
     }
-    KeptPage first = topic.read("slow", 0, 0, LONG, LONG).get();
+    KeptPage first = topic.read("slow", 0, 0, PATIENCE, PATIENCE).get();
     assertEquals(2, first.messages().size());
     for (int i = 0; i < 3; i++) {
       var _ = topic.publish(large).get();
     }
-    KeptPage second = topic.read("slow", first.reader(), 1, LONG, LONG).get();
+    KeptPage second = topic.read("slow", first.reader(), 1, PATIENCE, PATIENCE).get();
 
     KeptMessage next = second.messages().getFirst();
     assertEquals(4, next.number());
@@ -684,10 +688,10 @@ abstract class DcoreContract {
   @Test
   void waitThatIsCancelledTakesNoSubscriber() throws Exception {
     KeptTopic<String> topic = at(1).durableTopic(own("cancelled"), String.class);
-    long first = topic.read("s", 0, 0, LONG, LONG).get().reader();
-    assertTrue(topic.read("s", 0, 0, LONG, LONG).cancel(true));
+    long first = topic.read("s", 0, 0, PATIENCE, PATIENCE).get().reader();
+    assertTrue(topic.read("s", 0, 0, PATIENCE, PATIENCE).cancel(true));
     topic.release("s", first, 0).get();
-    assertTrue(topic.read("s", 0, 0, LONG, LONG.dividedBy(2)).get().reader() > first);
+    assertTrue(topic.read("s", 0, 0, PATIENCE, PATIENCE.dividedBy(2)).get().reader() > first);
   }
 
   // ----------------------------------------------------------------------------------------- close
@@ -702,8 +706,8 @@ abstract class DcoreContract {
     Requests requests = dcore.requests();
     ReplicatedMachine words = dcore.stateMachine("words");
     Watch<KeyChange> watch = keys.watch(name + "/none");
-    assertInstanceOf(KeyChange.Snapshot.class, watch.poll(LONG));
-    Grant grant = dcore.locks().lock(name).acquire(LONG);
+    assertInstanceOf(KeyChange.Snapshot.class, watch.poll(PATIENCE));
+    Grant grant = dcore.locks().lock(name).acquire(PATIENCE);
     keys.put(name, "leased", keys.lease(Duration.ofHours(1)));
     for (String text : List.of("first", "second")) {
       var _ = await(queue.put(text));
@@ -725,16 +729,16 @@ abstract class DcoreContract {
     dcore.close();
 
     assertEquals(List.of("true leased"), List.copyOf(ended));
-    assertEquals(Optional.empty(), watch.next(LONG));
+    assertEquals(Optional.empty(), watch.next(PATIENCE));
     assertTrue(watch.isClosed());
     at(1).locks().lock(name).acquire(Duration.ofSeconds(5)).close();
     assertEquals(Optional.empty(), at(1).keyValues().get(name));
     JobQueue<String> left = at(1).queue(name, String.class);
     assertEquals(1, await(left.list(false, new byte[0], 10)).jobs().size());
-    Job<String> job = await(left.take(1, LONG, Duration.ZERO)).getFirst();
+    Job<String> job = await(left.take(1, PATIENCE, Duration.ZERO)).getFirst();
     assertEquals(List.of("second", 1), List.of(job.body(), job.attempt()));
     KeptPage rest =
-        await(at(1).durableTopic(name, String.class).read("s", 0, 0, LONG, Duration.ZERO));
+        await(at(1).durableTopic(name, String.class).read("s", 0, 0, PATIENCE, Duration.ZERO));
     assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
 
     for (Executable call :
@@ -742,13 +746,13 @@ abstract class DcoreContract {
             () -> keys.get(name),
             () -> keys.put(name, ""),
             () -> await(queue.put("")),
-            () -> await(queue.take(1, LONG, LONG)),
+            () -> await(queue.take(1, PATIENCE, PATIENCE)),
             () -> queue.work((_, _) -> {}),
             () -> await(topic.publish("")),
-            () -> await(topic.read(1, LONG)),
+            () -> await(topic.read(1, PATIENCE)),
             () -> topic.subscribe("s", (_, _) -> {}),
-            () -> await(requests.toMember("n1", new Price("tea", 1), Integer.class, LONG)),
-            () -> await(requests.toResource("any", new Mail(""), String.class, LONG)),
+            () -> await(requests.toMember("n1", new Price("tea", 1), Integer.class, PATIENCE)),
+            () -> await(requests.toResource("any", new Mail(""), String.class, PATIENCE)),
             () -> await(words.submit(new byte[1])),
             dcore::locks,
             dcore::configuration,

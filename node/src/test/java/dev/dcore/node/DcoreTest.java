@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -51,7 +52,7 @@ class DcoreTest {
   }
 
   private static Node awaitStore(Node node) throws Exception {
-    node.awaitUp(DcoreContract.LONG);
+    node.awaitUp(PATIENCE);
     var _ =
         Awaited.value(
             () -> node.keyValues().bytes().get(new byte[1]).handle((_, why) -> why == null).get(),
@@ -108,8 +109,8 @@ class DcoreTest {
     void aViewHasItsOwnNameAndEndsWithItsClient() throws Exception {
       DcoreClient view;
       try (DcoreClient client = DcoreClient.connect(directory)) {
-        view = client.withName("billing").within(LONG);
-        Grant _ = view.locks().election("views").lead(LONG);
+        view = client.withName("billing").within(PATIENCE);
+        Grant _ = view.locks().election("views").lead(PATIENCE);
         assertEquals("billing", at(1).locks().election("views").leader().orElseThrow().name());
       }
       assertEquals(List.of(), at(1).locks().election("views").lock().contenders());

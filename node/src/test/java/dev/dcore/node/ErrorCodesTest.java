@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,7 +53,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ErrorCodesTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
   private static final String TOKEN = "secret";
   private static final int VALUE_BYTES_MAX = 200_000;
   private static final StoreLimits SMALL =
@@ -224,7 +224,7 @@ class ErrorCodesTest {
   }
 
   private CompletableFuture<String> request(String member, String name) {
-    return follower.messages().request(member, name, "x", String.class, LONG);
+    return follower.messages().request(member, name, "x", String.class, PATIENCE);
   }
 
   private static void assertFails(ErrorCode expected, CompletableFuture<?> call) {

@@ -1,16 +1,15 @@
 package dev.dcore.node;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.queue.QueueAnswer;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The queues of a node that is alone. [DcoreContract] has the rest.
 class JobQueueTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
 
   @Test
   void nodeAloneKeepsQueuesInItsOwnStore(@TempDir Path directory) throws Exception {
@@ -22,7 +21,7 @@ class JobQueueTest {
     }
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
       JobQueue<String> queue = node.queue("jobs", String.class);
-      assertEquals("a", queue.take(1, LONG, LONG).get().getFirst().body());
+      assertEquals("a", queue.take(1, PATIENCE, PATIENCE).get().getFirst().body());
       assertEquals(1, node.queues("").get().queues().getFirst().taken());
     }
   }

@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Durable topics across restarts and restores of one node. [DcoreContract] has the rest.
 class KeptTopicTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
 
   private static <T> T next(BlockingQueue<T> seen) throws InterruptedException {
     T next = seen.poll(30, TimeUnit.SECONDS);
@@ -40,14 +40,14 @@ class KeptTopicTest {
       KeptTopic<String> topic = node.durableTopic("prices", String.class);
       assertEquals(1, topic.publish("a").get());
       assertEquals(2, topic.publish("b").get());
-      KeptPage page = topic.read("r", 0, 0, LONG, LONG).get();
+      KeptPage page = topic.read("r", 0, 0, PATIENCE, PATIENCE).get();
       assertEquals(2, page.messages().size());
       assertEquals(
-          1, topic.read("r", page.reader(), 1, Duration.ZERO, LONG).get().messages().size());
+          1, topic.read("r", page.reader(), 1, Duration.ZERO, PATIENCE).get().messages().size());
     }
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
       KeptTopic<String> topic = node.durableTopic("prices", String.class);
-      KeptPage page = topic.read("r", 0, 0, LONG, LONG).get();
+      KeptPage page = topic.read("r", 0, 0, PATIENCE, PATIENCE).get();
       assertEquals(List.of(2L), page.messages().stream().map(KeptMessage::number).toList());
       assertTrue(topic.deleteSubscriber("r").get());
       assertFalse(topic.deleteSubscriber("r").get());
@@ -73,7 +73,7 @@ class KeptTopicTest {
     try (Node node = Node.builder().name("alone").dataDirectory(home).start();
         OutputStream out = Files.newOutputStream(backup)) {
       KeptTopic<String> topic = node.durableTopic("t", String.class);
-      reader = topic.read("s", 0, 0, LONG, LONG).get().reader();
+      reader = topic.read("s", 0, 0, PATIENCE, PATIENCE).get().reader();
       long _ = node.replica().orElseThrow().backup(out);
       assertEquals(1, topic.publish("taken back").get());
     }
@@ -84,8 +84,9 @@ class KeptTopicTest {
 
       KeptMessage byNumber = topic.read(2, Duration.ZERO).get().messages().getFirst();
       assertEquals(List.of(number, 0L), List.of(byNumber.number(), byNumber.lost()));
-      assertEquals(new KeptPage(0, List.of()), topic.read("s", reader, 1, LONG, LONG).get());
-      KeptMessage anew = topic.read("s", 0, 0, LONG, Duration.ZERO).get().messages().getFirst();
+      assertEquals(
+          new KeptPage(0, List.of()), topic.read("s", reader, 1, PATIENCE, PATIENCE).get());
+      KeptMessage anew = topic.read("s", 0, 0, PATIENCE, Duration.ZERO).get().messages().getFirst();
       assertEquals(List.of(number, 0L), List.of(anew.number(), anew.lost()));
     }
   }
@@ -142,7 +143,7 @@ class KeptTopicTest {
     assertThrows(IllegalStateException.class, () -> closed.subscribe("s", (_, _) -> {}));
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
       KeptPage rest =
-          node.durableTopic("t", String.class).read("s", 0, 0, LONG, Duration.ZERO).get();
+          node.durableTopic("t", String.class).read("s", 0, 0, PATIENCE, Duration.ZERO).get();
       assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
     }
   }

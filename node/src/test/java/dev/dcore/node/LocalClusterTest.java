@@ -8,28 +8,22 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.runtime.TransportKind;
-import dev.dcore.kernel.cluster.Member;
 import dev.dcore.node.TextKeyValues.Compared;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// The store of three nodes in this program, by its plainest methods.
 class LocalClusterTest {
-  /// A stall of a second is rare even on a busy machine.
-  private static final int ATTEMPTS_MAX = 10;
 
   private static LocalCluster cluster;
 
@@ -55,60 +49,6 @@ class LocalClusterTest {
     assertTrue(second.delete("fruit/b"));
     assertFalse(first.delete("fruit/b"));
     assertEquals(Optional.empty(), first.get("fruit/b"));
-  }
-
-  @Test
-  void aWriteOfATracedCallerIsToldWithTheWorkOfAllReplicas() throws Exception {
-    Optional<WriteTrace> undisturbed = Optional.empty();
-    for (int i = 0; i < ATTEMPTS_MAX && undisturbed.isEmpty(); i++) {
-      undisturbed = traceOfAWriteThatAllHave();
-    }
-    WriteTrace trace = undisturbed.orElseThrow(() -> new AssertionError("each attempt stalled"));
-
-    assertEquals(
-        List.of("n1 apply", "n1 log", "n2 apply", "n2 log", "n3 apply", "n3 log"),
-        trace.parts().stream().map(part -> part.node() + " " + part.work()).sorted().toList());
-  }
-
-  /// A listener that does not return holds the next trace back, until no replica lags.
-  ///
-  /// @return empty if a replica may be left out rightly: it was suspected, or had no answer within
-  ///   its second
-  private static Optional<WriteTrace> traceOfAWriteThatAllHave() throws Exception {
-    String traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
-    Node node = cluster.node(1);
-    LinkedBlockingQueue<WriteTrace> told = new LinkedBlockingQueue<>();
-    CompletableFuture<Void> allHaveIt = new CompletableFuture<>();
-    Consumer<WriteTrace> listener =
-        trace -> {
-          told.add(trace);
-          allHaveIt.join();
-        };
-    try (Subscription _ = node.writeTraces().subscribe(0, listener);
-        WriteTraces.Caller _ = WriteTraces.callBy("00-" + traceId + "-00f067aa0ba902b7-01")) {
-      node.keyValues().put("traced", "first");
-      assertNotNull(told.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
-      node.keyValues().put("traced", "second");
-      cluster.awaitHealthy();
-      List<Long> unsuspected = incarnationsOfTheLiving(node);
-      long asked = System.nanoTime();
-      allHaveIt.complete(null);
-
-      WriteTrace trace = told.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      assertNotNull(trace);
-      assertEquals(traceId, trace.traceId());
-      assertEquals("00f067aa0ba902b7", trace.parentId());
-      boolean prompt = System.nanoTime() - asked < Duration.ofSeconds(1).toNanos();
-      boolean stable = unsuspected.size() == 3 && unsuspected.equals(incarnationsOfTheLiving(node));
-      return prompt && stable ? Optional.of(trace) : Optional.empty();
-    } finally {
-      allHaveIt.complete(null);
-    }
-  }
-
-  /// A member refutes a suspicion with a new incarnation.
-  private static List<Long> incarnationsOfTheLiving(Node node) {
-    return node.members().stream().filter(Member::alive).map(Member::incarnation).toList();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The order in which a node stops.
 class NodeStopTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @TempDir private Path directory;
 

@@ -32,8 +32,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -229,30 +227,23 @@ class NodeTest {
   @Test
   void featuresContributeToAReportAndOneThatFailsHidesOnlyTheStore() throws Exception {
     try (Node node = builder("n1").start().awaitUp(PATIENCE)) {
-      assertNull(awaitReport(node, _ -> true).store(), "a report does not create a store");
+      assertNull(report(node).store(), "a report does not create a store");
       var _ = node.queue("mails", String.class).put("hello").get();
       var _ = node.durableTopic("news", String.class).publish("hello").get();
-      MemberReport.Store store =
-          Objects.requireNonNull(awaitReport(node, each -> each.store() != null).store());
+      MemberReport.Store store = Objects.requireNonNull(report(node).store());
       assertEquals(List.of(1, 1L, 1), List.of(store.queues(), store.jobs(), store.topics()));
 
       Parts.reports(node)
           .contributeToStore(_ -> CompletableFuture.failedFuture(new IOException("broken")));
-      MemberReport report = awaitReport(node, each -> each.trouble().startsWith("failed"));
+      MemberReport report = report(node);
       assertEquals("failed: broken", report.trouble());
       assertNull(report.store());
       assertEquals("n1", report.name());
     }
   }
 
-  /// On a busy machine a report may be late, or may lack a part that is.
-  private static MemberReport awaitReport(Node node, Predicate<MemberReport> wanted) {
-    return Stream.generate(() -> node.cluster().overview().join().members())
-        .limit(20)
-        .flatMap(List::stream)
-        .filter(wanted)
-        .findFirst()
-        .orElseThrow();
+  private static MemberReport report(Node node) {
+    return node.cluster().overview().join().members().getFirst();
   }
 
   @Test

@@ -83,7 +83,7 @@ final class MeasuringPageTest {
       Path drawn = rewrites ? golden : directory.resolve(plot.group(2));
       String[] arguments = (plot.group(1) + " FILE").split(" ");
       arguments[arguments.length - 1] = drawn.toString();
-      // Not through Dcore, whose deadline is too short for a sweep on a busy machine.
+      // Not through Dcore, whose deadline is not meant for a whole sweep.
       assertEquals(0, Main.commandLine().execute(arguments), plot.group());
       assertEquals(
           Files.readString(golden),

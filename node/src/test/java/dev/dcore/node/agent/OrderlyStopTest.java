@@ -122,8 +122,7 @@ class OrderlyStopTest {
       client(one).post("/v1/drain", "on", true);
       two.node().messages().on("sender", String.class, (_, from) -> from.name());
 
-      // On a busy machine, its question may time out; then it stays for a second.
-      assertEquals("n2", Awaited.value(this::agentOfNewClient, "n2"::equals));
+      assertEquals("n2", agentOfNewClient());
     }
   }
 

@@ -47,7 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 @SuppressWarnings("deprecation") // The released calls keep working; DcoreContract has the others.
 class DcoreClientTest {
-  private static final Duration SOON = Duration.ofSeconds(10);
+  /// Shorter than a subscriber's wait for messages, whose end would make room for a request.
+  private static final Duration BEFORE_A_POLL_ENDS = Duration.ofSeconds(5);
+
   private static final InetSocketAddress ANY =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
@@ -97,12 +99,11 @@ class DcoreClientTest {
       try (DcoreClient other = DcoreClient.connect(directory.resolve("n2"))) {
         other.put("where", two.node().name());
       }
-      assertEquals(new KeyChange.Snapshot(new TreeMap<>()), watch.poll(SOON));
+      assertEquals(new KeyChange.Snapshot(new TreeMap<>()), watch.poll(PATIENCE));
       one.close();
 
       assertEquals(
-          new KeyChange.Snapshot(new TreeMap<>(Map.of("where", "n2"))),
-          watch.poll(Duration.ofMinutes(1)));
+          new KeyChange.Snapshot(new TreeMap<>(Map.of("where", "n2"))), watch.poll(PATIENCE));
     }
   }
 
@@ -134,7 +135,7 @@ class DcoreClientTest {
   /// executes its program. A closed port accepts connections for that long, and then resets them; a
   /// request that was sent there is not repeated.
   private static void awaitRefusal(Address closed) throws IOException, InterruptedException {
-    long end = System.nanoTime() + SOON.toNanos();
+    long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try (Socket _ = new Socket(closed.host(), closed.port())) {
         assertTrue(System.nanoTime() - end < 0, "the port is still open");
@@ -201,7 +202,7 @@ class DcoreClientTest {
       client.publish("prices", new Price("tea", 2));
       Price next = first;
       while (next != null && next.cents() == 1) {
-        next = prices.poll(SOON.toSeconds(), TimeUnit.SECONDS);
+        next = prices.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       }
       assertEquals(new Price("tea", 2), next);
     }
@@ -216,7 +217,7 @@ class DcoreClientTest {
     for (int i = 1; i <= 2; i++) {
       assertEquals(i, client.publishKept("kept", new Price("tea", i)));
       try (Subscription _ = client.subscribeKept("kept", "r", Price.class, prices::add)) {
-        assertEquals(new Price("tea", i), prices.poll(SOON.toSeconds(), TimeUnit.SECONDS));
+        assertEquals(new Price("tea", i), prices.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
       }
     }
   }
@@ -237,14 +238,14 @@ class DcoreClientTest {
       long _ = client.publishKept("kept", "a");
       long _ = client.publishKept("kept", "b");
       try (Subscription _ = client.subscribeKept("kept", "r", String.class, listener)) {
-        assertEquals("a", seen.poll(SOON.toSeconds(), TimeUnit.SECONDS));
-        assertEquals("b", seen.poll(SOON.toSeconds(), TimeUnit.SECONDS));
+        assertEquals("a", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        assertEquals("b", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         while (one.node().topics("").get().topics().stream()
             .allMatch(each -> each.subscribers().isEmpty())) {
           Thread.sleep(1); // Until the subscriber has begun anew.
         }
         long _ = client.publishKept("kept", "c");
-        assertEquals("c", seen.poll(SOON.toSeconds(), TimeUnit.SECONDS));
+        assertEquals("c", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
       }
     }
   }
@@ -273,7 +274,10 @@ class DcoreClientTest {
       }
       assertEquals(List.of(false), interrupted);
       KeptPage rest =
-          one.node().durableTopic("kept", String.class).read("r", 0, 0, SOON, Duration.ZERO).join();
+          one.node()
+              .durableTopic("kept", String.class)
+              .read("r", 0, 0, PATIENCE, Duration.ZERO)
+              .join();
       assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
     }
   }
@@ -293,7 +297,7 @@ class DcoreClientTest {
         Thread.sleep(1);
       }
       for (int i = 0; i < 200; i++) {
-        assertTimeout(SOON.dividedBy(2), () -> client.get("none"));
+        assertTimeout(BEFORE_A_POLL_ENDS, () -> client.get("none"));
       }
       idle.forEach(Subscription::close);
     }
@@ -310,7 +314,7 @@ class DcoreClientTest {
           .join();
       try (DcoreClient client = DcoreClient.connect(directory)) {
         KeptPage page =
-            client.durableTopic("small", String.class).read("r", 0, 0, SOON, SOON).get();
+            client.durableTopic("small", String.class).read("r", 0, 0, PATIENCE, PATIENCE).get();
         assertEquals(1_000, page.messages().size());
       }
     }

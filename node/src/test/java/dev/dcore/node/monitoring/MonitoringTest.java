@@ -1,5 +1,6 @@
 package dev.dcore.node.monitoring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +26,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MonitoringTest {
   private static final Path PAGE = Path.of("../docs/monitoring.md");
   private static final Pattern TYPE = Pattern.compile("# TYPE (\\w+) (\\w+)");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /// What is Micrometer's own.
   private static final Pattern OF_THE_PROCESS = Pattern.compile("(jvm|process|system)_.*");

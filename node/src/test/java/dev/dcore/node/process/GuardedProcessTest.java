@@ -19,7 +19,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 @Needs("posix")
 class GuardedProcessTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(50);
+
+  /// Ends before the scripts do by themselves, after a minute.
+  private static final Duration GRACE = Duration.ofSeconds(50);
 
   private static final String CLEANS_UP =
       "trap 'sleep 0.3; echo cleaned >>$0; exit' TERM; echo started >$0;"
@@ -33,7 +35,7 @@ class GuardedProcessTest {
       throws Exception {
     GuardedProcess command = start("sh -c \"$1\" $0; echo next >>$0", CLEANS_UP, system);
 
-    assertEquals(128 + 15, command.stop(PATIENCE));
+    assertEquals(128 + 15, command.stop(GRACE));
     assertEquals(List.of("started", "cleaned"), said());
   }
 
@@ -43,7 +45,7 @@ class GuardedProcessTest {
     GuardedProcess command = start("sh -c \"$1\" $0 & exit 3", CLEANS_UP);
     command.process().waitFor();
 
-    assertEquals(3, command.stop(PATIENCE));
+    assertEquals(3, command.stop(GRACE));
     assertEquals(List.of("started", "cleaned"), said());
   }
 
@@ -58,7 +60,7 @@ class GuardedProcessTest {
         "exec bash -c 'set -m; sh -c \"$2\" $0 \"$1\" & wait' $0 \"$1\" '" + leader + "'";
     GuardedProcess command = start(script, CLEANS_UP, system);
 
-    assertEquals(128 + 15, command.stop(PATIENCE));
+    assertEquals(128 + 15, command.stop(GRACE));
     assertEquals(List.of("started", "cleaned"), Files.readAllLines(directory.resolve("said.own")));
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.node.remote;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE_SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -29,9 +30,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client of two scripted agents; it begins with the first.
-@Timeout(60)
+@Timeout(PATIENCE_SECONDS)
 class CallPipelineTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /// On the [StoppedClock].
+  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
+
   private static final int WAITING_MAX = CallPipeline.IN_FLIGHT_MAX;
 
   private final StoppedClock clock = new StoppedClock();
@@ -48,7 +52,7 @@ class CallPipelineTest {
     List<AdminClient> both = List.of(first.client(), second.client());
     failover = new Failover(both, () -> both, clock);
     pipeline = new CallPipeline(failover, clock, WAITING_MAX);
-    store = new RemoteStorePort(pipeline, TIMEOUT);
+    store = new RemoteStorePort(pipeline, CALL_TIMEOUT);
   }
 
   @AfterEach
@@ -169,7 +173,7 @@ class CallPipelineTest {
     Future<byte[]> read = read("read");
     var _ = next(first, "write");
     var _ = next(first, "read");
-    clock.advance(TIMEOUT);
+    clock.advance(CALL_TIMEOUT);
 
     assertEquals(ErrorCode.INDETERMINATE, code(write));
     second.echo(next(second, "read"));
@@ -200,12 +204,6 @@ class CallPipelineTest {
     assertEquals(ErrorCode.UNAVAILABLE, code(refused));
 
     ScriptedAgent expected = shared ? second : first;
-    // The question to the agent has a second of real time, so under load it takes more than one.
-    while (shared && failover.isAt(first.client())) {
-      Future<byte[]> again = write("again");
-      first.reply(new Reply(next(first, "again").id(), ErrorCode.UNAVAILABLE, "no leader"));
-      assertEquals(ErrorCode.UNAVAILABLE, code(again));
-    }
     Future<byte[]> retried = write("retried");
     expected.echo(next(expected, "retried"));
     assertEquals("retried", text(retried.get()));
@@ -247,7 +245,7 @@ class CallPipelineTest {
     Future<byte[]> write = write("write");
     first.echo(next(first, "write"));
     var _ = write.get();
-    clock.advance(TIMEOUT);
+    clock.advance(CALL_TIMEOUT);
 
     var _ = Awaited.value(first.streams::get, open -> open == 0);
   }

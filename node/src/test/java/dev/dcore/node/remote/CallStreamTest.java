@@ -1,5 +1,6 @@
 package dev.dcore.node.remote;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE_SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,6 +17,7 @@ import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.node.Coordinator;
@@ -42,7 +44,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -67,6 +71,8 @@ class CallStreamTest {
   private static final Semaphore HELD_WRITES = new Semaphore(0);
   private static final Semaphore HELD_READS = new Semaphore(0);
   private static final Semaphore CLOSING_WRITES = new Semaphore(0);
+  private static final Semaphore HELD_WATCHES = new Semaphore(0);
+  private static final CountDownLatch WATCHES_MAY_END = new CountDownLatch(1);
 
   @TempDir private static Path directory;
   private static Agent agent;
@@ -113,6 +119,10 @@ class CallStreamTest {
                   }
                   case KvQuery.Get get when Arrays.equals(get.key(), LARGE) ->
                       CompletableFuture.completedFuture(LARGE_ANSWER);
+                  case KvWatch watch when Arrays.equals(watch.range().from(), HELD) -> {
+                    HELD_WATCHES.release();
+                    yield CompletableFuture.completedFuture(new HeldWatch());
+                  }
                   default -> method.invoke(memory, arguments);
                 });
   }
@@ -210,25 +220,49 @@ class CallStreamTest {
     }
   }
 
-  /// An attempt is repeated, because the waits also end first if the machine stalls.
+  /// The coordinator lets no wait end before the read has its answer.
   @Test
   void callsThatWaitForANoticeDelayNoOtherCall() throws Exception {
-    boolean overtook = false;
-    for (int attempt = 0; attempt < 20 && !overtook; attempt++) {
-      overtook = aReadOvertakesWaitingCalls();
-    }
-    assertTrue(overtook);
-  }
-
-  private static boolean aReadOvertakesWaitingCalls() throws IOException {
     int waiting = 32;
-    byte[] key = Bytes.utf8("absent");
-    byte[] watch = WatchMessages.WATCHES.encode(new KvWatch(KvOp.only(key), 0));
-    byte[] query = KvMessages.QUERIES.encode(new KvQuery.Get(key, 0));
+    byte[] watch = WatchMessages.WATCHES.encode(new KvWatch(KvOp.only(HELD), 0));
+    byte[] query = KvMessages.QUERIES.encode(new KvQuery.Get(Bytes.utf8("absent"), 0));
     try (CallSocket socket = connect()) {
       send(socket, new Call(Kind.NOTICE, "", watch), waiting);
       socket.send(CallFrames.encode(waiting + 1, new Call(Kind.QUERY, "", query)));
-      return socket.receive().id() == waiting + 1;
+
+      Reply first = socket.receive();
+      while (first.id() == CallFrames.HEARTBEAT) {
+        first = socket.receive();
+      }
+      assertEquals(waiting + 1, first.id());
+      assertTrue(HELD_WATCHES.tryAcquire(waiting, PATIENCE_SECONDS, TimeUnit.SECONDS));
+    } finally {
+      WATCHES_MAY_END.countDown();
+    }
+  }
+
+  /// Has no notices. The agent ends a watch before it answers the call, so blocking there keeps the
+  /// call waiting beyond [BriefWatch#WAIT].
+  private static final class HeldWatch implements KvStore.Batches<KvUpdate> {
+    @Override
+    public long position() {
+      return 0;
+    }
+
+    @Override
+    public CompletableFuture<List<KvUpdate>> next() {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public void end() {
+      try {
+        if (!WATCHES_MAY_END.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+          WATCHES_MAY_END.countDown();
+        }
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

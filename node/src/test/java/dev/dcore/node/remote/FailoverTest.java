@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which agent gets a call after the first has failed it.
 class FailoverTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /// On the [StoppedClock].
+  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
+
   private static final String PATH = "/call";
 
   private final StoppedClock clock = new StoppedClock();
@@ -87,7 +90,7 @@ class FailoverTest {
 
     NoAnswer failed =
         assertThrows(
-            NoAnswer.class, () -> failover.caller(TIMEOUT).call(RemoteApi.EXECUTE, command));
+            NoAnswer.class, () -> failover.caller(CALL_TIMEOUT).call(RemoteApi.EXECUTE, command));
     assertEquals(ErrorCode.INDETERMINATE, failed.code());
   }
 
@@ -103,7 +106,7 @@ class FailoverTest {
 
     assertThrows(
         NoAnswer.class,
-        () -> failover.ask(withdrawn, TIMEOUT, agent -> agent.postUntil(withdrawn, "/wait")));
+        () -> failover.ask(withdrawn, CALL_TIMEOUT, agent -> agent.postUntil(withdrawn, "/wait")));
     assertEquals("first", outcome(false));
   }
 
@@ -136,7 +139,7 @@ class FailoverTest {
   /// Who answered, or the failure's code.
   private String outcome(boolean idempotent) {
     try {
-      return failover.ask(idempotent, TIMEOUT, FailoverTest::call);
+      return failover.ask(idempotent, CALL_TIMEOUT, FailoverTest::call);
     } catch (IOException e) {
       return ErrorCode.of(e).name();
     }

@@ -1,5 +1,7 @@
 package dev.dcore.node.remote;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static dev.dcore.kernel.testing.Patience.PATIENCE_SECONDS;
 import static dev.dcore.node.remote.CallPipelineTest.code;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,9 +49,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client of an agent that answers as those of release 0.2 do, and holds all commands at first.
-@Timeout(60)
+@Timeout(PATIENCE_SECONDS)
 class LegacyCallsTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final long REFUSED_LEASE = 2;
   private static final long HELD_LEASE = 3;
   private static final byte[] KEY = {1};

@@ -1,5 +1,6 @@
 package dev.dcore.node.remote;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static dev.dcore.node.remote.CallPipelineTest.code;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -35,7 +36,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The ports of a client at real agents.
 class RemoteFeatureTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @TempDir private static Path directory;
   private static String voterId;

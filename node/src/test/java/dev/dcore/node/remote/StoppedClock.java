@@ -1,5 +1,7 @@
 package dev.dcore.node.remote;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Real threads, and a monotonic clock that only the test moves: no deadline passes under load.
+/// Real threads, and a monotonic clock that only the test moves: no deadline passes by itself.
 final class StoppedClock implements Scheduler {
   private final AtomicLong nanos = new AtomicLong();
 
@@ -50,6 +52,6 @@ final class StoppedClock implements Scheduler {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> timeout(
       CompletableFuture<T> future, Duration time) {
-    return SYSTEM.timeout(future, Duration.ofMinutes(1));
+    return SYSTEM.timeout(future, PATIENCE);
   }
 }

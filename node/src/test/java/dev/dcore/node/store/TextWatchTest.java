@@ -1,5 +1,6 @@
 package dev.dcore.node.store;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TextWatchTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final Disturbed store = new Disturbed();
   private final TextKeyValues keys =

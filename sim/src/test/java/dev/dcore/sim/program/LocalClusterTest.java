@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,15 +22,21 @@ import dev.dcore.node.ResourceHandler;
 import dev.dcore.node.Setting;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.WriteTrace;
+import dev.dcore.node.WriteTraces;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -63,6 +70,37 @@ final class LocalClusterTest {
     assertTrue(lease.held());
     Thread.sleep(LEASE_TIME.multipliedBy(15).dividedBy(100));
     assertFalse(lease.held());
+  }
+
+  /// A listener that does not return holds the next trace back, until no replica lags.
+  @Test
+  void aWriteOfATracedCallerIsToldWithTheWorkOfAllReplicas() throws Exception {
+    String traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
+    LocalCluster cluster = LocalCluster.start(3);
+    Node node = cluster.node(1);
+    LinkedBlockingQueue<WriteTrace> told = new LinkedBlockingQueue<>();
+    CompletableFuture<Void> allHaveIt = new CompletableFuture<>();
+    Consumer<WriteTrace> listener =
+        trace -> {
+          told.add(trace);
+          allHaveIt.join();
+        };
+    try (Subscription _ = node.writeTraces().subscribe(0, listener);
+        WriteTraces.Caller _ = WriteTraces.callBy("00-" + traceId + "-00f067aa0ba902b7-01")) {
+      node.keyValues().put("traced", "first");
+      assertNotNull(told.poll(1, TimeUnit.MINUTES));
+      node.keyValues().put("traced", "second");
+      cluster.awaitHealthy();
+      allHaveIt.complete(null);
+
+      WriteTrace trace = told.poll(1, TimeUnit.MINUTES);
+      assertNotNull(trace);
+      assertEquals(traceId, trace.traceId());
+      assertEquals("00f067aa0ba902b7", trace.parentId());
+      assertEquals(
+          List.of("n1 apply", "n1 log", "n2 apply", "n2 log", "n3 apply", "n3 log"),
+          trace.parts().stream().map(part -> part.node() + " " + part.work()).sorted().toList());
+    }
   }
 
   @Test
