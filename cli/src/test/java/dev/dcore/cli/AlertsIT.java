@@ -51,7 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak-only")
 @Needs("prometheus")
 class AlertsIT {
-
   /// Covers the scrapes, and the time for which a rule wants its condition to hold.
   private static final Duration FIRES_WITHIN = Duration.ofMinutes(3);
 

@@ -30,7 +30,6 @@ import java.util.stream.IntStream;
 
 /// Takes all that an agent gives its clients. Each method returns the refusal that ended it.
 final class FullAgent implements AutoCloseable {
-
   /// Far more rounds than any budget of the tests has room for.
   private static final int ROUNDS_MAX = 100_000;
 

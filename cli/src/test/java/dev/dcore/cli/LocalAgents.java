@@ -20,7 +20,6 @@ import java.util.Map;
 ///
 /// Close them before `dcore down`, which would signal this JVM.
 final class LocalAgents implements AutoCloseable {
-
   private final Map<String, Agent> agents = new LinkedHashMap<>();
 
   private LocalAgents() {}

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that send messages, at one agent that is their receiver too.
 class MessageCommandsTest {
-
   @TempDir private static Path directory;
   private static Agent agent;
   private static Messages messages;

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Nodes of one cluster coordinate by each coordinator that needs no other servers.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CoordinatorsTest {
-
   private LocalCluster cluster;
 
   @BeforeAll

@@ -48,7 +48,6 @@ import org.junit.jupiter.api.function.Executable;
 /// What a program can rely on from a [Dcore], whether it is a member or a client. What waits for a
 /// timeout is in the simulator's `RedeliveryTest`.
 abstract class DcoreContract {
-
   record Mail(String to) {}
 
   record Other(int to) {}

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The queues of a node that is alone. [DcoreContract] has the rest.
 class JobQueueTest {
-
   @Test
   void nodeAloneKeepsQueuesInItsOwnStore(@TempDir Path directory) throws Exception {
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {

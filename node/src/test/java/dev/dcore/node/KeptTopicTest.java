@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Durable topics across restarts and restores of one node. [DcoreContract] has the rest.
 class KeptTopicTest {
-
   private static <T> T next(BlockingQueue<T> seen) throws InterruptedException {
     T next = seen.poll(30, TimeUnit.SECONDS);
     assertTrue(next != null, "nothing came");

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /// The store of three nodes in this program, by its plainest methods.
 class LocalClusterTest {
-
   private static LocalCluster cluster;
 
   @BeforeAll

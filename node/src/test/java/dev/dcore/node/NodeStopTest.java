@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The order in which a node stops.
 class NodeStopTest {
-
   @TempDir private Path directory;
 
   @Test

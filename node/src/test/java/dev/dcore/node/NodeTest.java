@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeTest {
-
   @TempDir private Path directory;
   @AutoClose private static ClosedPort nobody;
 

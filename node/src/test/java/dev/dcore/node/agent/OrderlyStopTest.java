@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// An agent that stops in order leaves no client in doubt.
 class OrderlyStopTest {
-
   @TempDir private Path directory;
 
   @ParameterizedTest

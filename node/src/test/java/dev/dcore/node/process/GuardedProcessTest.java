@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 @Needs("posix")
 class GuardedProcessTest {
-
   /// Ends before the scripts do by themselves, after a minute.
   private static final Duration GRACE = Duration.ofSeconds(50);
 

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A client of two scripted agents; it begins with the first.
 @Timeout(PATIENCE_SECONDS)
 class CallPipelineTest {
-
   /// On the [StoppedClock].
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which agent gets a call after the first has failed it.
 class FailoverTest {
-
   /// On the [StoppedClock].
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 

@@ -50,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The ports of a client at real agents.
 class RemoteFeatureTest {
-
   @TempDir private static Path directory;
   private static String voterId;
   private static Agent voter;

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TextWatchTest {
-
   private final Disturbed store = new Disturbed();
   private final TextKeyValues keys =
       new Utf8KeyValues(
