@@ -11,6 +11,7 @@ import dev.dcore.kernel.configuration.ConfigurationListener;
 import dev.dcore.kernel.configuration.KeyState;
 import dev.dcore.kernel.configuration.Proposal;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEra;
 import dev.dcore.kernel.store.KvQuery;
@@ -20,6 +21,7 @@ import dev.dcore.node.Configuration;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -33,6 +35,9 @@ public final class ConfigurationSession {
   /// Longer than a member has to validate a change.
   private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(20);
 
+  /// As long as the store waits for a member's verdict.
+  private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(15);
+
   private final LinearizableStore store;
   private final String member;
   private final Scheduler scheduler;
@@ -40,6 +45,9 @@ public final class ConfigurationSession {
   private @Nullable Control begun;
   private final Map<String, SettingGroup> followed = new ConcurrentHashMap<>();
   private final Map<Long, CompletableFuture<Change>> proposed = new ConcurrentHashMap<>();
+
+  /// The followed keys on whose changes this program may not vote.
+  private final Set<String> observed = ConcurrentHashMap.newKeySet();
 
   /// @param member the name of this program, which others see
   public ConfigurationSession(LinearizableStore store, String member, Scheduler scheduler) {
@@ -92,6 +100,9 @@ public final class ConfigurationSession {
         KvEra.of(
             StoreCalls.await(
                 store.store().ask(KvEra.query(), ReadLevel.LINEARIZABLE), KvAnswer.Found.class));
+    if (!deletes) {
+      validateUnlessVoting(key, value, typed);
+    }
     long after = state.inEra(era).decided();
     long id = (typed ? 1 : -1) * scheduler.random().nextLong(1, Long.MAX_VALUE);
     Proposal proposal =
@@ -119,6 +130,19 @@ public final class ConfigurationSession {
     } finally {
       proposed.remove(id);
       boolean _ = control().run(() -> duty.forget(proposal));
+    }
+  }
+
+  /// A program votes on a key only once the key's state names it, and it learns the value after
+  /// that. Without this check, a change that it proposes earlier would bypass its own validators.
+  private void validateUnlessVoting(String key, byte[] value, boolean typed)
+      throws ChangeRefused, InterruptedException {
+    SettingGroup own = followed.get(key);
+    if (own != null && (!own.isKnown() || observed.contains(key))) {
+      Refusal refusal = own.refusal(value, typed, VALIDATION_TIMEOUT);
+      if (!refusal.isEmpty()) {
+        throw refused(key, member, refusal.sentence());
+      }
     }
   }
 
@@ -176,6 +200,7 @@ public final class ConfigurationSession {
     /// A key that the program may not even read looks like one without a value.
     @Override
     public void observes(String key) {
+      observed.add(key);
       var _ =
           store
               .store()

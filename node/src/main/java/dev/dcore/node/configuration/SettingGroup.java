@@ -53,6 +53,11 @@ final class SettingGroup {
     }
   }
 
+  /// Whether the store has said what the key's value is.
+  synchronized boolean isKnown() {
+    return known;
+  }
+
   private synchronized byte @Nullable [] value() {
     return value;
   }
