@@ -65,6 +65,9 @@ public final class ProgramFaults implements Observer {
   private long struckUntilNanos;
   private boolean recovering;
 
+  /// How many faults of the schedules [#effects] has been told of.
+  private int watched;
+
   ProgramFaults(
       Simulation simulation, FaultChoice faults, Collection<Machine> machines, Effects effects) {
     this.effects = effects;
@@ -193,7 +196,12 @@ public final class ProgramFaults implements Observer {
   @Override
   public void struck(Fault fault) {
     struckUntilNanos = Math.max(struckUntilNanos, simulation.queue().nowNanos() + fault.nanos());
-    effects.onStruck(fault);
+    // A fault that the program causes itself is in no schedule's count, so it cannot reduce one.
+    int scheduled = fired().values().stream().mapToInt(Integer::intValue).sum();
+    if (scheduled > watched) {
+      watched = scheduled;
+      effects.onStruck(fault);
+    }
     for (Machine each : machines) {
       if (each instanceof ProcessMachine own
           && own.process.name().equals(fault.victim())
@@ -247,6 +255,10 @@ public final class ProgramFaults implements Observer {
 
   /// Those that have had an effect, by kind. To be called when the run has ended.
   public Map<FaultKind, Integer> counts() {
-    return effects.among(Counts.sum(schedules.stream().map(FaultSchedule::fired)));
+    return effects.among(fired());
+  }
+
+  private Map<FaultKind, Integer> fired() {
+    return Counts.sum(schedules.stream().map(FaultSchedule::fired));
   }
 }
