@@ -6,7 +6,8 @@ import dev.dcore.kernel.annotations.Api;
 @Api
 @FunctionalInterface
 public interface Subscription extends AutoCloseable {
-  /// Cancels the subscription. No new call starts afterwards.
+  /// Cancels the subscription. No new call starts afterwards. A call that another thread is already
+  /// entering or running may continue. A [WorkerGroup] can wait for the calls of its members.
   @Override
   void close();
 }

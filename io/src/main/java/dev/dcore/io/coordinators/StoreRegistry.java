@@ -165,7 +165,10 @@ final class StoreRegistry implements Registry {
           KvStore.Notices notices = StoreCalls.await(loop.store().watch(watch));
           try {
             while (!loop.isClosed()) {
-              notifyListener(listener, participants());
+              List<Participant> participants = participants();
+              if (subscribed.get()) {
+                notifyListener(listener, participants);
+              }
               if (!subscribed.get()) {
                 return;
               }

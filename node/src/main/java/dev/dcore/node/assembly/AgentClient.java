@@ -342,7 +342,9 @@ public final class AgentClient extends DcoreClient {
         .topics()
         .subscribe(
             reading,
-            message -> listener.accept(payloads.decode(message.bytes(), type)),
+            payloads,
+            type,
+            (body, _) -> listener.accept(body),
             follower -> follower.stop(OrderlyStop.TIMEOUT));
   }
 

@@ -242,7 +242,7 @@ public final class ServiceRegistry {
     try {
       while (wanted.get() && !closed) {
         last = awaitOther(service, last);
-        if (wanted.get() && !closed) {
+        if (!closed && wanted.get()) {
           Failures.callLogged(listener, last);
         }
       }

@@ -83,18 +83,25 @@ public final class SettingState<T> {
 
   public Subscription onChange(Consumer<T> listener) {
     AtomicBoolean wanted = new AtomicBoolean(true);
+    // The subscription may be closed while an earlier listener handles the same value.
+    Consumer<T> guarded =
+        next -> {
+          if (wanted.get()) {
+            listener.accept(next);
+          }
+        };
     callbacks.execute(
         () -> {
-          listeners.add(listener);
+          listeners.add(guarded);
           if (wanted.get()) {
-            listener.accept(value);
+            guarded.accept(value);
           } else {
-            listeners.remove(listener);
+            listeners.remove(guarded);
           }
         });
     return () -> {
       wanted.set(false);
-      listeners.remove(listener);
+      listeners.remove(guarded);
     };
   }
 

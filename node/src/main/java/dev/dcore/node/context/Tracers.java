@@ -18,6 +18,9 @@ final class Tracers implements Tracer {
     final Tracer tracer;
     boolean failed;
 
+    /// Set on close, which may happen while an earlier tracer handles the same event.
+    volatile boolean closed;
+
     Entry(Tracer tracer) {
       this.tracer = tracer;
     }
@@ -39,7 +42,10 @@ final class Tracers implements Tracer {
   Subscription add(Tracer tracer) {
     Entry added = new Entry(tracer);
     all.add(added);
-    return () -> all.remove(added);
+    return () -> {
+      added.closed = true;
+      all.remove(added);
+    };
   }
 
   @Override
@@ -47,7 +53,7 @@ final class Tracers implements Tracer {
     TraceEvent.Level level = event.level();
     for (Entry each : all) {
       try {
-        if (each.tracer.wants(level)) {
+        if (each.tracer.wants(level) && !each.closed) {
           each.tracer.trace(nowNanos, event);
         }
       } catch (Throwable e) {

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// The living members of the cluster, with their tags.
@@ -41,8 +42,19 @@ public record GossipRegistry(
 
   @Override
   public Runnable subscribe(Consumer<List<Participant>> listener) {
+    AtomicBoolean wanted = new AtomicBoolean(true);
     Subscription changes =
-        context.subscribe(context.memberChanges(), _ -> listener.accept(participants()));
-    return changes::close;
+        context.subscribe(
+            context.memberChanges(),
+            _ -> {
+              List<Participant> participants = participants();
+              if (wanted.get()) {
+                listener.accept(participants);
+              }
+            });
+    return () -> {
+      wanted.set(false);
+      changes.close();
+    };
   }
 }

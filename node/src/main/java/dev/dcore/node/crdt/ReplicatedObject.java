@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -209,15 +210,26 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
 
   public <V> Subscription onKeyChange(Reader<V> reader, CrdtListener<V> listener) {
     Objects.requireNonNull(listener, "the listener is null");
-    return session.replica().subscribe(id, notice -> tell(notice.item(), reader, listener));
+    AtomicBoolean wanted = new AtomicBoolean(true);
+    Subscription notices =
+        session.replica().subscribe(id, notice -> tell(notice.item(), reader, listener, wanted));
+    return () -> {
+      wanted.set(false);
+      notices.close();
+    };
   }
 
-  private static <V> void tell(@Nullable Item item, Reader<V> reader, CrdtListener<V> listener) {
+  /// @param wanted becomes false on close, which may happen while the item is decoded
+  private static <V> void tell(
+      @Nullable Item item, Reader<V> reader, CrdtListener<V> listener, AtomicBoolean wanted) {
     try {
       if (item == null) {
         listener.resync();
       } else {
-        listener.changed(item.key(), reader.read(item));
+        V value = reader.read(item);
+        if (wanted.get()) {
+          listener.changed(item.key(), value);
+        }
       }
     } catch (DcoreException e) {
       throw new IllegalArgumentException(e.sentence(), e);

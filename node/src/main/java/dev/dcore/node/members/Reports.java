@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -101,11 +102,15 @@ public final class Reports {
     ReportDraft draft = new ReportDraft();
     parts.forEach(part -> part.accept(draft));
     CompletableFuture<MemberReport.@Nullable Store> store = ask(() -> store(draft));
-    Map<String, CompletableFuture<Object>> asked = new TreeMap<>();
-    statements.forEach((name, statement) -> asked.put(name, ask(() -> value(statement.get()))));
+    Map<String, CompletableFuture<Optional<Object>>> asked = new TreeMap<>();
+    statements.forEach((name, statement) -> asked.put(name, ask(() -> read(name, statement))));
     Map<String, Object> said = new TreeMap<>();
     asked.forEach(
-        (name, statement) -> said.put(name, statement.exceptionally(Reports::describe).join()));
+        (name, statement) ->
+            statement
+                .exceptionally(failure -> Optional.of(describe(failure)))
+                .join()
+                .ifPresent(value -> said.put(name, value)));
     List<Member> members = context.members();
     Runtime heap = Runtime.getRuntime();
     return new MemberReport(
@@ -123,6 +128,13 @@ public final class Reports {
         store.isCompletedExceptionally() ? describe(store.exceptionNow()) : "",
         draft.applications,
         said);
+  }
+
+  /// @return empty if the statement was withdrawn before its thread began
+  private Optional<Object> read(String name, Supplier<?> statement) {
+    return statement.equals(statements.get(name))
+        ? Optional.of(value(statement.get()))
+        : Optional.empty();
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> ask(Callable<T> statement) {

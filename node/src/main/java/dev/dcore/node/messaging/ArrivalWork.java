@@ -109,7 +109,7 @@ final class ArrivalWork implements Runnable {
       }
       Channel.Handling<?> handling = channel.handlers.get(item.name());
       if (handling == null || !handling.run.enter()) {
-        save(true, 0, "it has no handler for \"" + item.name() + "\"");
+        save(true, 0, noHandler(item));
         return;
       }
       try {
@@ -140,12 +140,19 @@ final class ArrivalWork implements Runnable {
   private <M> void handle(Channel.Handling<M> handling, Item item) throws Exception {
     Values values = new Values(item);
     M message = bus.payloads().decode(item.body(), handling.type);
+    if (!handling.equals(channel.handlers.get(item.name()))) {
+      throw new NotReady(noHandler(item)); // It was closed while the message was decoded.
+    }
     try {
       handling.handler.handle(message, values);
     } finally {
       values.end();
     }
     values.keep();
+  }
+
+  private static String noHandler(Item item) {
+    return "it has no handler for \"" + item.name() + "\"";
   }
 
   private void save(boolean ended, long failed, String reason) {

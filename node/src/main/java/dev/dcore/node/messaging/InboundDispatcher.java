@@ -263,10 +263,14 @@ public final class InboundDispatcher implements Messenger.Application {
           ErrorCode.INVALID_ARGUMENT,
           "the message is not a valid " + handling.type().getSimpleName() + Payloads.detailText(e));
     }
+    // The handler may have been closed while the message was fetched and decoded.
+    String name = LargeMessage.name(letter);
+    if (!handling.equals(handlers.get(name))) {
+      return unknown(name);
+    }
     try {
       return new Outcome.Ok(encoder.encode(handling.handler().handle(message, from)));
     } catch (Throwable e) {
-      String name = LargeMessage.name(letter);
       LOG.warn("The handler for \"{}\" failed", name, e);
       return new Outcome.Indeterminate("the handler for \"" + name + "\" failed: " + e);
     }

@@ -93,8 +93,8 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
       attempts.add(job.receipt());
     }
     try {
-      handler.handle(job);
-      return Worker.Outcome.DONE;
+      boolean handled = handler.handle(job, worker::wasClosed);
+      return handled ? Worker.Outcome.DONE : Worker.Outcome.CUT_SHORT;
     } catch (Throwable e) {
       if (work != null && work.isCutShort()) {
         LOG.info("{} was interrupted by the stop; the attempt does not count", job.in(queue));

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// What the [JobQueue]s of one node or client share. Thread-safe.
@@ -39,7 +40,9 @@ public final class Queues {
   /// The work on one job.
   @FunctionalInterface
   public interface Handler {
-    void handle(TakenJob job) throws Exception;
+    /// @param closed whether the worker is closed; to be checked after the job has been decoded
+    /// @return false if the work did not begin, because the worker was closed
+    boolean handle(TakenJob job, BooleanSupplier closed) throws Exception;
   }
 
   public <T> JobQueue<T> queue(String name, Class<T> type, Payloads payloads) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -89,10 +90,13 @@ public final class StoredQueue<T> extends JobQueue<T> {
       throw new IllegalArgumentException("a worker needs at least a second, not " + time);
     }
     return queues.work(
-        Names.require("a queue's name", name), time, taken -> handle(handler, taken));
+        Names.require("a queue's name", name),
+        time,
+        (taken, closed) -> handle(handler, taken, closed));
   }
 
-  private void handle(JobHandler<T> handler, TakenJob taken) throws Exception {
+  private boolean handle(JobHandler<T> handler, TakenJob taken, BooleanSupplier closed)
+      throws Exception {
     T body;
     try {
       body = decode(taken.body());
@@ -102,7 +106,11 @@ public final class StoredQueue<T> extends JobQueue<T> {
     HeldJob<T> job = new HeldJob<>(this, taken);
     HANDLED.set(job);
     try {
+      if (closed.getAsBoolean()) {
+        return false;
+      }
       handler.handle(body, job);
+      return true;
     } finally {
       HANDLED.remove();
     }

@@ -88,8 +88,8 @@ public final class Worker<X extends Exception> {
   private final UnreadableBackoff unreadable = new UnreadableBackoff();
   private @Nullable Poll next;
 
-  // Guarded by this.
-  private boolean closed;
+  // Guarded by this, except that wasClosed() takes no lock.
+  private volatile boolean closed;
   private @Nullable Thread taking;
 
   /// @param visibility the visibility timeout with which jobs are taken
@@ -140,6 +140,11 @@ public final class Worker<X extends Exception> {
     if (taking != null) {
       taking.interrupt();
     }
+  }
+
+  /// Whether [#close] was called. A runner checks this last before it calls a user's handler.
+  boolean wasClosed() {
+    return closed;
   }
 
   /// Waits until [#run] has returned.

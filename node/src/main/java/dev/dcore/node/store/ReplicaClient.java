@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
@@ -116,8 +117,19 @@ public final class ReplicaClient {
 
   /// Calls the listener for each command and query that is answered from now on.
   public Subscription listen(RequestListener listener) {
-    listeners.add(listener);
-    return () -> listeners.remove(listener);
+    // The subscription may be closed while an earlier listener handles the same answer.
+    AtomicBoolean wanted = new AtomicBoolean(true);
+    RequestListener guarded =
+        (write, outcome, nanos) -> {
+          if (wanted.get()) {
+            listener.answered(write, outcome, nanos);
+          }
+        };
+    listeners.add(guarded);
+    return () -> {
+      wanted.set(false);
+      listeners.remove(guarded);
+    };
   }
 
   public void observeWrites(WriteObserver newObserver) {

@@ -67,7 +67,9 @@ public final class StoredTopic<T> extends KeptTopic<T> {
   private Subscription subscribe(String subscriber, Instant from, KeptHandler<T> handler) {
     return topics.subscribe(
         new Reading(name, subscriber, from, TopicFollower.LEASE),
-        message -> handler.handle(payloads.decode(message.bytes(), type), message),
+        payloads,
+        type,
+        handler,
         TopicFollower::close);
   }
 

@@ -9,6 +9,7 @@ import dev.dcore.node.topics.TopicPort.Page;
 import dev.dcore.node.topics.TopicPort.Progress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -91,10 +92,10 @@ public final class TopicFollower {
   /// The position of a reader without a subscriber.
   private Cursor cursor;
 
-  // Guarded by this.
+  // Guarded by this, except that requireOpen() takes no lock.
   private @Nullable Thread thread;
   private Activity activity = Activity.NONE;
-  private boolean closed;
+  private volatile boolean closed;
   private long reader;
   private long handled;
 
@@ -159,6 +160,14 @@ public final class TopicFollower {
     closed = true;
     notifyAll();
     interrupt(Activity.READING);
+  }
+
+  /// Abandons a call that has not reached the user's handler yet, if this has been closed since the
+  /// call began. The message stays unhandled, and no failure is logged.
+  void requireOpen() {
+    if (closed) {
+      throw new CancellationException("the subscription is closed");
+    }
   }
 
   /// Closes, and waits until [#run] has returned, unless the handler itself calls this. The handler

@@ -9,6 +9,7 @@ import dev.dcore.kernel.topic.TopicMessages;
 import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.Job;
+import dev.dcore.node.KeptHandler;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.WorkerGroup;
@@ -102,14 +103,26 @@ public final class Topics {
   /// @param close what closing the subscription does outside a [WorkerGroup]
   /// @throws IllegalArgumentException when the topic's name is not legal
   /// @throws IllegalStateException when the stop has begun
-  public Subscription subscribe(
-      Reading reading, TopicFollower.Handler handler, Consumer<TopicFollower> close) {
+  public <T> Subscription subscribe(
+      Reading reading,
+      Payloads payloads,
+      Class<T> type,
+      KeptHandler<T> handler,
+      Consumer<TopicFollower> close) {
     var _ = Names.require("a topic's name", reading.topic());
     AtomicReference<@Nullable TopicFollower> latest = new AtomicReference<>();
     TopicFollower.Handler tracked =
         message -> {
           try (OrderlyStop.Work _ = stop.track()) {
-            deliveries.deliver(Objects.requireNonNull(latest.get()).progress(), message, handler);
+            TopicFollower follower = Objects.requireNonNull(latest.get());
+            deliveries.deliver(
+                follower.progress(),
+                message,
+                _ -> {
+                  T body = payloads.decode(message.bytes(), type);
+                  follower.requireOpen();
+                  handler.handle(body, message);
+                });
           }
         };
     return WorkerGroup.open(

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -106,9 +107,21 @@ public final class TracingFeature implements Feature, Served {
 
   /// As [dev.dcore.node.WriteTraces#subscribe].
   public Subscription subscribe(double share, Consumer<WriteTrace> consumer) {
-    Listener listener = new Listener(share, consumer);
+    // A trace arrives some time after its write has chosen the listeners.
+    AtomicBoolean wanted = new AtomicBoolean(true);
+    Listener listener =
+        new Listener(
+            share,
+            trace -> {
+              if (wanted.get()) {
+                consumer.accept(trace);
+              }
+            });
     listeners.add(listener);
-    return () -> listeners.remove(listener);
+    return () -> {
+      wanted.set(false);
+      listeners.remove(listener);
+    };
   }
 
   private LongConsumer begin() {
