@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The whole product keeps the manual's promises.
 @Tag("slow")
@@ -50,7 +52,24 @@ class ProductScenarioTest {
     assertFalse(work.containsValue(0), work.toString());
   }
 
-  /// Its short form is the test above.
+  /// Seeds that have failed in `./dcore sim cluster --nodes 3 --swarm`. Add each seed that fails in
+  /// `soak`. A change to the code can give a seed another schedule, so its fault also needs a test
+  /// of its own.
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        960_000_033, // A node changes a setting before it votes on the key.
+        960_000_067, // A worker is closed between taking a job and calling its handler.
+      })
+  void aSeedThatHasFailedPasses(long seed) {
+    ScenarioResult result = swarm(seed).run();
+
+    assertEquals(List.of(), result.violations());
+    Map<?, ?> faults = assertInstanceOf(Map.class, result.figures().get("faults"));
+    assertTrue(faults.values().stream().allMatch(count -> (int) count >= 0), faults.toString());
+  }
+
+  /// Its short forms are the tests above.
   @Test
   @Tag("soak-only")
   void swarmsOfWorkloadsProceduresAndFaultsPass() {
