@@ -40,7 +40,7 @@ class Rollout {
   private static final Duration FAULTS = Duration.ofSeconds(12);
 
   /// Longer than a lease, a visibility timeout and a subscriber's failover together.
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration RECOVERY_MAX = Duration.ofSeconds(90);
 
   private final Books books = new Books();
   private final Log log = new Log();
@@ -137,7 +137,7 @@ class Rollout {
 
   private void await(BooleanSupplier condition, Supplier<String> failure)
       throws InterruptedException {
-    long deadline = Simulated.nanos() + PATIENCE.toNanos();
+    long deadline = Simulated.nanos() + RECOVERY_MAX.toNanos();
     while (!condition.getAsBoolean()) {
       assert Simulated.nanos() < deadline : failure.get();
       assert log.deaths.isEmpty() : log.deaths;

@@ -1,5 +1,6 @@
 package dev.dcore.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,7 +34,7 @@ class GatewayTest {
 
   private HttpRequest.Builder request(String path, String body) {
     return HttpRequest.newBuilder(endpoint.resolve(path))
-        .timeout(GrpcClient.PATIENCE)
+        .timeout(PATIENCE)
         .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
   }
 

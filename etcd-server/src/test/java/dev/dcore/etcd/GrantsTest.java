@@ -2,6 +2,7 @@ package dev.dcore.etcd;
 
 import static dev.dcore.etcd.GrpcClient.putOf;
 import static dev.dcore.etcd.GrpcClient.utf8;
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -54,7 +55,7 @@ class GrantsTest {
     InetSocketAddress any = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
     agent = Agent.start(Node.builder().name("n1").expect(1), home, any, (_, _) -> {});
     owner = AdminClient.of(agent.facts(), home);
-    Node node = agent.node().awaitUp(GrpcClient.PATIENCE);
+    Node node = agent.node().awaitUp(PATIENCE);
     door =
         EtcdDoor.open(node, any, EtcdOptions.DEFAULT.withSecurity(EtcdOptions.Security.SERVER_TLS));
     node.keyValues().put("ready", "yes");

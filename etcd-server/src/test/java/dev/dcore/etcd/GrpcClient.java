@@ -1,5 +1,6 @@
 package dev.dcore.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,9 +29,6 @@ import java.util.concurrent.TimeUnit;
 
 /// Calls the server with grpc-java, which shares no code with it above HTTP/2.
 final class GrpcClient implements AutoCloseable {
-  /// Only a failing test waits this long.
-  static final Duration PATIENCE = Duration.ofSeconds(60);
-
   private static final Duration POLL = Duration.ofMillis(10);
 
   private final ManagedChannel channel;

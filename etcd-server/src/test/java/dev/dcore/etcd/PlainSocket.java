@@ -1,5 +1,7 @@
 package dev.dcore.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE_MILLIS;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -12,7 +14,7 @@ final class PlainSocket implements AutoCloseable {
 
   PlainSocket(URI endpoint) throws IOException {
     socket = new Socket(InetAddress.ofLiteral(endpoint.getHost()), endpoint.getPort());
-    socket.setSoTimeout((int) GrpcClient.PATIENCE.toMillis());
+    socket.setSoTimeout(PATIENCE_MILLIS);
   }
 
   /// @param bytes one for each character

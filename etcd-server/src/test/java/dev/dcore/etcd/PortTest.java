@@ -338,8 +338,8 @@ class PortTest {
     }
   }
 
-  /// The third node limits the store to 2 MiB. It cannot serve the API, so it must not lead, also
-  /// after a stall: it campaigns last.
+  /// The third node limits the store to 2 MiB. It cannot serve the API, so it must not lead: it
+  /// campaigns last.
   private static LocalCluster withSmallFollower() throws Exception {
     KvMachine small = new KvMachine(StoreLimits.DEFAULT.withStateBytes(2 << 20));
     AtomicInteger started = new AtomicInteger();

@@ -2,6 +2,7 @@ package dev.dcore.etcd;
 
 import static dev.dcore.etcd.GrpcClient.putOf;
 import static dev.dcore.etcd.GrpcClient.utf8;
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -68,7 +69,7 @@ class TlsTest {
         new EtcdDoor(
             new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
             new Port.Limits(1 << 20, 100, 100, Duration.ofMillis(20)));
-    server.serveSecure(node.awaitUp(GrpcClient.PATIENCE));
+    server.serveSecure(node.awaitUp(PATIENCE));
     node.keyValues().put("ready", "yes");
   }
 

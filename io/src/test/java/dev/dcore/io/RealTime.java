@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 public final class RealTime {
   /// As long as it can be: after a minute a transport closes idle streams, which would hide one
   /// that it should have closed at once.
-  public static final Duration DEADLINE = Duration.ofSeconds(55);
+  public static final Duration BEFORE_IDLE_CLOSE = Duration.ofSeconds(55);
 
   private static final long LOOK_AGAIN_NANOS = 1_000_000;
 
@@ -16,7 +16,7 @@ public final class RealTime {
 
   /// @return whether the condition held before the deadline
   public static boolean await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + DEADLINE.toNanos();
+    long deadline = System.nanoTime() + BEFORE_IDLE_CLOSE.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadline) {
         return false;

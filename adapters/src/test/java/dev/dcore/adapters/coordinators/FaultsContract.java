@@ -1,5 +1,6 @@
 package dev.dcore.adapters.coordinators;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -48,8 +49,6 @@ public abstract class FaultsContract {
 
   /// Shorter than an outage, so that sessions end in them.
   private static final Duration LEASE = Duration.ofSeconds(3);
-
-  private static final Duration LONG = Duration.ofSeconds(60);
 
   protected final Links links = new Links();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -213,12 +212,12 @@ public abstract class FaultsContract {
     Duration lease = LEASE.multipliedBy(2);
     try (LinearizableStore holder = new LinearizableStore(open("holder"), "holder", lease);
         LinearizableStore next = new LinearizableStore(own, "next", lease)) {
-      Grant grant = holder.lock("cut").acquire(LONG);
+      Grant grant = holder.lock("cut").acquire(PATIENCE);
       CountDownLatch told = new CountDownLatch(1);
       grant.onLoss(told::countDown);
       links.cutOff("holder");
 
-      try (Grant after = next.lock("cut").acquire(LONG)) {
+      try (Grant after = next.lock("cut").acquire(PATIENCE)) {
         assertFalse(grant.held());
         assertTrue(told.await(0, TimeUnit.SECONDS), "it was told before");
         assertTrue(after.fencingToken() > grant.fencingToken());

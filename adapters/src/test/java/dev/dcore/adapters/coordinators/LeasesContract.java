@@ -4,7 +4,6 @@ import static dev.dcore.adapters.coordinators.Connection.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.dcore.kernel.coordinators.Guarantees;
@@ -31,9 +30,6 @@ import org.junit.jupiter.api.parallel.Execution;
 interface LeasesContract extends Connected {
   /// The shortest lease that all systems grant.
   Duration SHORT = Duration.ofSeconds(2);
-
-  /// A stall of two seconds is rare even on a busy machine.
-  int ATTEMPTS_MAX = 5;
 
   @Test
   default void aRevokedLeaseTakesItsKeysWithIt() throws Exception {
@@ -196,38 +192,30 @@ interface LeasesContract extends Connected {
   @Test
   @Execution(CONCURRENT)
   default void aKeyIsThereForTheTimeOfItsLease() throws Exception {
-    untilConclusive(
-        name -> {
-          long before = System.nanoTime();
-          Granted granted = store().grant(SHORT);
-          KvAnswer put =
-              store().execute(new KvOp.Put(store().key(name), bytes("1"), granted.lease()));
-          if (!(put instanceof Stored)) {
-            assertNoSuchLease(granted.lease(), put);
-          }
-          return isSeenUntilItExpires(name, before, granted.ttlNanos());
-        });
+    long before = System.nanoTime();
+    Granted granted = store().grant(SHORT);
+    store().put("leased", "1", granted.lease());
+
+    assertIsThereUntilItExpires("leased", before, granted.ttlNanos());
   }
 
   @Test
   @Execution(CONCURRENT)
   default void aKeyThatIsPutForATimeGoesAfterIt() throws Exception {
-    untilConclusive(
-        name -> {
-          long before = System.nanoTime();
-          other()
-              .execute(
-                  Stored.class,
-                  new KvMutation.PutForTime(store().key(name), bytes("1"), SHORT.toNanos()));
-          return isSeenUntilItExpires(name, before, SHORT.toNanos());
-        });
+    long before = System.nanoTime();
+    other()
+        .execute(
+            Stored.class,
+            new KvMutation.PutForTime(store().key("timed"), bytes("1"), SHORT.toNanos()));
+
+    assertIsThereUntilItExpires("timed", before, SHORT.toNanos());
   }
 
-  /// Waits until a key has expired, and asserts that it did not expire early.
+  /// Waits until a key has expired. It must be seen in the second half of its time, and must not
+  /// expire early.
   ///
   /// @param beforeNanos a moment before its time began
-  /// @return whether it was seen in the second half of its time
-  private boolean isSeenUntilItExpires(String name, long beforeNanos, long ttlNanos)
+  private void assertIsThereUntilItExpires(String name, long beforeNanos, long ttlNanos)
       throws Exception {
     AtomicBoolean seenLate = new AtomicBoolean();
     boolean _ =
@@ -241,71 +229,40 @@ interface LeasesContract extends Connected {
             },
             there -> !there);
     assertTrue(System.nanoTime() - beforeNanos >= ttlNanos, "it expired early");
-    return seenLate.get();
+    assertTrue(seenLate.get(), "it was not seen in the second half of its time");
   }
 
   @Test
   @Execution(CONCURRENT)
   default void aLeaseThatIsKeptAliveStays() throws Exception {
-    untilConclusive(
-        name -> {
-          long renewed = System.nanoTime();
-          Granted granted = store().grant(SHORT);
-          KvOp.Put put = new KvOp.Put(store().key(name), bytes("1"), granted.lease());
-          boolean alive = store().execute(put) instanceof Stored;
-          // It measures the time by the store's own clock.
-          putFor(SHORT.multipliedBy(2), name + " timer");
+    long lease = store().grant(SHORT).lease();
+    store().put("kept", "1", lease);
+    // It measures the time by the store's own clock.
+    putFor(SHORT.multipliedBy(2), "timer");
 
-          while (alive && store().item(name + " timer").isPresent()) {
-            long asked = System.nanoTime();
-            alive = store().keepAlive(granted.lease()) instanceof Granted;
-            if (alive) {
-              renewed = asked;
-              Thread.sleep(SHORT.dividedBy(5));
-            }
-          }
-          boolean stayed = alive && store().value(name).equals(Optional.of("1"));
-          assertTrue(
-              stayed || System.nanoTime() - renewed >= granted.ttlNanos(), "it expired early");
-          return stayed;
-        });
+    do {
+      assertInstanceOf(Granted.class, store().keepAlive(lease));
+      Thread.sleep(SHORT.dividedBy(10));
+    } while (store().item("timer").isPresent());
+    assertEquals(Optional.of("1"), store().value("kept"));
   }
 
   @Test
   @Execution(CONCURRENT)
   default void aKeyThatIsPutAgainStays() throws Exception {
-    untilConclusive(
-        name -> {
-          long before = System.nanoTime();
-          putFor(SHORT, name);
-          store().put(name, "2");
-          boolean inTime = System.nanoTime() - before < SHORT.toNanos();
-          putFor(SHORT.multipliedBy(2), name + " timer");
+    long before = System.nanoTime();
+    putFor(SHORT, "again");
+    store().put("again", "2");
+    assertTrue(System.nanoTime() - before < SHORT.toNanos(), "it may have expired in between");
+    putFor(SHORT.multipliedBy(2), "timer");
 
-          store().awaitEnd(name + " timer");
-          assertEquals(Optional.of("2"), store().value(name));
-          return inTime;
-        });
+    store().awaitEnd("timer");
+    assertEquals(Optional.of("2"), store().value("again"));
   }
 
   private void putFor(Duration time, String name) throws ExecutionException {
     store()
         .execute(
             Stored.class, new KvMutation.PutForTime(store().key(name), bytes("1"), time.toNanos()));
-  }
-
-  /// One run of a test that a stall of the machine can leave without a result.
-  interface Attempt {
-    /// @param name of a key that no other attempt has
-    boolean isConclusive(String name) throws Exception;
-  }
-
-  private static void untilConclusive(Attempt attempt) throws Exception {
-    for (int i = 0; i < ATTEMPTS_MAX; i++) {
-      if (attempt.isConclusive("attempt" + i)) {
-        return;
-      }
-    }
-    fail("the store or the machine stalled in each of " + ATTEMPTS_MAX + " attempts");
   }
 }

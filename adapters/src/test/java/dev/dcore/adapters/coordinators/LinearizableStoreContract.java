@@ -1,5 +1,6 @@
 package dev.dcore.adapters.coordinators;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -50,7 +51,6 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   /// Of etcd or ZooKeeper.
   public static final int SERVERS = Soak.size("dcore.servers", 1, 3);
 
-  private static final Duration LONG = Duration.ofSeconds(20);
   private static final Duration NONE = Duration.ZERO;
 
   private final ExecutorService programs = Executors.newVirtualThreadPerTaskExecutor();
@@ -81,7 +81,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void oneHoldsALockAndTheNextGetsAGreaterToken() throws Exception {
-    Grant first = one.lock("a/b").acquire(LONG);
+    Grant first = one.lock("a/b").acquire(PATIENCE);
     assertTrue(first.held());
     assertThrows(NotGranted.class, () -> two.lock("a/b").acquire(NONE));
     assertEquals(List.of("one"), names(two.lock("a/b").contenders()));
@@ -109,7 +109,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     mine.writeLock().unlock();
 
     assertFalse(theirs.writeLock().tryLock());
-    assertTrue(theirs.readLock().tryLock(LONG.toSeconds(), TimeUnit.SECONDS));
+    assertTrue(theirs.readLock().tryLock(PATIENCE.toSeconds(), TimeUnit.SECONDS));
     theirs.readLock().unlock();
     mine.readLock().unlock();
     theirs.writeLock().lock();
@@ -119,20 +119,20 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void aVacancyIsSharedAndExcludesLeaders() throws Exception {
-    try (Grant _ = one.election("v").lead(LONG)) {
+    try (Grant _ = one.election("v").lead(PATIENCE)) {
       assertThrows(NotGranted.class, () -> two.vacancy("v").acquire(Duration.ZERO));
     }
-    try (Grant _ = one.vacancy("v").acquire(LONG);
-        Grant _ = two.vacancy("v").acquire(LONG)) {
+    try (Grant _ = one.vacancy("v").acquire(PATIENCE);
+        Grant _ = two.vacancy("v").acquire(PATIENCE)) {
       assertThrows(NotGranted.class, () -> two.election("v").lead(Duration.ZERO));
     }
-    two.election("v").lead(LONG).close();
+    two.election("v").lead(PATIENCE).close();
   }
 
   /// `a` would see the contenders of `a/b`.
   @Test
   void noNameIsThePartOfAnother() throws Exception {
-    try (Grant _ = one.lock("a/b").acquire(LONG)) {
+    try (Grant _ = one.lock("a/b").acquire(PATIENCE)) {
       two.lock("a").acquire(NONE).close();
       two.lock("a%2Fb").acquire(NONE).close();
     }
@@ -140,13 +140,13 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void contendersComeInInTheOrderInWhichTheyCame() throws Exception {
-    Grant first = one.lock("l").acquire(LONG);
+    Grant first = one.lock("l").acquire(PATIENCE);
     List<Future<Long>> tokens = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       tokens.add(
           programs.submit(
               () -> {
-                try (Grant grant = two.lock("l").acquire(LONG)) {
+                try (Grant grant = two.lock("l").acquire(PATIENCE)) {
                   return grant.fencingToken();
                 }
               }));
@@ -162,7 +162,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void aContenderThatGivesUpReleasesNoOther() throws Exception {
-    Grant held = one.lock("l").acquire(LONG);
+    Grant held = one.lock("l").acquire(PATIENCE);
     for (int i = 0; i < 20; i++) {
       Duration atMost = Duration.ofMillis(i % 3);
       assertThrows(NotGranted.class, () -> two.lock("l").acquire(atMost));
@@ -176,11 +176,11 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   /// As an operator may do it. The one after it does not wait for it any more.
   @Test
   void aContenderWhoseKeyWasDeletedDoesNotComeIn() throws Exception {
-    Grant held = one.lock("d").acquire(LONG);
-    Future<Grant> waits = programs.submit(() -> two.lock("d").acquire(LONG));
+    Grant held = one.lock("d").acquire(PATIENCE);
+    Future<Grant> waits = programs.submit(() -> two.lock("d").acquire(PATIENCE));
     KvItem own = key("dcore/lock/d/", "two");
     KvAnswer _ = ownOfOne.execute(KvOp.Delete.of(own.key())).get();
-    Future<Grant> next = programs.submit(() -> one.lock("d").acquire(LONG));
+    Future<Grant> next = programs.submit(() -> one.lock("d").acquire(PATIENCE));
     awaitContenders("d", 2);
     held.close();
     next.get().close();
@@ -191,24 +191,24 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   @Test
   @Execution(CONCURRENT)
   void aHolderWhoseKeyWasDeletedIsTold() throws Exception {
-    Grant held = one.lock("h").acquire(LONG);
+    Grant held = one.lock("h").acquire(PATIENCE);
     CountDownLatch lost = new CountDownLatch(1);
     held.onLoss(lost::countDown);
 
     KvAnswer _ = ownOfTwo.execute(KvOp.Delete.of(key("dcore/lock/h/", "one").key())).get();
 
-    assertTrue(lost.await(LONG.toSeconds(), TimeUnit.SECONDS));
+    assertTrue(lost.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
     assertFalse(held.held());
   }
 
   @Test
   void aHolderIsToldWhenItsStoreIsClosed() throws Exception {
     CountDownLatch lost = new CountDownLatch(1);
-    one.lock("s").acquire(LONG).onLoss(lost::countDown);
+    one.lock("s").acquire(PATIENCE).onLoss(lost::countDown);
 
     one.close();
 
-    assertTrue(lost.await(LONG.toSeconds(), TimeUnit.SECONDS));
+    assertTrue(lost.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
   }
 
   @Test
@@ -216,7 +216,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   void aGrantIsOverWhenItIsClosedThoughTheStoreIsSilent() throws Exception {
     SilentStore silent = new SilentStore(ownOfOne);
     LinearizableStore cut = new LinearizableStore(silent, "cut");
-    Grant grant = cut.lock("silent").acquire(LONG);
+    Grant grant = cut.lock("silent").acquire(PATIENCE);
     silent.silence();
 
     grant.close();
@@ -242,8 +242,8 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   @Test
   @Execution(CONCURRENT)
   void aProgramWaitsOnWhenItHasLostItsSession() throws Exception {
-    Grant first = one.semaphore("p", 1).acquire(LONG);
-    Future<Grant> waits = programs.submit(() -> two.semaphore("p", 1).acquire(LONG));
+    Grant first = one.semaphore("p", 1).acquire(PATIENCE);
+    Future<Grant> waits = programs.submit(() -> two.semaphore("p", 1).acquire(PATIENCE));
     KvItem own = key("dcore/permits/p/", "two");
     KvAnswer _ = ownOfTwo.execute(new KvMutation.RevokeLease(own.lease())).get();
     var _ =
@@ -257,11 +257,11 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void aContenderThatFindsItsLeaseGoneComesWithAnotherSession() throws Exception {
-    Grant first = one.lock("gone").acquire(LONG);
+    Grant first = one.lock("gone").acquire(PATIENCE);
     KvItem own = key("dcore/lock/gone/", "one");
     KvAnswer _ = ownOfOne.execute(new KvMutation.RevokeLease(own.lease())).get();
 
-    try (Grant next = one.lock("next").acquire(LONG)) {
+    try (Grant next = one.lock("next").acquire(PATIENCE)) {
       assertTrue(next.held());
       assertFalse(first.held());
     }
@@ -287,8 +287,8 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void closingEndsThoseThatWait() throws Exception {
-    Grant held = one.lock("c").acquire(LONG);
-    Future<Grant> waits = programs.submit(() -> two.lock("c").acquire(LONG));
+    Grant held = one.lock("c").acquire(PATIENCE);
+    Future<Grant> waits = programs.submit(() -> two.lock("c").acquire(PATIENCE));
     KvItem _ = key("dcore/lock/c/", "two");
     two.close();
     assertInstanceOf(
@@ -306,7 +306,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
           programs.submit(
               () -> {
                 for (int i = 0; i < rounds(); i++) {
-                  try (Grant _ = each.lock("l").acquire(LONG)) {
+                  try (Grant _ = each.lock("l").acquire(PATIENCE)) {
                     most.accumulateAndGet(holders.incrementAndGet(), Math::max);
                     holders.decrementAndGet();
                   }
@@ -322,7 +322,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void readersShareAndAWriterIsAlone() throws Exception {
-    Grant reader = one.readLock("r").acquire(LONG);
+    Grant reader = one.readLock("r").acquire(PATIENCE);
     Grant other = two.readLock("r").acquire(NONE);
     assertThrows(NotGranted.class, () -> two.lock("r").acquire(NONE));
     reader.close();
@@ -335,10 +335,10 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void aSemaphoreHasSoManyPermits() throws Exception {
-    Grant first = one.semaphore("s", 2).acquire(LONG);
+    Grant first = one.semaphore("s", 2).acquire(PATIENCE);
     Grant second = two.semaphore("s", 2).acquire(NONE);
     assertThrows(NotGranted.class, () -> two.semaphore("s", 2).acquire(NONE));
-    Future<Grant> third = programs.submit(() -> one.semaphore("s", 2).acquire(LONG));
+    Future<Grant> third = programs.submit(() -> one.semaphore("s", 2).acquire(PATIENCE));
     second.close();
     assertTrue(third.get().held());
     first.close();
@@ -347,7 +347,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   void allKnowTheLeader() throws Exception {
-    try (Grant grant = one.election("e").lead(LONG)) {
+    try (Grant grant = one.election("e").lead(PATIENCE)) {
       assertEquals(
           new Contender("one", grant.fencingToken()), two.election("e").leader().orElseThrow());
     }
@@ -359,10 +359,10 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     Future<?> waits =
         programs.submit(
             () -> {
-              one.barrier("b", 2).await(LONG);
+              one.barrier("b", 2).await(PATIENCE);
               return null;
             });
-    two.barrier("b", 2).await(LONG);
+    two.barrier("b", 2).await(PATIENCE);
     waits.get();
     one.barrier("b", 2).await(NONE);
     one.barrier("b", 2).reset();
@@ -374,12 +374,12 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     Future<?> waits =
         programs.submit(
             () -> {
-              one.barrier("r", 2).await(LONG);
+              one.barrier("r", 2).await(PATIENCE);
               return null;
             });
     KvItem _ = key("dcore/barrier/r/at/", "2");
-    assertThrows(IllegalArgumentException.class, () -> two.barrier("r", 1).await(LONG));
-    two.barrier("r", 2).await(LONG);
+    assertThrows(IllegalArgumentException.class, () -> two.barrier("r", 1).await(PATIENCE));
+    two.barrier("r", 2).await(PATIENCE);
     two.barrier("r", 2).reset();
     waits.get();
   }
@@ -391,12 +391,12 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
       Future<?> waits =
           programs.submit(
               () -> {
-                shaky.barrier("f", 2).await(LONG);
+                shaky.barrier("f", 2).await(PATIENCE);
                 return null;
               });
       KvItem _ = key("dcore/barrier/f/at/", "2");
       failing.refuse(3);
-      two.barrier("f", 2).await(LONG);
+      two.barrier("f", 2).await(PATIENCE);
       waits.get();
     }
   }
@@ -409,12 +409,12 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     var _ =
         programs.submit(
             () -> {
-              slow.barrier("e", 2).await(LONG);
+              slow.barrier("e", 2).await(PATIENCE);
               return null;
             });
     KvItem _ = key("dcore/barrier/e/at/", "2");
     silent.silence();
-    two.barrier("e", 2).await(LONG);
+    two.barrier("e", 2).await(PATIENCE);
     two.barrier("e", 2).reset();
 
     assertThrows(NotGranted.class, () -> two.barrier("e", 2).await(NONE));
@@ -463,7 +463,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     KvItem own = key("dcore/group/g/", "version=2\n");
     KvAnswer _ = ownOfOne.execute(new KvMutation.RevokeLease(own.lease())).get();
     var _ = Recovery.await("it is back", two.group("g")::participants, list -> !list.isEmpty());
-    one.lock("g").acquire(LONG).close();
+    one.lock("g").acquire(PATIENCE).close();
 
     assertEquals(expected, two.group("g").participants());
     assertEquals(1, key("dcore/group/g/", "version=2\n").version(), "it is put once");
@@ -478,10 +478,10 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     SilentStore silent = new SilentStore(ownOfOne);
     CountDownLatch lost = new CountDownLatch(1);
     try (LinearizableStore cut = new LinearizableStore(silent, "cut", Duration.ofSeconds(5))) {
-      Grant grant = cut.lock("cut").acquire(LONG);
+      Grant grant = cut.lock("cut").acquire(PATIENCE);
       grant.onLoss(lost::countDown);
       silent.silence();
-      Grant next = two.lock("cut").acquire(LONG);
+      Grant next = two.lock("cut").acquire(PATIENCE);
       assertFalse(grant.held());
       assertEquals(Duration.ZERO, grant.remaining());
       assertTrue(lost.await(0, TimeUnit.SECONDS), "it was told before");

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Programs of one JVM that take turns with a lock, and note when each believed that it held it.
 final class LockTurns {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration HOLD = Duration.ofMillis(20);
 
   /// The grant was held at both times, and so between them.
@@ -26,7 +26,7 @@ final class LockTurns {
   }
 
   void take(LinearizableStore program) throws InterruptedException {
-    try (Grant grant = program.lock("turns").acquire(PATIENCE)) {
+    try (Grant grant = program.lock("turns").acquire(ACQUIRE_TIMEOUT)) {
       long from = System.nanoTime();
       if (grant.held()) {
         Thread.sleep(HOLD);

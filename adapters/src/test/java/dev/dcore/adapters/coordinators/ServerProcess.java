@@ -8,16 +8,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// A server of another coordinator in a process of its own, which tests kill, freeze and start
 /// again.
 public class ServerProcess {
-  /// Time until a server answers, also when all suites start theirs at once on a busy machine.
-  public static final Duration START = Duration.ofMinutes(2);
-
   private final List<String> command;
   private final Path log;
   private Process process;

@@ -1,5 +1,7 @@
 package dev.dcore.adapters.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.adapters.coordinators.Links;
 import dev.dcore.adapters.coordinators.ServerProcess;
 import dev.dcore.io.coordinators.KvServers;
@@ -60,7 +62,7 @@ final class EtcdEnsemble {
     }
     for (EtcdServer server : servers) {
       try {
-        EtcdServer.awaitReady(access.apply(List.of(server.endpoint())), ServerProcess.START);
+        EtcdServer.awaitReady(access.apply(List.of(server.endpoint())), PATIENCE);
       } catch (KvStoreFailed e) {
         close();
         throw new AssertionError("etcd does not serve:\n" + server(server.index()).lastWords(), e);

@@ -143,7 +143,7 @@ class TelemetryTest {
   void logsAndSpansArriveBeforeItIsClosed() throws Exception {
     try (Receiver receiver = new Receiver(0)) {
       try (Telemetry telemetry = to(receiver.address(), Outbox.BYTES_MAX)) {
-        // Closing waits for two seconds, which a first request may take on a busy machine.
+        // Closing waits for two seconds, which must not go into loading the HTTP client.
         telemetry.metrics(registry);
         await(() -> !receiver.metrics.isEmpty());
 

@@ -1,5 +1,6 @@
 package dev.dcore.adapters.zookeeper;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.adapters.coordinators.Links;
@@ -78,7 +79,7 @@ final class ZooKeeperProcess extends ServerProcess {
   }
 
   void awaitReady() throws IOException, InterruptedException {
-    boolean ready = server.awaitReady(START);
+    boolean ready = server.awaitReady(PATIENCE);
     if (!ready) {
       kill();
     }

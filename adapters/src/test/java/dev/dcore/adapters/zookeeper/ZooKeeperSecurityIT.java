@@ -80,7 +80,7 @@ class ZooKeeperSecurityIT {
             ssl.trustStore.type=PEM
             """
                 .formatted(port, both, own.resolve("authority.pem")));
-    // The first handshake loads TLS at both ends. On a busy machine that outlasts a connect.
+    // The first handshake loads TLS at both ends. No test's connect should pay for that.
     String _ =
         Recovery.await(
             "a first handshake", () -> trouble(access("secret", own, own)), String::isEmpty);
@@ -98,13 +98,8 @@ class ZooKeeperSecurityIT {
     }
   }
 
-  /// A connect that runs out of time says nothing about the server's answer, and is repeated.
   private static void assertRefusedByServer(String reason, KvServers servers) throws Exception {
-    String sentence =
-        Recovery.await(
-            "an answer",
-            () -> trouble(servers),
-            said -> !said.startsWith("no ZooKeeper server answers"));
+    String sentence = trouble(servers);
     assertTrue(sentence.contains(reason), sentence);
   }
 

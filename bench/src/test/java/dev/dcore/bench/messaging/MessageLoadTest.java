@@ -44,11 +44,8 @@ class MessageLoadTest {
 
   @Test
   void soManyRequestsAreInFlight() throws Exception {
-    // On a busy machine a short turn is over before all its threads have begun.
-    long answered = 0;
-    for (int turns = 1; mostInFlight.get() < 5 && turns <= 256; turns *= 4) {
-      answered += new MessageLoad(new Direct()).requests(5, TURN.multipliedBy(turns)).count();
-    }
+    // Long enough for all threads to begin.
+    long answered = new MessageLoad(new Direct()).requests(5, Duration.ofSeconds(1)).count();
 
     assertTrue(answered > 0);
     assertEquals(5, mostInFlight.get());

@@ -28,7 +28,7 @@ final class Cluster {
           + " --join n1:7000,n2:7000,n3:7000 --expect 3 --history 1h";
 
   /// After a long fault, the backoffs of TCP and gRPC can each take half a minute.
-  private static final int PATIENCE_SECONDS = 90;
+  private static final int RECOVERY_SECONDS_MAX = 90;
 
   /// So many answers show that the cluster serves.
   private static final int PROGRESS = 20;
@@ -174,7 +174,7 @@ final class Cluster {
       throws IOException, InterruptedException {
     for (int second = 0; !condition.getAsBoolean(); second++) {
       logs.requireNoBug();
-      if (second == PATIENCE_SECONDS) {
+      if (second == RECOVERY_SECONDS_MAX) {
         throw new AssertionError(failure);
       }
       for (String agent : AGENTS) {

@@ -1,5 +1,6 @@
 package dev.dcore.checks.agents;
 
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,9 +20,6 @@ import java.util.List;
 final class Seeded {
   /// The class path of this build's agents.
   static final String JARS = jarsOf(Path.of("").toAbsolutePath().getParent());
-
-  /// For a seed in which every machine restarts several times.
-  private static final Duration SEED_MAX = Duration.ofMinutes(5);
 
   private static final String PASSES = " passes";
 
@@ -58,7 +56,7 @@ final class Seeded {
     command.addAll(List.of("-XX:+EnableDynamicAgentLoading", "-Djdk.attach.allowAttachSelf=true"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Seeded.class.getName()));
     command.addAll(List.of(String.valueOf(first), time.toString(), oldJars));
-    String out = Child.run(time.plus(SEED_MAX), command).out();
+    String out = Child.run(time.plus(BUILD_PATIENCE), command).out();
     IO.print(out);
     assertFalse(out.isBlank());
     assertTrue(out.lines().allMatch(line -> line.endsWith(PASSES)), out);

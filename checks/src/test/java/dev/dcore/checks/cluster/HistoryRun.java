@@ -1,5 +1,7 @@
 package dev.dcore.checks.cluster;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.sim.history.HistoryPicture;
 import dev.dcore.sim.history.KeyValueModel;
 import dev.dcore.sim.history.KeyValueModel.Input;
@@ -31,9 +33,6 @@ import java.util.Optional;
 /// @param noCuts why agents cannot be cut off from each other here, if so
 record HistoryRun(
     int agents, long seed, Duration duration, Path directory, Optional<String> noCuts) {
-  /// From the start of all agents, and from the end of the last fault: JVMs that start at once
-  /// share few cores, perhaps with others.
-  private static final Duration PROGRESS_MAX = Duration.ofSeconds(90);
 
   /// Longer than a failover.
   private static final Duration SLOW = Duration.ofSeconds(3);
@@ -71,7 +70,7 @@ record HistoryRun(
   private Summary run(StoreAgents cluster, RecordingClients clients)
       throws TestbedFailed, IOException, InterruptedException {
     clients.begin();
-    clients.awaitProgress(PROGRESS_MAX);
+    clients.awaitProgress(PATIENCE);
     Map<Fault.Kind, Integer> faults = new EnumMap<>(Fault.Kind.class);
     int onLeader = 0;
     long end = System.nanoTime() + duration.toNanos();
@@ -85,7 +84,7 @@ record HistoryRun(
         onLeader += victims.contains(leader) ? 1 : 0;
       }
     }
-    clients.awaitProgress(PROGRESS_MAX);
+    clients.awaitProgress(PATIENCE);
     List<Operation<Input, Output>> history = clients.end();
     noteSlow(history);
     cluster.requireRunning();

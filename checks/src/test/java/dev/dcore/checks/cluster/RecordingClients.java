@@ -45,9 +45,6 @@ final class RecordingClients implements AutoCloseable {
   /// What the API promises is [dev.dcore.node.Group#TIMEOUT].
   private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
-  /// Of a key when all is over, on a machine that others may use.
-  private static final int READS_MAX = 3;
-
   private static final Duration POLL = Duration.ofMillis(20);
 
   private final List<Node> nodes = new ArrayList<>();
@@ -126,11 +123,7 @@ final class RecordingClients implements AutoCloseable {
     }
     int client = 0;
     for (String key : keys) {
-      Output last = null;
-      for (int tries = 0; last == null && tries < READS_MAX; tries++) {
-        last = call(client, storeOf(client), new Input.Get(key));
-      }
-      if (last == null) {
+      if (call(client, storeOf(client), new Input.Get(key)) == null) {
         fail(key + " cannot be read when all is over");
       }
       client = (client + 1) % (NODES * CLIENTS_EACH);

@@ -1,5 +1,6 @@
 package dev.dcore.checks.cluster;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,7 +10,6 @@ import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,9 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SeveralMachinesIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final Pattern BLOCK = Pattern.compile("```sh hosts\n(.*?)```", Pattern.DOTALL);
-
-  /// Agents that start at once on few cores, and then find each other.
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private static final List<String> NAMES = List.of("a", "b", "c", "d");
 
@@ -69,7 +66,7 @@ class SeveralMachinesIT {
   }
 
   private void awaitAlive(String at, List<String> names) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
     List<String> seen = List.of();
     while (!seen.equals(names) && System.nanoTime() < deadline) {
       seen =
@@ -128,7 +125,7 @@ class SeveralMachinesIT {
     // Machines do not share a user's files.
     builder.environment().put("XDG_CONFIG_HOME", home.toString());
     Process shell = builder.start();
-    assertEquals(true, shell.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it ends in time");
+    assertEquals(true, shell.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "it ends in time");
     return Files.readString(output);
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.checks.dashboard;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -147,11 +148,11 @@ class DashboardTest {
         client(0).list("/v1/dashboard/events").stream()
             .anyMatch(event -> "died".equals(event.get("kind"))));
 
-    // An agent lists a kill for a few seconds only, which a slow machine could miss.
+    // An agent lists a kill for a few seconds only, so it is renewed until the page shows it.
     String stays = "document.getElementById('fault-rows').textContent.includes('stays down')";
     Child.await(
         "the page says that a killed member stays down",
-        Duration.ofMinutes(1),
+        PATIENCE,
         List.of(),
         () -> {
           AGENTS.getFirst().node().chaos().join("kill", new Fault.Kill("n4"), Chaos.LASTS);

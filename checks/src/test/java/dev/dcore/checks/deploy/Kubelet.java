@@ -1,5 +1,6 @@
 package dev.dcore.checks.deploy;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.testbed.cluster.Namespace;
@@ -8,7 +9,6 @@ import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 /// address. A hosts file stands for the cluster's DNS, and a service's name resolves to its pods.
 final class Kubelet implements AutoCloseable {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private record Running(Pod pod, Map<?, ?> labels, Child process) {
     ProcessHandle init() {

@@ -1,5 +1,7 @@
 package dev.dcore.checks.deploy;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.cli.Dcore;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
@@ -7,14 +9,11 @@ import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// systemd's end of the notification socket.
 final class Notices implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-
   /// As in systemd.
   private static final int NOTICE_BYTES_MAX = 4_096;
 

@@ -1,12 +1,13 @@
 package dev.dcore.checks.deploy;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.testbed.cluster.Namespace;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.regex.Pattern;
 /// pod's user, on a read-only root that has this machine's programs and the pod's volumes.
 record Pod(String name, String address, Namespace network, Spec spec) {
   static final String NAMESPACE = "shop";
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   /// Where the base image has its JDK.
   private static final String JAVA_HOME = "/opt/java/openjdk";

@@ -1,5 +1,6 @@
 package dev.dcore.checks.deploy;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +13,6 @@ import dev.dcore.testbed.cluster.ThisHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class SystemdIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final List<String> UNITS =
       List.of("dcore.service", "dcore-backup.service", "dcore-backup.timer");
 

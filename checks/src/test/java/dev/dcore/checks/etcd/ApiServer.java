@@ -1,5 +1,7 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.testing.Programs;
 import dev.dcore.testbed.cluster.ThisHost;
@@ -20,7 +22,6 @@ import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +33,6 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// A real kube-apiserver on loopback, and a client of its HTTP API. Thread-safe.
 public final class ApiServer implements AutoCloseable {
-  /// It starts slowly on few cores, and a request may have to wait for an election.
-  static final Duration PATIENCE = Duration.ofMinutes(2);
-
   /// Served from the server's cache, which one watch of the store fills.
   static final String CACHED = "configmaps";
 

@@ -1,5 +1,6 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -47,7 +48,6 @@ class EtcdctlIT {
     do {
       ports = ThisHost.freePorts(AGENTS);
     } while (ports.getLast() != ports.getFirst() + AGENTS - 1);
-    // Other tests can stall an agent for seconds, which calls outlast only with such a timeout.
     String said =
         dcore
             .run(
@@ -55,8 +55,6 @@ class EtcdctlIT {
                 "--detach",
                 "--etcd",
                 "" + ports.getFirst(),
-                "--election-timeout",
-                "5s",
                 "--etcd-snapshot-client",
                 "local",
                 "--etcd-max-request-bytes",
@@ -191,7 +189,7 @@ class EtcdctlIT {
     start("endpoint health --cluster").await().succeeded();
     Dcore.await(
         "one leader",
-        GrpcClient.PATIENCE,
+        PATIENCE,
         () ->
             run("endpoint status --cluster")
                     .lines()
@@ -244,7 +242,7 @@ class EtcdctlIT {
       dcore.run("up", "--detach").succeeded();
       Dcore.await(
           "all agents are ready",
-          GrpcClient.PATIENCE,
+          PATIENCE,
           () -> shell(all + "endpoint health").await().exitCode() == 0);
       put("rolling " + way);
       load.process().destroyForcibly().waitFor();
@@ -263,7 +261,7 @@ class EtcdctlIT {
     Object before = JsonObject.parse(run(count)).get("count");
     Dcore.await(
         "more writes",
-        GrpcClient.PATIENCE,
+        PATIENCE,
         () -> !Objects.equals(before, JsonObject.parse(run(count)).get("count")));
   }
 
@@ -279,7 +277,7 @@ class EtcdctlIT {
     }
     Dcore.await(
         agent + " exits",
-        GrpcClient.PATIENCE,
+        PATIENCE,
         () -> ProcessHandle.of(pid).isEmpty() || Processes.isZombie(pid));
   }
 
@@ -291,7 +289,7 @@ class EtcdctlIT {
   private void awaitKeys(String prefix, int count) throws Exception {
     Dcore.await(
         count + " keys below " + prefix,
-        GrpcClient.PATIENCE,
+        PATIENCE,
         () ->
             run("get --keys-only --prefix " + prefix)
                     .lines()
@@ -302,7 +300,7 @@ class EtcdctlIT {
 
   private static void awaitOutput(Dcore.Running command, String regex) throws Exception {
     try {
-      Dcore.await(regex, GrpcClient.PATIENCE, () -> Files.readString(command.out()).matches(regex));
+      Dcore.await(regex, PATIENCE, () -> Files.readString(command.out()).matches(regex));
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + "; it said: " + command.said(), e);
     }
@@ -313,7 +311,7 @@ class EtcdctlIT {
   }
 
   private Dcore.Running start(String arguments) throws Exception {
-    long patience = GrpcClient.PATIENCE.toSeconds();
+    long patience = PATIENCE.toSeconds();
     return shell(
         "%s --dial-timeout %ds --command-timeout %<ds %s".formatted(etcdctl, patience, arguments));
   }

@@ -1,5 +1,7 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import com.google.protobuf.Message;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
@@ -16,7 +18,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -25,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends requests of etcd's API as they are, without a client library's checks and retries.
 final class GrpcClient implements AutoCloseable {
-  /// Other tests run concurrently, on few cores.
-  static final Duration PATIENCE = Duration.ofMinutes(1);
-
   private static final Map<Class<?>, MethodDescriptor<?, ?>> METHODS =
       Stream.of(
               KVGrpc.getServiceDescriptor(),

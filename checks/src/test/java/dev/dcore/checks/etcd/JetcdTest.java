@@ -1,5 +1,6 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -260,7 +261,7 @@ class JetcdTest {
     GetOption counted = GetOption.builder().isPrefix(true).withCountOnly(true).build();
     Dcore.await(
         count + " keys below " + prefix,
-        GrpcClient.PATIENCE,
+        PATIENCE,
         () -> kv.get(bytes(prefix), counted).get().getCount() == count);
   }
 

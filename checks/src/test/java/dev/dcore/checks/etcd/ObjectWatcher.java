@@ -1,5 +1,7 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
@@ -84,7 +86,7 @@ final class ObjectWatcher {
   List<Event> until(long last) throws TestbedFailed, InterruptedException {
     return Child.await(
         "version " + last + " of " + resource,
-        ApiServer.PATIENCE,
+        PATIENCE,
         List.of(),
         () -> {
           requireWatching();

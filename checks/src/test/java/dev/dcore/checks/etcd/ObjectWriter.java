@@ -1,5 +1,7 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.checks.etcd.ApiServer.Response;
 import dev.dcore.checks.etcd.ObjectWatcher.Event;
 import dev.dcore.testbed.process.Child;
@@ -78,7 +80,7 @@ final class ObjectWriter {
     AtomicInteger attempts = new AtomicInteger();
     return Child.await(
         method + " " + path,
-        ApiServer.PATIENCE,
+        PATIENCE,
         List.of(),
         () -> {
           boolean isRetry = attempts.getAndIncrement() > 0;

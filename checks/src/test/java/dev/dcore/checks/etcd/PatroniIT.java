@@ -1,5 +1,6 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.testing.Needs;
@@ -98,7 +99,7 @@ class PatroniIT {
             + " where state = 'streaming' and application_name like 'p_'";
     Child.await(
         "replication from " + primary.name() + " to both others",
-        PrimaryProbe.PATIENCE,
+        PATIENCE,
         List.of(),
         () -> primary.query(count).filter("2"::equals));
   }

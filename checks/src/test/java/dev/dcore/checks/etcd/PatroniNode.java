@@ -1,5 +1,7 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.kernel.testing.Programs;
 import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.Child;
@@ -19,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class PatroniNode implements AutoCloseable {
   /// The lease of the primary: Patroni's minimum.
   static final Duration TTL = Duration.ofSeconds(20);
-
-  private static final Duration COMMAND_MAX = Duration.ofSeconds(60);
 
   /// PostgreSQL refuses to run as root.
   private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
@@ -43,11 +43,11 @@ final class PatroniNode implements AutoCloseable {
     this.home = Files.createDirectory(directory.resolve(name));
     this.port = ports.getFirst();
     // Debian keeps the server's programs off the PATH.
-    this.programs = Path.of(Child.run(COMMAND_MAX, List.of("pg_config", "--bindir")).out().strip());
+    this.programs = Path.of(Child.run(PATIENCE, List.of("pg_config", "--bindir")).out().strip());
     this.configuration =
         Files.writeString(home.resolve("patroni.yml"), yaml(ports.getLast(), endpoints));
     if (IS_ROOT) {
-      Child.run(COMMAND_MAX, List.of("chown", "-R", "postgres:", home.toString()));
+      Child.run(PATIENCE, List.of("chown", "-R", "postgres:", home.toString()));
     }
   }
 
@@ -104,7 +104,7 @@ final class PatroniNode implements AutoCloseable {
   String control(String... arguments) throws TestbedFailed {
     List<String> command = new ArrayList<>(List.of("patronictl", "-c", configuration.toString()));
     command.addAll(List.of(arguments));
-    return Child.run(COMMAND_MAX, command).out();
+    return Child.run(PATIENCE, command).out();
   }
 
   /// The result of a statement; empty if the server refuses it or is down.
@@ -112,7 +112,7 @@ final class PatroniNode implements AutoCloseable {
     String server = "host=127.0.0.1 user=postgres connect_timeout=2 port=" + port;
     try {
       List<String> psql = List.of(programs.resolve("psql").toString(), "-XqAtc", sql, server);
-      return Optional.of(Child.run(COMMAND_MAX, psql).out().strip());
+      return Optional.of(Child.run(PATIENCE, psql).out().strip());
     } catch (TestbedFailed _) {
       return Optional.empty();
     }

@@ -1,5 +1,7 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
@@ -14,9 +16,6 @@ import java.util.function.Predicate;
 /// primaries if a write is accepted by another node than the last one, and not on a higher
 /// timeline.
 final class PrimaryProbe implements AutoCloseable {
-  /// A failover takes the lease's time, and a node may have to be copied first.
-  static final Duration PATIENCE = Duration.ofMinutes(3);
-
   /// Leaves the processors to the servers.
   private static final Duration PAUSE = Duration.ofMillis(50);
 

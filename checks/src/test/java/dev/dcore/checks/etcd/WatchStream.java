@@ -1,5 +1,6 @@
 package dev.dcore.checks.etcd;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.api.Event;
@@ -99,7 +100,7 @@ final class WatchStream implements AutoCloseable {
       throws InterruptedException {
     for (int index = from; ; index++) {
       if (index == received.size()) {
-        WatchResponse next = arriving.poll(GrpcClient.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        WatchResponse next = arriving.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertTrue(next != null, () -> what + " does not arrive; the stream " + state);
         received.add(next);
       }

@@ -1,5 +1,6 @@
 package dev.dcore.checks.examples;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("turn-1")
 class ChatIT {
   private static final Duration GRACE = Duration.ofSeconds(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
 
   @TempDir private Path directory;
 

@@ -1,12 +1,13 @@
 package dev.dcore.checks.examples;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.cli.Dcore;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,9 +20,6 @@ import java.util.stream.Stream;
 /// them, one after the other; the agents end with the JVM.
 final class ExampleCluster {
   private static final Path EXAMPLES = Path.of("").toAbsolutePath().resolveSibling("examples");
-
-  /// The longest wait is for a program that compiles itself, sees a death and starts an agent.
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private static ExampleCluster running;
 

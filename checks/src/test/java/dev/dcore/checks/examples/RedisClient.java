@@ -1,5 +1,7 @@
 package dev.dcore.checks.examples;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE_MILLIS;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -14,8 +16,6 @@ import java.util.List;
 /// A connection in the protocol of Redis. Replies are texts, numbers, lists and null; an error is a
 /// text that begins with a minus. Types that only version 3 has are in a [Typed].
 final class RedisClient implements AutoCloseable {
-  private static final int TIMEOUT_MILLIS = 30_000;
-
   /// @param type the first character of the reply
   record Typed(char type, Object value) {}
 
@@ -23,8 +23,8 @@ final class RedisClient implements AutoCloseable {
   private final InputStream in;
 
   RedisClient(String host, int port) throws IOException {
-    socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
-    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.connect(new InetSocketAddress(host, port), PATIENCE_MILLIS);
+    socket.setSoTimeout(PATIENCE_MILLIS);
     in = new BufferedInputStream(socket.getInputStream());
   }
 

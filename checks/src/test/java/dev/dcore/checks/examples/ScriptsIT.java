@@ -1,5 +1,6 @@
 package dev.dcore.checks.examples;
 
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +19,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("slow")
 class ScriptsIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-  private static final int MINUTES = 8;
 
   @TempDir private Path directory;
 
@@ -34,7 +33,7 @@ class ScriptsIT {
   void workersAndAnAgentDieAndNoJobIsLost() throws Exception {
     Path said = directory.resolve("said");
     Process example = start(said, List.of(ROOT.resolve("examples/queue/run").toString(), "80"));
-    assertTrue(example.waitFor(MINUTES, TimeUnit.MINUTES), () -> text(said));
+    assertTrue(example.waitFor(BUILD_PATIENCE), () -> text(said));
     assertEquals(0, example.exitValue(), () -> text(said));
     assertTrue(text(said).contains("80 of 80 jobs are done, 0 are lost"), () -> text(said));
   }
@@ -58,7 +57,7 @@ class ScriptsIT {
       assertTrue(text(said).contains("n2 has been dead for 5 seconds: restart"), () -> text(said));
     } finally {
       ops.destroy();
-      assertTrue(ops.waitFor(MINUTES, TimeUnit.MINUTES));
+      assertTrue(ops.waitFor(BUILD_PATIENCE));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.checks.examples;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +19,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,6 @@ class ShopIT {
   private static final String SEED = "20";
 
   private static final String TEST = "src/test/java/shop/ShopTest.java";
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /// Most of a run is the loading of Spring's classes.
   private static final String JVM_FLAGS =

@@ -48,7 +48,7 @@ class LibrariesIT {
     assertEquals(first, second);
   }
 
-  /// Not in this JVM, where other tests have real clusters that its pauses would disturb.
+  /// Runs the programs in a fresh JVM.
   private static List<String> traces(List<Programs> programs) throws Exception {
     Stream<String> java =
         Stream.of(

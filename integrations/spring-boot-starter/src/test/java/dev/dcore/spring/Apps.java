@@ -1,11 +1,11 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.dcore.node.Dcore;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +22,6 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 
 /// Application contexts with the starter, which are closed after each test.
 final class Apps implements AfterEachCallback {
-  /// Only a failing test waits this long.
-  static final Duration PATIENCE = Duration.ofSeconds(90);
-
   private static final Class<?>[] STARTER =
       Configurations.getClasses(
           AutoConfigurations.of(

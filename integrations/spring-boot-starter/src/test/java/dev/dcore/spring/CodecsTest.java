@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -54,7 +55,7 @@ class CodecsTest {
       Dcore other = each.equals(member) ? client : member;
       String name = each.name();
       Dcore.await(each.queue(name, Mail.class).put(Mail.of("job")));
-      var jobs = Dcore.await(other.queue(name, byte[].class).take(1, Apps.PATIENCE, Apps.PATIENCE));
+      var jobs = Dcore.await(other.queue(name, byte[].class).take(1, PATIENCE, PATIENCE));
       assertThat(new String(jobs.getFirst().body(), UTF_8)).isEqualTo("{\"reply_to\":\"job\"}");
 
       CompletableFuture<String> heard = new CompletableFuture<>();
@@ -63,7 +64,7 @@ class CodecsTest {
           other
               .durableTopic(name, Mail.class)
               .subscribe("reader", (mail, _) -> heard.complete(mail.replyTo))) {
-        assertThat(heard).succeedsWithin(Apps.PATIENCE).isEqualTo("news");
+        assertThat(heard).succeedsWithin(PATIENCE).isEqualTo("news");
       }
 
       each.crdts().map(name, Mail.class).put("k", Mail.of("value"), Consistency.ALL);
@@ -73,7 +74,7 @@ class CodecsTest {
     member.messages().on(Mail.class, (mail, _) -> Mail.of(mail.replyTo + "!"));
     Mail answer =
         Dcore.await(
-            client.requests().toMember(member.name(), Mail.of("hello"), Mail.class, Apps.PATIENCE));
+            client.requests().toMember(member.name(), Mail.of("hello"), Mail.class, PATIENCE));
     assertThat(answer.replyTo).isEqualTo("hello!");
     apps.closeAll();
   }

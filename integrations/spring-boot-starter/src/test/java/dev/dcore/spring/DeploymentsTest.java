@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
@@ -206,7 +207,7 @@ class DeploymentsTest {
   @Test
   void theReleasedStarterIsExcludedInAnUpgradeAndARollback() throws Exception {
     Election released = node.locks().election("scheduled/report.run");
-    Grant old = released.lead(Apps.PATIENCE);
+    Grant old = released.lead(PATIENCE);
     Instance shop = start("shop", "report", HOURLY, "02:30");
     Apps.await("its wait", () -> released.lock().contenders().size() == 2);
     assertThat(releasedClaims("report.run", "03:00")).isTrue();
@@ -224,7 +225,7 @@ class DeploymentsTest {
         .isThrownBy(() -> released.lead(Duration.ZERO))
         .isInstanceOf(NotGranted.class);
     shop.stop();
-    try (Grant back = released.lead(Apps.PATIENCE)) {
+    try (Grant back = released.lead(PATIENCE)) {
       assertThat(back.fencingToken()).isGreaterThan(lastToken);
       assertThat(releasedClaims("report.run", "04:00")).isFalse();
       assertThat(releasedClaims("report.run", "05:00")).isTrue();

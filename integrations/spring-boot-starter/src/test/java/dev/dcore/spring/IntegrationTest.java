@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -194,7 +195,7 @@ class IntegrationTest {
           closed.complete(null);
         };
     DefaultLifecycleProcessor patient = new DefaultLifecycleProcessor();
-    patient.setTimeoutPerShutdownPhase(2 * Apps.PATIENCE.toMillis());
+    patient.setTimeoutPerShutdownPhase(2 * PATIENCE.toMillis());
     Beans beans =
         on(1)
             .and(Beans.of(Poller.class))

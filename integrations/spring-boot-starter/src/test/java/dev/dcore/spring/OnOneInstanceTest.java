@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -152,7 +153,7 @@ class OnOneInstanceTest {
             _ -> {});
     candidacy.start();
     try {
-      assertThat(log.poll(Apps.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+      assertThat(log.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS))
           .contains("WARN", "the token may only read");
     } finally {
       candidacy.resign();

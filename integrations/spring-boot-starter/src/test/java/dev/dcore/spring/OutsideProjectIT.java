@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dcore.kernel.testing.Ports;
@@ -50,7 +51,7 @@ class OutsideProjectIT {
       implements Failover.Instance {
     @Override
     public String ask(String command) throws Exception {
-      return child.ask(command, Apps.PATIENCE);
+      return child.ask(command, PATIENCE);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -354,8 +355,7 @@ class StartTest {
     Supplier<Boolean> stopping =
         () ->
             node.messages()
-                    .request(
-                        node.name(), StoppingMembers.NAME, new byte[0], byte[].class, Apps.PATIENCE)
+                    .request(node.name(), StoppingMembers.NAME, new byte[0], byte[].class, PATIENCE)
                     .join()
                     .length
                 > 0;
@@ -388,7 +388,7 @@ class StartTest {
           }
         };
     executor.setWaitForTasksToCompleteOnShutdown(true);
-    executor.setAwaitTerminationMillis(Apps.PATIENCE.toMillis());
+    executor.setAwaitTerminationMillis(PATIENCE.toMillis());
     CompletableFuture<Phase> seen = new CompletableFuture<>();
     var context =
         apps.start(

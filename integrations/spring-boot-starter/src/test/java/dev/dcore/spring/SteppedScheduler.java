@@ -1,5 +1,7 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +39,7 @@ final class SteppedScheduler extends SimpleAsyncTaskScheduler {
     while (true) {
       Alarm next =
           Objects.requireNonNull(
-              alarms.poll(Apps.PATIENCE.toSeconds(), TimeUnit.SECONDS), "nothing was scheduled");
+              alarms.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS), "nothing was scheduled");
       if (!next.future().isCancelled()) {
         now = RunHistory.later(now, next.at());
         next.task().run();

@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dcore.node.Dcore;
@@ -56,7 +57,7 @@ class WorkersTest {
 
   @BeforeAll
   static void startCluster() throws Exception {
-    cluster = LocalCluster.start(1, node -> node.stopTimeout(Apps.PATIENCE)).awaitHealthy();
+    cluster = LocalCluster.start(1, node -> node.stopTimeout(PATIENCE)).awaitHealthy();
     dcore = cluster.node(1);
   }
 
@@ -84,7 +85,7 @@ class WorkersTest {
     }
 
     String next() throws InterruptedException {
-      return lines.poll(Apps.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return lines.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Override
@@ -225,7 +226,7 @@ class WorkersTest {
             : beans(WorkerBean.class);
     SmartInitializingSingleton last =
         () -> {
-          List<Job<String>> jobs = queue.take(1, Apps.PATIENCE, Duration.ZERO).join();
+          List<Job<String>> jobs = queue.take(1, PATIENCE, Duration.ZERO).join();
           journal.lines.add("waiting jobs: " + jobs.size());
           jobs.forEach(job -> job.giveBack().join());
         };

@@ -1,5 +1,6 @@
 package dev.dcore.vertx;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE_MILLIS;
 import static dev.dcore.vertx.Heard.added;
 import static dev.dcore.vertx.Heard.left;
 import static dev.dcore.vertx.Instances.awaitEquals;
@@ -41,7 +42,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FaultsTest {
   private static final Duration SHORT = Duration.ofSeconds(4);
   private static final Duration LONG = Duration.ofMinutes(10);
-  private static final long WAIT_MILLIS = 60_000;
 
   @RegisterExtension final Instances instances = new Instances();
 
@@ -69,7 +69,7 @@ class FaultsTest {
     first.deployVerticle(Greeter.class.getName(), new DeploymentOptions().setHa(true)).await();
     first.eventBus().consumer("mortal", message -> message.reply("alive")).completion().await();
     DcoreLock held = (DcoreLock) first.sharedData().getLock("report").await();
-    Future<Lock> next = third.sharedData().getLockWithTimeout("report", WAIT_MILLIS);
+    Future<Lock> next = third.sharedData().getLockWithTimeout("report", PATIENCE_MILLIS);
     assertEquals("alive", third.eventBus().request("mortal", "").await().body());
 
     nodes.kill(victim);
@@ -110,7 +110,7 @@ class FaultsTest {
     dropped.completion().await();
     DcoreLock held = (DcoreLock) isolated.sharedData().getLock("report").await();
     Future<Boolean> overlap =
-        other.sharedData().getLockWithTimeout("report", WAIT_MILLIS).map(_ -> held.held());
+        other.sharedData().getLockWithTimeout("report", PATIENCE_MILLIS).map(_ -> held.held());
 
     nodes.cutOff(victim);
 

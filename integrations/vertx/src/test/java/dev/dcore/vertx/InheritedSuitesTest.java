@@ -54,8 +54,7 @@ class InheritedSuitesTest {
           new Suite(Inherited.ComplexFailover.class, 0),
           new Suite(Inherited.FaultTolerance.class, 0));
 
-  /// They allow a handover 10 ms and a request 500 ms, which the busy machine of `check` may
-  /// exceed.
+  /// They assert real time: 10 ms for a handover, and 500 ms for a request.
   private static final List<String> TIMED =
       List.of("testReleaseTwice", "testLocalOnlyDoesNotApplyToReplies");
 

@@ -1,5 +1,6 @@
 package dev.dcore.vertx;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.vertx.core.Future;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// Starts Vert.x instances on loopback, and closes them after each test.
 final class Instances implements AfterEachCallback {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(20);
 
   private final List<Vertx> started = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.dcore.io.coordinators;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -39,12 +40,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Many callers of one lock or counter in one program, and what they cost the store.
 class CrowdTest {
   private static final int CROWD = 200;
-  private static final Duration LONG = Duration.ofMinutes(2);
+  private static final Duration LONG_LEASE = Duration.ofMinutes(2);
 
   private final MemoryStore memory = new MemoryStore();
   private final Counted counted = new Counted();
-  private final LinearizableStore crowded = new LinearizableStore(counted, "crowded", LONG);
-  private final LinearizableStore other = new LinearizableStore(memory, "other", LONG);
+  private final LinearizableStore crowded = new LinearizableStore(counted, "crowded", LONG_LEASE);
+  private final LinearizableStore other = new LinearizableStore(memory, "other", LONG_LEASE);
 
   @AfterEach
   void close() {
@@ -55,7 +56,7 @@ class CrowdTest {
 
   @Test
   void aCrowdComesInInItsOrderAndAnotherProgramWaitsForOnlyAFew() throws Exception {
-    Grant first = other.lock("l").acquire(LONG);
+    Grant first = other.lock("l").acquire(PATIENCE);
     List<Future<Long>> tokens = crowd(() -> token(crowded.lock("l")));
     awaitContenders(other.lock("l"), 1 + LocalQueues.ADMITTED_MAX);
     Future<Long> latecomer = start(() -> token(other.lock("l")));
@@ -70,8 +71,8 @@ class CrowdTest {
 
   @Test
   void aSuccessorInTheSameProgramDoesNotWaitForTheDeletion() throws Exception {
-    Grant first = crowded.lock("l").acquire(LONG);
-    Future<Grant> successor = start(() -> crowded.lock("l").acquire(LONG));
+    Grant first = crowded.lock("l").acquire(PATIENCE);
+    Future<Grant> successor = start(() -> crowded.lock("l").acquire(PATIENCE));
     awaitContenders(other.lock("l"), 2);
     counted.open = new CompletableFuture<>();
 
@@ -85,12 +86,13 @@ class CrowdTest {
 
   @Test
   void aKeyThatALateRequestCreatesAgainHandsNothingOver() throws Exception {
-    SessionGrant first = (SessionGrant) crowded.lock("l").acquire(LONG);
+    SessionGrant first = (SessionGrant) crowded.lock("l").acquire(PATIENCE);
     memory.execute(KvOp.Delete.of(first.key())).get();
-    Grant holder = other.lock("l").acquire(LONG);
+    Grant holder = other.lock("l").acquire(PATIENCE);
     long lease = first.session().runner.held.get();
     memory.execute(new KvOp.Put(first.key(), new byte[0], lease)).get();
-    Future<Boolean> overlaps = start(() -> crowded.lock("l").acquire(LONG).held() && holder.held());
+    Future<Boolean> overlaps =
+        start(() -> crowded.lock("l").acquire(PATIENCE).held() && holder.held());
     counted.awaitWatches(1);
 
     first.close();
@@ -102,10 +104,10 @@ class CrowdTest {
 
   @Test
   void theOnlyWaiterOfAnotherProgramAsksOnlyForItsOwnKey() throws Exception {
-    Grant first = other.lock("l").acquire(LONG);
+    Grant first = other.lock("l").acquire(PATIENCE);
     assertThrows(NotGranted.class, () -> crowded.lock("l").acquire(Duration.ZERO));
     assertEquals(0, counted.watches.get());
-    Future<Grant> waiter = start(() -> crowded.lock("l").acquire(LONG));
+    Future<Grant> waiter = start(() -> crowded.lock("l").acquire(PATIENCE));
     counted.awaitWatches(1);
     assertEquals(0, counted.queries.get());
 
@@ -128,11 +130,12 @@ class CrowdTest {
 
   @Test
   void neitherAReaderNorAContenderThatGivesUpHandsTheLockOver() throws Exception {
-    Grant holder = other.readLock("l").acquire(LONG);
-    Grant reader = crowded.readLock("l").acquire(LONG);
-    Future<Grant> quitter = start(() -> crowded.lock("l").acquire(LONG));
+    Grant holder = other.readLock("l").acquire(PATIENCE);
+    Grant reader = crowded.readLock("l").acquire(PATIENCE);
+    Future<Grant> quitter = start(() -> crowded.lock("l").acquire(PATIENCE));
     awaitContenders(other.lock("l"), 3);
-    Future<Boolean> overlaps = start(() -> crowded.lock("l").acquire(LONG).held() && holder.held());
+    Future<Boolean> overlaps =
+        start(() -> crowded.lock("l").acquire(PATIENCE).held() && holder.held());
     counted.awaitWatches(2);
 
     quitter.cancel(true);
@@ -148,7 +151,7 @@ class CrowdTest {
   @ValueSource(booleans = {false, true})
   void callersThatGiveUpInTheProgramWriteNothing(boolean read) throws Exception {
     Lock lock = read ? crowded.readLock("l") : crowded.lock("l");
-    Grant first = other.lock("l").acquire(LONG);
+    Grant first = other.lock("l").acquire(PATIENCE);
     List<Future<Long>> patient = crowd(() -> token(lock));
     awaitContenders(lock, 1 + (read ? LocalQueues.SHARING_ADMITTED_MAX : LocalQueues.ADMITTED_MAX));
     int before = counted.commands.get();
@@ -172,7 +175,7 @@ class CrowdTest {
   @Test
   void aCallerGivesUpInTimeWhenThoseAheadWillTakeWhatIsFree() throws Exception {
     Lock semaphore = crowded.semaphore("s", 3);
-    semaphore.acquire(LONG).close();
+    semaphore.acquire(PATIENCE).close();
     counted.open = new CompletableFuture<>();
     List<Future<Long>> patient = crowd(() -> token(semaphore));
     int before = counted.queries.get();
@@ -191,7 +194,7 @@ class CrowdTest {
     List<Future<Long>> tokens = new ArrayList<>();
     for (int i = 0; i < CROWD; i++) {
       String name = "l" + i;
-      held.add(other.lock(name).acquire(LONG));
+      held.add(other.lock(name).acquire(PATIENCE));
       tokens.add(start(() -> token(crowded.lock(name))));
       awaitContenders(other.lock(name), 2);
     }
@@ -225,7 +228,7 @@ class CrowdTest {
 
   @Test
   void closingEndsAllThatQueueInTheProgram() throws Exception {
-    try (Grant _ = other.lock("l").acquire(LONG)) {
+    try (Grant _ = other.lock("l").acquire(PATIENCE)) {
       List<Future<Long>> waiting = crowd(() -> token(crowded.lock("l")));
 
       crowded.close();
@@ -264,7 +267,7 @@ class CrowdTest {
   }
 
   private static long token(Lock lock) throws Exception {
-    try (Grant grant = lock.acquire(LONG)) {
+    try (Grant grant = lock.acquire(PATIENCE)) {
       return grant.fencingToken();
     }
   }

@@ -389,18 +389,14 @@ class HttpPortTest {
 
   @Test
   void aClientThatTakesNothingGivesWayToALargeAnswer() throws Exception {
-    start(new HttpLimits(8, NEVER, NEVER, Duration.ofSeconds(10), HUGE_BYTES, HUGE_BYTES));
+    start(new HttpLimits(8, NEVER, NEVER, Duration.ofSeconds(30), HUGE_BYTES, HUGE_BYTES));
     try (RawClient stuck = RawClient.connect(port.address(), 4 << 10)) {
       stuck.send("GET /huge" + HEAD + "\r\n").until("\r\n\r\n");
-      // It has not stalled while the system's buffers still fill. Three attempts end before the
-      // time after which any stalled client is dropped.
-      String status = "";
-      for (int attempt = 0; attempt < 3 && !status.contains("200"); attempt++) {
-        try (RawClient next = ask("GET /huge" + HEAD + LAST)) {
-          status = next.until("\r\n");
-        }
+      // The system's buffers have a tenth of the limit to fill. The request waits for a fifth, so
+      // it ends long before any stalled client is dropped.
+      try (RawClient next = ask("GET /huge" + HEAD + LAST)) {
+        assertEquals("HTTP/1.1 200 OK\r\n", next.until("\r\n"));
       }
-      assertEquals("HTTP/1.1 200 OK\r\n", status);
     }
   }
 
@@ -460,7 +456,7 @@ class HttpPortTest {
     return new HttpLimits(connections, wait, wait, wait, bytes, bytes);
   }
 
-  /// A client on a busy machine has time to send its request.
+  /// Only the wait for a stalled client is short.
   private static HttpLimits impatientWithStalls(long bytes) {
     return new HttpLimits(8, NEVER, NEVER, SHORT, bytes, bytes);
   }

@@ -35,7 +35,7 @@ final class ClusterTest {
   private static final Set<Object> FORGIVEN =
       Set.of(MemberEvent.Kind.SUSPECTED, MemberEvent.Kind.REFUTED, MemberEvent.Kind.UPDATED);
 
-  /// A suspicion lasts ten seconds, so that a member does not die of a busy machine.
+  /// A suspicion lasts ten seconds, so that a member does not die of a few lost probes.
   private static final SwimConfig PATIENT = TestNode.FAST.with(SuspicionConfig.fixed(100));
 
   @TempDir private Path directory;
@@ -86,7 +86,7 @@ final class ClusterTest {
           RealTime.await(
               () -> n1.traces().stream().anyMatch(RuntimeTrace.FrameDropped.class::isInstance)));
       assertTrue(RealTime.await(() -> n1.seesAlive(2) && n2.seesAlive(2)));
-      // A busy machine may be late to answer a probe, and refutes; nothing else is forgiven.
+      // The noise may push a probe out of the socket's buffer; only that suspicion is forgiven.
       assertEquals(
           List.of(),
           n1.deliveries().stream()

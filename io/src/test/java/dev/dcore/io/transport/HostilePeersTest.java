@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Whatever a stranger sends, it costs the stranger's connection and nothing else.
 @Isolated("it counts the native memory of all transports")
 final class HostilePeersTest {
-
   private final RealNetwork net = new RealNetwork(NettyTransport::bind);
   private TransportEndpoint victim;
   private TransportEndpoint friend;
@@ -208,7 +207,7 @@ final class HostilePeersTest {
   private Socket connect() throws IOException {
     Socket socket = new Socket();
     socket.connect(socketAddress(victim.address()));
-    socket.setSoTimeout((int) RealTime.DEADLINE.toMillis());
+    socket.setSoTimeout((int) RealTime.BEFORE_IDLE_CLOSE.toMillis());
     return socket;
   }
 

@@ -2,6 +2,7 @@ package dev.dcore.io.transport;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 
+import dev.dcore.io.RealTime;
 import dev.dcore.io.RealWorld;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.TestAuthority;
@@ -27,15 +28,11 @@ import java.util.Queue;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 
 /// Loopback, with an event loop for each endpoint.
 public final class RealNetwork extends RealWorld implements TransportHarness {
   private static final Encryption ENCRYPTION =
       encryption(new TestAuthority().credentials("endpoint"), Secrets.NONE);
-
-  /// The system gives such ports to connections as well, also to those of other tests.
-  private static final Duration PORT_TAKEN_MAX = Duration.ofSeconds(10);
 
   private final NodeTransport.Binder binder;
   private final List<LoopThread> threads = new ArrayList<>();
@@ -67,9 +64,10 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
     return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 
+  /// Waits for the port, which the system may have given to an outgoing connection.
   @Override
   public TransportEndpoint reopen(Address address) {
-    long end = System.nanoTime() + PORT_TAKEN_MAX.toNanos();
+    long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
         return open(new InetSocketAddress(address.host(), address.port()));
@@ -77,7 +75,7 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
         if (System.nanoTime() > end) {
           throw e;
         }
-        LockSupport.parkNanos(PORT_TAKEN_MAX.toNanos() / 200);
+        RealTime.pass(Duration.ofMillis(50));
       }
     }
   }

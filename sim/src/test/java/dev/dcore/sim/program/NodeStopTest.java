@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A stop that waits for handlers and for other members.
 @ExtendWith(InSimulator.class)
 final class NodeStopTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration MINUTE = Duration.ofMinutes(1);
 
   @Test
   void noMessageIsHandledAfterTheNodeIsClosed() throws Exception {
@@ -71,7 +71,7 @@ final class NodeStopTest {
 
   @Test
   void votersStayUntilAMemberThatStopsWithThemHasAcknowledgedItsJob() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(3, node -> node.stopTimeout(PATIENCE))) {
+    try (LocalCluster cluster = LocalCluster.start(3, node -> node.stopTimeout(MINUTE))) {
       CountDownLatch begun = new CountDownLatch(1);
       CountDownLatch asked = new CountDownLatch(4);
       CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
@@ -117,7 +117,7 @@ final class NodeStopTest {
           @Override
           public ApplicationRun start(ApplicationContext context) {
             started.countDown();
-            return () -> Thread.sleep(PATIENCE);
+            return () -> Thread.sleep(MINUTE);
           }
         };
     LocalCluster cluster =
@@ -163,8 +163,8 @@ final class NodeStopTest {
     int follower = cluster.leader() % 3 + 1;
     Node node = cluster.node(follower);
     Node other = cluster.node(cluster.leader());
-    Grant grant = node.locks().lock("l").acquire(PATIENCE);
-    KeptLease lease = node.keyValues().lease(PATIENCE);
+    Grant grant = node.locks().lock("l").acquire(MINUTE);
+    KeptLease lease = node.keyValues().lease(MINUTE);
     node.keyValues().put("key", "", lease);
 
     Thread.currentThread().interrupt();
@@ -183,7 +183,7 @@ final class NodeStopTest {
     try (LocalCluster cluster = LocalCluster.start(4)) {
       // Each of these two sessions waits for the store when it ends.
       Node node = cluster.node(1);
-      var _ = node.coordination(Coordinators.raft()).lock("held").acquire(PATIENCE);
+      var _ = node.coordination(Coordinators.raft()).lock("held").acquire(MINUTE);
       var _ = node.configuration().setting("k", Integer.class, 0);
       cluster.node(2).halt();
       cluster.node(3).halt();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// A restore merges the replicated data of a backup with what survives.
 final class RestoredDataTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration VIRTUAL_TIMEOUT = Duration.ofSeconds(30);
 
   private final List<Node> nodes = new ArrayList<>();
   private Path root = Path.of("");
@@ -156,7 +156,7 @@ final class RestoredDataTest {
       if (!nodes.isEmpty()) {
         builder.seeds(nodes.getFirst().address().toString());
       }
-      nodes.add(builder.voters(voters).start().awaitUp(PATIENCE));
+      nodes.add(builder.voters(voters).start().awaitUp(VIRTUAL_TIMEOUT));
     }
     nodes.getFirst().keyValues().put("greeting", "hello");
   }
@@ -175,7 +175,7 @@ final class RestoredDataTest {
   }
 
   private Crdts crdts(int node) {
-    return nodes.get(node).crdts().within(PATIENCE);
+    return nodes.get(node).crdts().within(VIRTUAL_TIMEOUT);
   }
 
   private void assertAll(List<Object> expected) throws Exception {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Chromium without a window, driven by its DevTools protocol. It reaches this machine only.
 public final class Browser implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   /// Collects in `failures` what a page does wrong.
@@ -72,7 +72,7 @@ public final class Browser implements AutoCloseable {
             .redirectOutput(directory.resolve("chromium.log").toFile())
             .start();
     Path port = directory.resolve("DevToolsActivePort");
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
     while (!Files.exists(port) || Files.readAllLines(port).size() < 2) {
       if (System.nanoTime() > end || !process.isAlive()) {
         process.destroyForcibly();
@@ -124,7 +124,7 @@ public final class Browser implements AutoCloseable {
       call.put("sessionId", session);
     }
     socket.sendText(JSON.std.asString(call), true).join();
-    JsonObject answered = answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    JsonObject answered = answer.orTimeout(ANSWER_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     if (answered.containsKey("error")) {
       throw new IOException(method + " failed: " + answered);
     }
@@ -141,7 +141,7 @@ public final class Browser implements AutoCloseable {
         new JsonObject().with("transferMode", "ReportEvents").with("traceConfig", config));
     Thread.sleep(time);
     call(null, "Tracing.end", new JsonObject());
-    if (!traced.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+    if (!traced.tryAcquire(ANSWER_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw new IOException("chromium gives no trace");
     }
     List<String> pages = new ArrayList<>();
@@ -226,7 +226,7 @@ public final class Browser implements AutoCloseable {
 
     /// Waits until an expression is true. It may fail while the page is being loaded.
     public void await(String expression) throws IOException, InterruptedException {
-      long end = System.nanoTime() + PATIENCE.toNanos();
+      long end = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
       while (!isTrue(expression)) {
         if (System.nanoTime() > end) {
           throw new IOException(expression + " is not true; " + value("document.body.innerText"));
@@ -262,7 +262,7 @@ public final class Browser implements AutoCloseable {
   public void close() throws IOException {
     try {
       call(null, "Browser.close", new JsonObject());
-      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(ANSWER_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
     } catch (InterruptedException e) {
