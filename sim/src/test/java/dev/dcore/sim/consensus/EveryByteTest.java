@@ -12,7 +12,8 @@ import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
-import dev.dcore.sim.Rotation;
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.sim.Sample;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.ArrayList;
@@ -23,11 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One byte of one of three replicas is another, at each offset that holds data: the store serves,
-/// and soon that replica has all again. `check` tries a share of the offsets of each file, which
-/// depends on the commit, and `soak` all of them.
+/// and soon that replica has all again. `check` tries a fixed sample of the offsets of each file,
+/// and `soak` all of them.
 @Tag("soak")
 final class EveryByteTest {
-  /// A prime, so that the offsets of a share fall on different fields of the records.
+  /// A prime, so that the offsets of the sample fall on different fields of the records.
   private static final int PARTS = 53;
 
   private static final int KEYS = 40;
@@ -59,8 +60,8 @@ final class EveryByteTest {
     ParallelSeeds.check(
         ParallelSeeds.range(0, places.size()),
         i ->
-            "./dcore test -pl sim -Dtest=EveryByteTest "
-                + Rotation.REPLAY
+            "./dcore test -pl sim -Dtest=EveryByteTest -Ddcore.soak="
+                + Soak.ON
                 + " # "
                 + places.get((int) i),
         i -> check(images, places.get((int) i)));
@@ -88,7 +89,7 @@ final class EveryByteTest {
               while (end > 0 && bytes[end - 1] == 0) {
                 end--;
               }
-              for (int i : Rotation.indexes(end, PARTS)) {
+              for (int i : Sample.indexes(end, PARTS)) {
                 places.add(new Place(file, i));
               }
             });

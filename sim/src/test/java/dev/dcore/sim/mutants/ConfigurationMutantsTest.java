@@ -35,10 +35,10 @@ class ConfigurationMutantsTest {
               49));
 
   static List<Mutant> tried() {
-    return Zoo.share(MUTANTS);
+    return Zoo.tried(MUTANTS);
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, SettingsRun.class));

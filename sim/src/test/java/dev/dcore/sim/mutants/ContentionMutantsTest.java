@@ -74,23 +74,30 @@ class ContentionMutantsTest {
               2));
 
   /// A service that was removed leaves something behind.
-  @Test
-  void healthIsToldWithoutALookAtTheRegistration() {
-    Mutant mutant =
-        new Mutant(
-            "health-is-told-without-a-look-at-the-registration",
-            "kernel/src/main/java/dev/dcore/kernel/catalogue/CatalogueDuty.java",
-            "KvCompare.revisionIs(at, known.registered),",
-            "KvCompare.revisionIs(health, known.healthRevision),",
-            13);
+  private static final List<Mutant> OF_THE_CATALOGUE =
+      List.of(
+          new Mutant(
+              "health-is-told-without-a-look-at-the-registration",
+              "kernel/src/main/java/dev/dcore/kernel/catalogue/CatalogueDuty.java",
+              "KvCompare.revisionIs(at, known.registered),",
+              "KvCompare.revisionIs(health, known.healthRevision),",
+              13));
+
+  static List<Mutant> triedInTheCatalogue() {
+    return Zoo.tried(OF_THE_CATALOGUE);
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("triedInTheCatalogue")
+  void isFoundInTheCatalogue(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, CatalogueRun.class));
   }
 
   static List<Mutant> tried() {
-    return Zoo.share(MUTANTS);
+    return Zoo.tried(MUTANTS);
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, ContentionRun.class));
@@ -99,5 +106,6 @@ class ContentionMutantsTest {
   @Test
   void allHaveTheirLinesInTheCode() {
     MUTANTS.forEach(MutantCompiler::mutatedSource);
+    OF_THE_CATALOGUE.forEach(MutantCompiler::mutatedSource);
   }
 }

@@ -143,10 +143,10 @@ class CrdtMutantsTest {
               1));
 
   static List<Mutant> tried() {
-    return Zoo.share(MUTANTS);
+    return Zoo.tried(MUTANTS);
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, CrdtRun.class));

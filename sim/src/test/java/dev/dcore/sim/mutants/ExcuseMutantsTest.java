@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Bugs that lose data and resemble a loss that the guarantees allow. A checker whose excuse is
 /// wider than the guarantees misses them.
@@ -59,18 +59,22 @@ class ExcuseMutantsTest {
     }
   }
 
-  /// Its short form is [#allHaveTheirLinesInTheCode].
-  @ParameterizedTest
-  @FieldSource("OF_REPLICAS")
-  @Tag("soak-only")
+  static List<Mutant> triedInReplicas() {
+    return Zoo.tried(OF_REPLICAS);
+  }
+
+  static List<Mutant> triedInWholeNodes() {
+    return Zoo.tried(OF_NODES);
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("triedInReplicas")
   void isFoundInReplicas(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, ConsensusRun.Plain.class));
   }
 
-  /// Its short form is [#allHaveTheirLinesInTheCode].
-  @ParameterizedTest
-  @FieldSource("OF_NODES")
-  @Tag("soak-only")
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("triedInWholeNodes")
   void isFoundInWholeNodes(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, NodesRun.class));
   }

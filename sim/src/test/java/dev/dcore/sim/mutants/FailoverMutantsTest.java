@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.Campaign;
-import dev.dcore.sim.Rotation;
 import dev.dcore.sim.consensus.FailoverRun;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.List;
@@ -75,7 +74,7 @@ class FailoverMutantsTest {
     String counts = "elections with detection " + with + ", without " + without;
     System.out.println(counts);
     assertFalse(without.isEmpty(), counts);
-    assertTrue(sum(with) <= sum(without), counts + "; again with " + Rotation.REPLAY);
+    assertTrue(sum(with) <= sum(without), counts);
   }
 
   /// The elections of all seeds, by the fault that caused them.
@@ -92,10 +91,10 @@ class FailoverMutantsTest {
   }
 
   static List<Mutant> tried() {
-    return Zoo.share(MUTANTS);
+    return Zoo.tried(MUTANTS);
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, FailoverRun.class));

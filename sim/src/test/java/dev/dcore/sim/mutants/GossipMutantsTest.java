@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import java.util.List;
 
 /// Mistakes in the keys, settings and services of the coordinator `gossip`.
-class GossipMutantsTest extends SoakedMutantsTest {
+class GossipMutantsTest extends ScenarioMutantsTest {
   private static final String NODE = "node/src/main/java/dev/dcore/node/";
 
   static final List<Mutant> MUTANTS =

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.dcore.kernel.testing.ProjectRoot;
 import dev.dcore.kernel.testing.Soak;
-import dev.dcore.sim.Rotation;
 import dev.dcore.sim.mutants.SearchRun.Cost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +69,12 @@ final class GuidedZooTest {
 
   /// The rare mistakes that a search is known to find.
   static Stream<Case> found() {
-    return Stream.of(HARDEST.get(0), HARDEST.get(3), HARDEST.get(4));
+    return Stream.of(HARDEST.get(0), HARDEST.get(3), HARDEST.get(4))
+        .filter(hard -> Zoo.isTried(hard.mutant()));
+  }
+
+  static List<Mutant> foundByASwarm() {
+    return Zoo.tried(List.of(HARDEST.get(2).mutant()));
   }
 
   @ParameterizedTest
@@ -83,15 +87,15 @@ final class GuidedZooTest {
 
   /// It takes a lost acknowledgement and a snapshot, which plain runs do not bring together.
   @Tag("slow")
-  @Test
-  void aSnapshotThatReplacesALongerLogIsFoundByASwarm() {
-    System.out.println(Zoo.kill(HARDEST.get(2).mutant(), ConsensusRun.Swarm.class));
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("foundByASwarm")
+  void aSnapshotThatReplacesALongerLogIsFoundByASwarm(Mutant mutant) {
+    System.out.println(Zoo.kill(mutant, ConsensusRun.Swarm.class));
   }
 
   /// Its short form is `GuidedSearchTest`.
   @Tag("slow")
-  @Tag("soak-only")
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("found")
   void isFoundByGuidedSearch(Case hard) {
     MutantLoader loader = new MutantLoader(MutantCompiler.compile(hard.mutant()));
@@ -107,7 +111,7 @@ final class GuidedZooTest {
   void codeWithoutAMistakePassesAGuidedSearch() {
     SearchRun search = new SearchRun(true, 5, RUNS_MAX / 8, Long.MAX_VALUE);
 
-    assertEquals(0, search.apply(Soak.FRESH_SEED).getFirst(), Rotation.REPLAY);
+    assertEquals(0, search.apply(Soak.FRESH_SEED).getFirst(), "from seed " + Soak.FRESH_SEED);
   }
 
   @Test

@@ -134,7 +134,13 @@ final class LogMutants {
               RECOVERY,
               "streams.truncateSuffix(stream, runs.first(run));",
               "streams.knows(stream);",
-              5));
+              5),
+          new Mutant(
+              "corruption-is-reported-in-the-wrong-file",
+              HOME + "SegmentScan.java",
+              "return new LogEffect.Corrupt(file(), position, nextSequence, reason());",
+              "return new LogEffect.Corrupt(\"wal/another.log\", position, nextSequence, reason());",
+              8));
 
   private LogMutants() {}
 }

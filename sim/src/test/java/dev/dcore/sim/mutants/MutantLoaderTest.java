@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A JVM is patched once, and each mutant has its own copy of the simulated files and sockets. If
 /// the hooks reached another copy, every mutant of a whole program would die of that.
+@Tag("slow")
 final class MutantLoaderTest {
   public static final class Serves implements LongFunction<List<String>> {
     public static void main(String[] arguments) throws Exception {

@@ -34,10 +34,10 @@ class QueueMutantsTest {
               1));
 
   static List<Mutant> tried() {
-    return Zoo.share(MUTANTS);
+    return Zoo.tried(MUTANTS);
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, QueueRun.class));

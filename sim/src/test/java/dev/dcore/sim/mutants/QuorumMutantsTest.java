@@ -36,10 +36,10 @@ class QuorumMutantsTest {
   }
 
   static List<Mutant> tried() {
-    return Zoo.share(MUTANTS);
+    return Zoo.tried(MUTANTS);
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, ZoneLossRun.class));

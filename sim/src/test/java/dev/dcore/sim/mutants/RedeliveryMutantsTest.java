@@ -4,7 +4,7 @@ import dev.dcore.sim.program.RedeliveryRun;
 import java.util.List;
 
 /// Mistakes in skipping a message, failing a job, and undoing a take that commits late.
-final class RedeliveryMutantsTest extends SoakedMutantsTest {
+final class RedeliveryMutantsTest extends ScenarioMutantsTest {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
 
   static final List<Mutant> MUTANTS =

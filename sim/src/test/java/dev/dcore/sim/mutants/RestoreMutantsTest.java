@@ -4,7 +4,7 @@ import dev.dcore.sim.founding.SeparateRestores;
 import java.util.List;
 
 /// Mistakes in the agreement on a restored store's era, which [SeparateRestores] must find.
-final class RestoreMutantsTest extends SoakedMutantsTest {
+final class RestoreMutantsTest extends ScenarioMutantsTest {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
 
   private static final List<Mutant> MUTANTS =

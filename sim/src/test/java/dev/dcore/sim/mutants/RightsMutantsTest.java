@@ -4,7 +4,7 @@ import dev.dcore.sim.program.Withdrawals;
 import java.util.List;
 
 /// Mistakes that let a withdrawn token pass.
-class RightsMutantsTest extends SoakedMutantsTest {
+class RightsMutantsTest extends ScenarioMutantsTest {
   private static final String SERVER =
       "kernel/src/main/java/dev/dcore/kernel/replica/RequestServer.java";
 

@@ -3,7 +3,6 @@ package dev.dcore.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.sim.Rotation;
 import dev.dcore.sim.searched.KernelSearch;
 import java.util.List;
 import java.util.function.Supplier;
@@ -18,9 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("soak")
 final class SearchedMutantsTest {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
-
-  /// `check` runs one mutant in this many, since each loads and compiles the search again.
-  private static final int PARTS = 10;
 
   /// @param property a part of the violation that the search must report
   record Planted(KernelSearch search, Mutant mutant, String property) {
@@ -105,7 +101,7 @@ final class SearchedMutantsTest {
   }
 
   static List<Planted> tried() {
-    return Rotation.share(all(), PARTS);
+    return all().stream().filter(planted -> Zoo.isTried(planted.mutant())).toList();
   }
 
   @ParameterizedTest
@@ -114,7 +110,7 @@ final class SearchedMutantsTest {
     assertNotEquals("", MutantCompiler.mutatedSource(planted.mutant()));
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
   void isFound(Planted planted) throws ReflectiveOperationException {
     MutantLoader loader = new MutantLoader(MutantCompiler.compile(planted.mutant()));
@@ -126,11 +122,8 @@ final class SearchedMutantsTest {
     System.out.println(planted + ": " + violation);
     assertTrue(
         violation.lines().limit(1).anyMatch(why -> why.contains(planted.property())),
-        planted
-            + " is not found by its property; again with "
-            + Rotation.REPLAY
-            + "\n"
-            + violation);
+        planted + " is not found by its property\n" + violation);
+    assertTrue(FixedMutants.kills(planted.mutant(), violation), violation);
   }
 
   private static Mutant ofTheZoo(String name) {

@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.sim.Rotation;
+import dev.dcore.sim.Sample;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.Collections;
 import java.util.List;
@@ -13,16 +13,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A run that finds a known mistake is reduced to what a person can think about. In its turn
-/// `check` tries two mistakes, which depend on the commit, and `soak` all of them. Both assert the
-/// same.
+/// A run that finds a known mistake is reduced to what a person can think about. `check` tries the
+/// first mistake in consensus and the first in membership, and `soak` all of them.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-8")
 final class ShrunkMistakesTest {
-  private static final List<Mutant> ALL =
-      Stream.concat(ConsensusMutants.ALL.stream(), MembershipMutants.ALL.stream()).toList();
-
   /// For the one mistake that may need more than a few.
   private static final int SURPRISES_MAX = 100;
 
@@ -30,7 +25,10 @@ final class ShrunkMistakesTest {
 
   @Test
   void allButOneNeedFewSurprisesAndNoneMany() {
-    List<Mutant> tried = Rotation.share(ALL, ALL.size() / 2);
+    List<Mutant> tried =
+        Stream.of(ConsensusMutants.ALL, MembershipMutants.ALL)
+            .flatMap(zoo -> Sample.of(zoo, zoo.size()).stream())
+            .toList();
     List<Integer> left =
         ParallelSeeds.run(ParallelSeeds.range(0, tried.size()), i -> surprises(tried.get((int) i)));
 
@@ -40,7 +38,7 @@ final class ShrunkMistakesTest {
         more.put(tried.get(i).name(), left.get(i));
       }
     }
-    String message = "surprises that are left: " + more + "; again with " + Rotation.REPLAY;
+    String message = "surprises that are left: " + more;
     assertTrue(more.size() <= 1, message);
     assertTrue(Collections.max(left) <= SURPRISES_MAX, message);
   }
@@ -65,9 +63,6 @@ final class ShrunkMistakesTest {
         .map(loaded::apply)
         .filter(words -> !words.isEmpty())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new AssertionError(
-                    "no run finds " + mutant.name() + "; again with " + Rotation.REPLAY));
+        .orElseThrow(() -> new AssertionError("no run finds " + mutant.name()));
   }
 }

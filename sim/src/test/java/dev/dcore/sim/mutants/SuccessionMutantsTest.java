@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import java.util.List;
 
 /// Mistakes of replicas that a restore leaves out, which the scenario `cluster` must find.
-final class SuccessionMutantsTest extends SoakedMutantsTest {
+final class SuccessionMutantsTest extends ScenarioMutantsTest {
   private static final String REPLICA = "kernel/src/main/java/dev/dcore/kernel/replica/";
 
   static final List<Mutant> MUTANTS =

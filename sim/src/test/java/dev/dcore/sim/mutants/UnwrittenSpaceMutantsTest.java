@@ -1,11 +1,14 @@
 package dev.dcore.sim.mutants;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.persistence.log.UnwrittenSpaceRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The torn-write rule needs unwritten space to read as zeros. Other content loses no record, so
 /// only the rule itself finds it.
@@ -21,9 +24,14 @@ final class UnwrittenSpaceMutantsTest {
               + " ByteBuffer.wrap(\"x\".repeat((int) reserved).getBytes())));",
           60);
 
-  @Test
-  void staleDataBreaksTheTornWriteRule() {
-    Zoo.Killed killed = Zoo.kill(STALE, UnwrittenSpaceRun.class);
+  static List<Mutant> tried() {
+    return Zoo.tried(List.of(STALE));
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("tried")
+  void staleDataBreaksTheTornWriteRule(Mutant mutant) {
+    Zoo.Killed killed = Zoo.kill(mutant, UnwrittenSpaceRun.class);
 
     assertTrue(killed.violation().contains("a torn write counts as damage"), killed::toString);
   }
@@ -31,5 +39,10 @@ final class UnwrittenSpaceMutantsTest {
   @Test
   void itsSeedPassesWithoutIt() {
     Zoo.passes(List.of(STALE), UnwrittenSpaceRun.class);
+  }
+
+  @Test
+  void hasItsLineInTheCode() {
+    assertNotEquals("", MutantCompiler.mutatedSource(STALE));
   }
 }

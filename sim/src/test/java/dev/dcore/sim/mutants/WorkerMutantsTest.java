@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import java.util.List;
 
 /// Mistakes of a worker that asks for its next job before its acknowledgement is answered.
-class WorkerMutantsTest extends SoakedMutantsTest {
+class WorkerMutantsTest extends ScenarioMutantsTest {
   private static final String WORKER = "node/src/main/java/dev/dcore/node/queue/Worker.java";
 
   static final List<Mutant> MUTANTS =

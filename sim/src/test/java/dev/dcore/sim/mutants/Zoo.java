@@ -3,24 +3,25 @@ package dev.dcore.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
-import dev.dcore.sim.Rotation;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Runs mutants until an invariant says that something is wrong. A mutant is killed by the
 /// invariants that every run is held to, never by a test made for it.
 final class Zoo {
+  /// A regular expression that selects mutants by a part of their name or of their source's path.
+  static final String PROPERTY = "dcore.mutants";
+
   /// Any change of a schedule can make a recorded seed miss its mutant. Then this many more are
   /// tried: the rarest mutants are found by about one seed in 150.
   private static final int MORE_SEEDS = 1_000;
-
-  /// `check` runs one mutant in this many. Each costs more than a second, most of it to load and
-  /// compile the kernel again.
-  private static final int PARTS = 12;
 
   /// Shared, so that its classes are loaded and compiled once.
   private static final MutantLoader UNCHANGED = new MutantLoader(Map.of());
@@ -47,26 +48,41 @@ final class Zoo {
 
   private Zoo() {}
 
-  /// The mutants that are tried: a twelfth in `check`, which depends on the commit, and all in
-  /// `soak`.
-  static List<Mutant> share(List<Mutant> mutants) {
-    return Rotation.share(mutants, PARTS);
+  /// The mutants that run: those that [#PROPERTY] selects, or else all in `soak` and the
+  /// [FixedMutants] in `check`.
+  static List<Mutant> tried(List<Mutant> mutants) {
+    return mutants.stream().filter(Zoo::isTried).toList();
   }
 
+  /// As [#tried], of one mutant.
+  static boolean isTried(Mutant mutant) {
+    String regex = System.getProperty(PROPERTY);
+    if (regex == null) {
+      return Soak.ON || FixedMutants.contains(mutant);
+    }
+    Predicate<String> matches = Pattern.compile(regex).asPredicate();
+    return matches.test(mutant.name()) || matches.test(mutant.source());
+  }
+
+  /// One of the [FixedMutants] must be killed by the checker that its row names.
+  ///
   /// @param scenario a run that is loaded anew with the mutated class
   /// @throws AssertionError when it survives
   static Killed kill(Mutant mutant, Class<? extends LongFunction<List<String>>> scenario) {
     List<Long> seeds = new ArrayList<>(List.of(mutant.seed()));
     seeds.addAll(ParallelSeeds.range(1, MORE_SEEDS));
-    Killed killed = hunt(mutant, scenario, seeds);
+    Killed killed =
+        hunt(mutant, scenario, seeds, violation -> FixedMutants.kills(mutant, violation));
     if (killed == null) {
       throw new AssertionError(
           "mutant "
               + mutant.name()
               + " survived "
               + seeds.size()
-              + " seeds: what it breaks is not checked, or does not happen; again with "
-              + Rotation.REPLAY);
+              + " seeds: what it breaks is not checked, or does not happen"
+              + (FixedMutants.contains(mutant)
+                  ? ", or its message in " + FixedMutants.FILE + " is out of date"
+                  : ""));
     }
     return killed;
   }
@@ -74,9 +90,17 @@ final class Zoo {
   /// Null when it survives all of these.
   static @Nullable Killed hunt(
       Mutant mutant, Class<? extends LongFunction<List<String>>> scenario, List<Long> seeds) {
+    return hunt(mutant, scenario, seeds, _ -> true);
+  }
+
+  private static @Nullable Killed hunt(
+      Mutant mutant,
+      Class<? extends LongFunction<List<String>>> scenario,
+      List<Long> seeds,
+      Predicate<String> kills) {
     LongFunction<List<String>> run = load(MutantCompiler.compile(mutant), scenario);
     for (int i = 0; i < seeds.size(); i++) {
-      List<String> violations = run.apply(seeds.get(i));
+      List<String> violations = run.apply(seeds.get(i)).stream().filter(kills).toList();
       if (!violations.isEmpty()) {
         return new Killed(mutant, seeds.get(i), i + 1, violations.getFirst());
       }
@@ -91,7 +115,7 @@ final class Zoo {
 
     assertNotSame(scenario, run.getClass());
     for (long seed : mutants.stream().map(Mutant::seed).distinct().toList()) {
-      assertEquals(List.of(), run.apply(seed), "seed " + seed + ", " + Rotation.REPLAY);
+      assertEquals(List.of(), run.apply(seed), "seed " + seed);
     }
   }
 

@@ -56,11 +56,11 @@ record ZooTable(String file, Class<?> test, String head, List<Sort> sorts, Strin
         .toList();
   }
 
-  /// Says where the page comes from. Only this property of the build has slow tests run.
+  /// Says where the page comes from.
   String written() {
     return "Written by `./dcore test -Ddcore.golden=rewrite -pl kernel,sim -Dtest="
         + test.getSimpleName()
-        + " -Ddcore.test.excludedTags=`; not to be edited.";
+        + "`; not to be edited.";
   }
 
   private Path path() {

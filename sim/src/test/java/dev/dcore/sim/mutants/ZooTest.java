@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What holds of each zoo: every mistake is found by the invariants that all runs are held to, and
-/// its page tells of all. `check` runs a [share][Zoo#share] of the mistakes, `soak` all of them.
+/// its page tells of all. [Zoo#tried] says which mistakes run.
 @Tag("slow")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -35,7 +35,7 @@ abstract class ZooTest {
   }
 
   List<Mutant> tried() {
-    return Zoo.share(mutants);
+    return Zoo.tried(mutants);
   }
 
   Class<? extends LongFunction<List<String>>> run(Mutant mutant) {
@@ -50,7 +50,7 @@ abstract class ZooTest {
     assertNotEquals(source.strip(), MutantCompiler.mutate(mutant, source).strip());
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
   void isKilledByAGeneralInvariant(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, run(mutant)));

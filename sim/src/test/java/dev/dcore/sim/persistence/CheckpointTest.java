@@ -8,7 +8,7 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
 import dev.dcore.kernel.testing.Soak;
-import dev.dcore.sim.Rotation;
+import dev.dcore.sim.Sample;
 import dev.dcore.sim.time.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ class CheckpointTest {
   }
 
   /// Whatever byte of whatever file is damaged, one of the last two is whole, and it is said which
-  /// file is not. `check` tries a share of the bytes, `soak` all.
+  /// file is not. `check` tries a fixed sample of the bytes, `soak` all.
   @Test
   @Tag("soak")
   void anyDamagedByteLeavesOneOfTheLastTwo() {
@@ -108,8 +108,8 @@ class CheckpointTest {
     List<String> before = CheckpointedState.expected(3, 109);
     int passedOver = 0;
     for (String file : image.keySet()) {
-      for (int at : Rotation.indexes(image.get(file).length, PARTS)) {
-        String where = file + " at byte " + at + ", " + Rotation.REPLAY;
+      for (int at : Sample.indexes(image.get(file).length, PARTS)) {
+        String where = file + " at byte " + at;
         disk.load(image);
         disk.damage().flip(file, at, 0x20);
         CheckpointedState after = open(disk, 3);

@@ -20,7 +20,7 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;
-import dev.dcore.sim.Rotation;
+import dev.dcore.sim.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,9 +76,9 @@ final class ChangedClassesTest {
     }
   }
 
-  /// `check` runs the old version as a member or as a client, and `soak` as both.
+  /// `check` runs the old version as a member, and `soak` also as a client.
   static List<Boolean> asClient() {
-    return Rotation.share(List.of(false, true), 2);
+    return Sample.of(List.of(false, true), 2);
   }
 
   private static Crdts crdts(Node node, boolean asClient) throws Exception {

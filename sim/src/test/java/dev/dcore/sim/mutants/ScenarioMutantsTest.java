@@ -8,28 +8,26 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mutants whose scenario is so slow that only `soak` runs them.
+/// Mutants that one scenario has to find.
 @Tag("slow")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class SoakedMutantsTest {
+abstract class ScenarioMutantsTest {
   private final List<Mutant> mutants;
   private final Class<? extends LongFunction<List<String>>> run;
 
   /// @param run has to find each mutant at its recorded seed, or soon after it
-  SoakedMutantsTest(List<Mutant> mutants, Class<? extends LongFunction<List<String>>> run) {
+  ScenarioMutantsTest(List<Mutant> mutants, Class<? extends LongFunction<List<String>>> run) {
     this.mutants = mutants;
     this.run = run;
   }
 
   List<Mutant> tried() {
-    return Zoo.share(mutants);
+    return Zoo.tried(mutants);
   }
 
-  /// Its short form is [#allHaveTheirLinesInTheCode].
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("tried")
-  @Tag("soak-only")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, run));
   }
