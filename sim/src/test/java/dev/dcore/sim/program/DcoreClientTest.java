@@ -1,27 +1,235 @@
 package dev.dcore.sim.program;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.KeptPage;
 import dev.dcore.node.KeptTopic;
+import dev.dcore.node.KeyChange;
 import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.Watch;
+import dev.dcore.node.agent.Agent;
+import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.topics.TopicFollower;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
-/// The released subscription of a client, whose listener is slow.
+/// The released calls and subscriptions of a client.
 @SuppressWarnings("deprecation") // The released calls keep working.
 @ExtendWith(InSimulator.class)
 final class DcoreClientTest {
   private static final Duration SOON = Duration.ofSeconds(10);
+
+  /// Shorter than a subscriber's wait for messages, whose end would make room for a request.
+  private static final Duration BEFORE_A_POLL_ENDS = Duration.ofSeconds(5);
+
+  private static final InetSocketAddress ANY =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+  record Price(String item, int cents) {}
+
+  @TempDir private Path directory;
+
+  private Agent start(String name, String... seeds) throws Exception {
+    return Agent.start(
+        Node.builder().name(name).bind("127.0.0.1:0").seeds(seeds), directory.resolve(name), ANY);
+  }
+
+  /// Each of these agents has a store of its own, so the snapshot shows which one is watched.
+  @Test
+  void aWatchResumesAtAnotherAgent() throws Exception {
+    Agent one = start("n1");
+    try (one;
+        Agent two = start("n2", one.node().address().toString());
+        DcoreClient client = DcoreClient.connect(directory);
+        Watch<KeyChange> watch = client.keyValues().watch("")) {
+      try (DcoreClient other = DcoreClient.connect(directory.resolve("n2"))) {
+        other.put("where", two.node().name());
+      }
+      assertEquals(new KeyChange.Snapshot(new TreeMap<>()), watch.poll(PATIENCE));
+      one.close();
+
+      assertEquals(
+          new KeyChange.Snapshot(new TreeMap<>(Map.of("where", "n2"))), watch.poll(PATIENCE));
+    }
+  }
+
+  /// Each of these agents has a store of its own.
+  @Test
+  void closingASubscriptionDoesNotMoveTheClientToAnotherAgent() throws Exception {
+    try (Agent one = start("n1");
+        Agent _ = start("n2", one.node().address().toString())) {
+      DcoreClient client = DcoreClient.connect(directory);
+      client.put("where", "n1");
+      BlockingQueue<Thread> readers = new LinkedBlockingQueue<>();
+      Thread reader = null;
+      try (Subscription _ =
+          client.subscribe("news", String.class, _ -> readers.add(Thread.currentThread()))) {
+        while (reader == null) {
+          client.publish("news", "hello");
+          reader = readers.poll(100, TimeUnit.MILLISECONDS);
+        }
+        Predicate<Thread.State> waits = state -> state != Thread.State.RUNNABLE;
+        assertTrue(waits.test(Awaited.value(reader::getState, waits)));
+      }
+      reader.join();
+
+      assertEquals(Optional.of("n1"), client.get("where"));
+    }
+  }
+
+  /// Else the next agent would be asked, and the handler would do its work twice.
+  @Test
+  void aRequestWhoseAnswerIsOfAnotherTypeIsNotRepeated() throws Exception {
+    try (Agent one = start("n1");
+        Agent two = start("n2", one.node().address().toString())) {
+      one.node().cluster().awaitMembers(2, PATIENCE);
+      two.node().cluster().awaitMembers(2, PATIENCE);
+      AtomicInteger handled = new AtomicInteger();
+      two.node().messages().on(Price.class, (_, _) -> "text" + handled.incrementAndGet());
+      DcoreClient client = DcoreClient.connect(directory);
+
+      ClientFailed failed =
+          assertThrows(
+              ClientFailed.class,
+              () -> client.request("n2", new Price("tea", 1), Integer.class, PATIENCE));
+
+      assertEquals(
+          "the answer is not a valid Integer: it is the text \"text1\", which is not a valid Integer",
+          failed.getMessage());
+      assertTrue(failed.indeterminate());
+      assertEquals(1, handled.get());
+    }
+  }
+
+  @Test
+  void aSubscriberReadsATopicThatWasMadeAgainFromItsBeginning() throws Exception {
+    try (Agent one = start("n1")) {
+      DcoreClient client = DcoreClient.connect(directory);
+      KeptTopic<String> topic = one.node().durableTopic("kept", String.class);
+      BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+      Consumer<String> listener =
+          text -> {
+            if (text.equals("b")) {
+              topic.delete().join();
+            }
+            seen.add(text);
+          };
+      long _ = client.publishKept("kept", "a");
+      long _ = client.publishKept("kept", "b");
+      try (Subscription _ = client.subscribeKept("kept", "r", String.class, listener)) {
+        assertEquals("a", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        assertEquals("b", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        while (one.node().topics("").get().topics().stream()
+            .allMatch(each -> each.subscribers().isEmpty())) {
+          Thread.sleep(1); // Until the subscriber has begun anew.
+        }
+        long _ = client.publishKept("kept", "c");
+        assertEquals("c", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+      }
+    }
+  }
+
+  @Test
+  void closingASubscriptionLetsItsListenerEndAndSavesItsProgress() throws Exception {
+    try (Agent one = start("n1")) {
+      DcoreClient client = DcoreClient.connect(directory);
+      long _ = client.publishKept("kept", "a");
+      long _ = client.publishKept("kept", "b");
+      Thread closer = Thread.currentThread();
+      Semaphore called = new Semaphore(0);
+      AtomicBoolean closes = new AtomicBoolean();
+      List<Boolean> interrupted = new CopyOnWriteArrayList<>();
+      Consumer<String> listener =
+          _ -> {
+            called.release();
+            while (!closes.get() || closer.getState() != Thread.State.TIMED_WAITING) {
+              LockSupport.parkNanos(1_000_000);
+            }
+            interrupted.add(Thread.currentThread().isInterrupted());
+          };
+      try (Subscription _ = client.subscribeKept("kept", "r", String.class, listener)) {
+        called.acquire();
+        closes.set(true);
+      }
+      assertEquals(List.of(false), interrupted);
+      KeptPage rest =
+          one.node()
+              .durableTopic("kept", String.class)
+              .read("r", 0, 0, PATIENCE, Duration.ZERO)
+              .join();
+      assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
+    }
+  }
+
+  @Test
+  void programsThatWaitForMessagesLeaveRoomForOtherRequests() throws Exception {
+    try (Agent one = start("n1")) {
+      DcoreClient client = DcoreClient.connect(directory);
+      List<Subscription> idle = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        idle.add(client.subscribeKept("idle", "r" + i, String.class, _ -> {}));
+      }
+      while (one.node().topics("").get().topics().stream()
+              .mapToInt(each -> each.subscribers().size())
+              .sum()
+          < 20) {
+        Thread.sleep(1);
+      }
+      for (int i = 0; i < 200; i++) {
+        assertTimeout(BEFORE_A_POLL_ENDS, () -> client.get("none"));
+      }
+      idle.forEach(Subscription::close);
+    }
+  }
+
+  @Test
+  void aPageHasAThousandMessagesAtMost() throws Exception {
+    try (Agent one = start("n1")) {
+      KeptTopic<String> topic = one.node().durableTopic("small", String.class);
+      CompletableFuture.allOf(
+              IntStream.range(0, 1_500)
+                  .mapToObj(_ -> topic.publish("x"))
+                  .toArray(CompletableFuture<?>[]::new))
+          .join();
+      try (DcoreClient client = DcoreClient.connect(directory)) {
+        KeptPage page =
+            client.durableTopic("small", String.class).read("r", 0, 0, PATIENCE, PATIENCE).get();
+        assertEquals(1_000, page.messages().size());
+      }
+    }
+  }
 
   @Test
   void aSubscriberKeepsItsPlaceWhileItHandlesAMessageForLong() throws Exception {

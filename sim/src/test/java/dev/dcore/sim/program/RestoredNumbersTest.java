@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +7,9 @@ import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.resources.Orders;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.node.Configuration;
+import dev.dcore.node.Group;
+import dev.dcore.node.Node;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,9 +18,11 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Numbers that are stored in the keys of resources and of the configuration.
+@ExtendWith(InSimulator.class)
 class RestoredNumbersTest {
   @TempDir private Path directory;
 

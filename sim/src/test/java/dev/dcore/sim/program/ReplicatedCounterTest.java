@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static dev.dcore.kernel.testing.Patience.PATIENCE_SECONDS;
@@ -10,6 +10,8 @@ import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
+import dev.dcore.node.Group;
+import dev.dcore.node.Node;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,10 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A state machine of a user's own, replicated by three nodes.
+@Tag("slow")
+@ExtendWith(InSimulator.class)
 class ReplicatedCounterTest {
   static final class Counter implements StateMachine {
     @Override

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.runtime.TransportKind;
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.TextTransaction;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.HotKeys;
 import java.time.Duration;
@@ -22,7 +27,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(InSimulator.class)
 class TextTransactionTest {
   private static final int SEATS = 20;
 

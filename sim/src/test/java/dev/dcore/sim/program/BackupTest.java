@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static dev.dcore.kernel.testing.Patience.PATIENCE_SECONDS;
@@ -23,6 +23,12 @@ import dev.dcore.kernel.store.KvStateMachine;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.Group;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.NodeStore;
+import dev.dcore.node.TextKeyValues;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -35,9 +41,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
+@ExtendWith(InSimulator.class)
 class BackupTest {
   /// In a group's state there is a record under this key.
   private static final byte[] KEY = "cterm".getBytes(StandardCharsets.UTF_8);
@@ -66,6 +76,7 @@ class BackupTest {
       String stopped = "";
       for (long since = System.nanoTime(); stopped.isEmpty(); ) {
         assertTrue(System.nanoTime() - since < PATIENCE.toNanos());
+        Thread.sleep(1);
         stopped = group.status().join().stopped();
       }
       assertTrue(stopped.contains("damaged"), stopped);
@@ -376,6 +387,7 @@ class BackupTest {
       for (long since = System.nanoTime();
           node.keyValues().bytes().get(mortal).join().isPresent(); ) {
         assertTrue(System.nanoTime() - since < PATIENCE.toNanos(), "it does not expire");
+        Thread.sleep(10);
       }
     }
   }

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static dev.dcore.kernel.testing.Patience.PATIENCE_SECONDS;
@@ -12,6 +12,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.letters.Messenger;
+import dev.dcore.node.Backlog;
+import dev.dcore.node.Codec;
+import dev.dcore.node.CrdtMap;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.GuardedRequests;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.MessageHandler;
+import dev.dcore.node.MessageWatch;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Node;
+import dev.dcore.node.Published;
+import dev.dcore.node.RequestPolicy;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.Topic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -32,16 +47,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
-/// Messages between three real nodes.
+/// Messages between three nodes.
+@Tag("slow")
+@ExtendWith(InSimulator.class)
 class MessagesTest {
-  private static LocalCluster cluster;
-  private static Messages one;
-  private static Messages two;
+  private LocalCluster cluster;
+  private Messages one;
+  private Messages two;
 
   record Greet(String who) {}
 
@@ -53,19 +72,19 @@ class MessagesTest {
 
   record Wrong(List<String> who) {}
 
-  @BeforeAll
-  static void start() throws Exception {
+  @BeforeEach
+  void start() throws Exception {
     cluster = LocalCluster.start(3);
     one = cluster.nodes().get(0).messages();
     two = cluster.nodes().get(1).messages();
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     cluster.close();
   }
 
-  private static String name(int node) {
+  private String name(int node) {
     return cluster.nodes().get(node).name();
   }
 
@@ -621,7 +640,7 @@ class MessagesTest {
         topic.subscribe(
             _ -> {
               heard.release();
-              throw new AssertionError("of a subscriber");
+              throw new NoClassDefFoundError("of a subscriber");
             })) {
       topic.publish(new Greet("first")).get();
       topic.publish(new Greet("second")).get();

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,18 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.catalogue.Instance;
+import dev.dcore.node.Catalogue;
+import dev.dcore.node.ChangeRefused;
+import dev.dcore.node.Configuration;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.Setting;
+import dev.dcore.node.Subscription;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Programs of one cluster share their configuration, and the catalogue.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(InSimulator.class)
 class ConfigurationTest {
   record Limits(int rps, int burst) {}
 
@@ -25,14 +32,14 @@ class ConfigurationTest {
   private Configuration one;
   private Configuration two;
 
-  @BeforeAll
+  @BeforeEach
   void start() throws Exception {
     cluster = LocalCluster.start(3);
     one = cluster.node(1).configuration();
     two = cluster.node(2).configuration();
   }
 
-  @AfterAll
+  @AfterEach
   void stop() {
     cluster.close();
   }
@@ -85,7 +92,7 @@ class ConfigurationTest {
 
     var _ = one.set("pause", utf8("1m30s"));
     while (!pause.problem().isEmpty()) {
-      Thread.onSpinWait();
+      Thread.sleep(1);
     }
     assertEquals(Duration.ofSeconds(90), pause.get());
 

@@ -1,4 +1,4 @@
-package dev.dcore.node.etcd;
+package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.base.Bytes.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -18,6 +18,8 @@ import dev.dcore.kernel.etcd.WatchRequest.Create;
 import dev.dcore.kernel.etcd.WatchResponse;
 import dev.dcore.node.Node;
 import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.etcd.EtcdWatchStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,12 +33,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The responses of a stream on one real node. Faults are in the simulator's scenario `etcd`.
+/// The responses of a stream on one node. Faults are in the scenario `etcd`.
+@ExtendWith(InSimulator.class)
 class EtcdWatchStreamTest {
   private static final byte[] NONE = {};
   private static final byte[] NO_END = {0};
+
+  /// How many requests a stream queues.
+  private static final int REQUESTS_MAX = 1_024;
 
   private final Client client = new Client();
   private Node node;
@@ -68,8 +75,10 @@ class EtcdWatchStreamTest {
     }
   }
 
+  @TempDir private Path directory;
+
   @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
+  void start() throws Exception {
     node = Node.builder().name("n1").dataDirectory(directory).voters().start();
     etcd = MemberNode.of(node.awaitUp(Duration.ofMinutes(1))).etcd();
     put("first", "");
@@ -211,7 +220,7 @@ class EtcdWatchStreamTest {
   @Test
   void aClientThatDoesNotReadCannotQueueRequestsWithoutEnd() {
     client.ready = false;
-    for (int i = 1; i < EtcdWatchStream.REQUESTS_MAX; i++) {
+    for (int i = 1; i < REQUESTS_MAX; i++) {
       stream.request(new WatchRequest.Cancel(i)).join();
     }
     CompletableFuture<Void> room = stream.request(new WatchRequest.Progress());

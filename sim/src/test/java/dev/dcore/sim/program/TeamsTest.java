@@ -1,4 +1,4 @@
-package dev.dcore.node.adminserver;
+package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.base.Bytes.utf8;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
@@ -40,6 +40,7 @@ import dev.dcore.node.Setting;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
+import dev.dcore.node.adminserver.RouteTable;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.client.DcoreClient;
@@ -52,6 +53,7 @@ import dev.dcore.node.remote.Remote;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StorePort;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -71,17 +73,20 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /// Two teams share an agent. The requests come from the OpenAPI document, so that a new operation
 /// is tested without a change here.
 @Tag("slow")
+@ExtendWith(InSimulator.class)
 final class TeamsTest {
   private static final int FORBIDDEN = 403;
 
@@ -130,17 +135,17 @@ final class TeamsTest {
           "services",
           "resources");
 
-  @TempDir private static Path directory;
-  private static Agent agent;
-  private static AdminClient owner;
-  private static List<Endpoint<?, ?>> endpoints;
-  private static JsonObject paths;
-  private static long shopsLease;
+  @TempDir private Path directory;
+  private Agent agent;
+  private AdminClient owner;
+  private List<Endpoint<?, ?>> endpoints;
+  private JsonObject paths;
+  private long shopsLease;
 
   private record Outcome(int status, String text) {}
 
-  @BeforeAll
-  static void start() throws Exception {
+  @BeforeEach
+  void start() throws Exception {
     Path issuer = directory.resolve("issuer");
     Path home = directory.resolve("n1");
     Credentials.makeAuthority(issuer, "dcore");
@@ -151,15 +156,22 @@ final class TeamsTest {
             Node.builder().name("n1").expect(1),
             home,
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            (_, table) -> endpoints = List.copyOf(((RouteTable) table).endpoints()));
+            (_, table) -> endpoints = endpointsOf((RouteTable) table));
     owner = AdminClient.of(agent.facts(), home);
     paths = owner.get(OpenApi.DOCUMENT.path()).object("paths");
     awaitUpgradedStore();
     shopsLease = fill(granted("shop", "shop"), "shop");
   }
 
+  /// Only the table's own package can list its endpoints.
+  private static List<Endpoint<?, ?>> endpointsOf(RouteTable table) {
+    Method list = ReflectionSupport.findMethod(RouteTable.class, "endpoints").orElseThrow();
+    Set<?> all = (Set<?>) ReflectionSupport.invokeMethod(list, table);
+    return all.stream().<Endpoint<?, ?>>map(each -> (Endpoint<?, ?>) each).toList();
+  }
+
   /// A new store allows the newest commands a moment after its first write.
-  private static void awaitUpgradedStore() throws Exception {
+  private void awaitUpgradedStore() throws Exception {
     agent.node().keyValues().put("first", "write");
     long begun = System.nanoTime();
     while (true) {
@@ -172,8 +184,8 @@ final class TeamsTest {
     }
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     agent.close();
   }
 
@@ -218,7 +230,7 @@ final class TeamsTest {
   }
 
   /// The entries of all lists, as the owner sees them.
-  private static List<String> shopsThings() throws IOException {
+  private List<String> shopsThings() throws IOException {
     List<String> things = new ArrayList<>();
     for (String list : LISTS) {
       int before = things.size();
@@ -381,7 +393,7 @@ final class TeamsTest {
         each -> assertTrue(each.toString().contains("PERMISSION_DENIED"), each::toString));
   }
 
-  private static List<JsonObject> audit(String who) throws IOException {
+  private List<JsonObject> audit(String who) throws IOException {
     return owner.get("/v1/audit", "who", who, "lines", 1_000).list("lines");
   }
 
@@ -602,13 +614,13 @@ final class TeamsTest {
     return String.valueOf(events.next(System.nanoTime() + PATIENCE.toNanos()));
   }
 
-  private static List<Endpoint<?, ?>> byName() {
+  private List<Endpoint<?, ?>> byName() {
     return endpoints.stream()
         .filter(each -> each.need().byName() != null && !each.need().byName().text().equals("any"))
         .toList();
   }
 
-  private static StoreFeature store() {
+  private StoreFeature store() {
     return MemberNode.of(agent.node()).features().stream()
         .filter(StoreFeature.class::isInstance)
         .map(StoreFeature.class::cast)
@@ -616,17 +628,17 @@ final class TeamsTest {
         .orElseThrow();
   }
 
-  private static AdminClient granted(String name, String prefix) throws IOException {
+  private AdminClient granted(String name, String prefix) throws IOException {
     return client(owner.post("/v1/access", "name", name, "write", prefix));
   }
 
-  private static AdminClient client(JsonObject granted) throws IOException {
+  private AdminClient client(JsonObject granted) throws IOException {
     var trust = Trust.in(directory.resolve("issuer").resolve(Trust.FILE));
     return new AdminClient("n1", owner.address(), granted.exact("token"), trust);
   }
 
   /// Calls an operation with a name wherever it needs one.
-  private static Outcome call(AdminClient client, Endpoint<?, ?> endpoint, String name, long lease)
+  private Outcome call(AdminClient client, Endpoint<?, ?> endpoint, String name, long lease)
       throws IOException {
     JsonObject operation =
         paths.object(endpoint.path()).object(endpoint.method().toLowerCase(Locale.ROOT));

@@ -1,4 +1,4 @@
-package dev.dcore.node.adminserver;
+package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.base.Bytes.utf8;
 

@@ -1,4 +1,4 @@
-package dev.dcore.node.agent;
+package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.node.Awaited;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Routes;
+import dev.dcore.node.agent.Agent;
 import dev.dcore.node.base.ResponseHead;
 import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
@@ -27,11 +27,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// An agent that stops in order leaves no client in doubt.
+@ExtendWith(InSimulator.class)
 class OrderlyStopTest {
   @TempDir private Path directory;
 
