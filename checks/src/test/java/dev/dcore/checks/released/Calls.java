@@ -1,5 +1,6 @@
 package dev.dcore.checks.released;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dcore.cli.Dcore;
@@ -20,9 +21,6 @@ import java.util.concurrent.Callable;
 ///
 /// @param data the data directory, with a subdirectory for each agent
 record Calls(Path data) {
-  /// Longer than the leases of killed agents last, on a busy machine.
-  static final Duration PATIENCE = Duration.ofSeconds(60);
-
   /// For leases, delays and visibility timeouts. They count the time of the log, which stands still
   /// while no agent runs, so they do not expire in an archive.
   static final long MONTH_MILLIS = Duration.ofDays(30).toMillis();
@@ -30,6 +28,11 @@ record Calls(Path data) {
   AdminClient agent(String name) throws IOException {
     Path home = data.resolve(name);
     return AdminClient.of(AgentFacts.read(home).orElseThrow(), home).within(PATIENCE);
+  }
+
+  /// A client of an agent with another token than the agent's own.
+  AdminClient holder(String agent, String token) throws IOException {
+    return new AdminClient(agent, agent(agent).address(), token).within(PATIENCE);
   }
 
   JsonObject get(String path, Object... parameters) throws IOException {

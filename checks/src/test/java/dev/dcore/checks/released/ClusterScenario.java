@@ -293,9 +293,9 @@ final class ClusterScenario {
   private void aggregates() throws Exception {
     dcore.run("aggregate jobs --publish=2 --agent=n1");
     n1.ask("PUT /v1/aggregate?name=jobs&value=3");
-    n1.ask("GET /v1/aggregate?name=jobs&by=zone", ".all.sum number");
-    n1.ask("GET /v1/aggregates");
-    dcore.run("aggregate jobs --agent=n1");
+    n1.ask("GET /v1/aggregate?name=jobs&by=zone", ".all.sum number", ".groups[].sum number");
+    n1.ask("GET /v1/aggregates", ".aggregates[].sum number");
+    dcore.run("aggregate jobs --agent=n1", ".all.sum number");
     n1.ask("DELETE /v1/aggregate?name=jobs");
   }
 

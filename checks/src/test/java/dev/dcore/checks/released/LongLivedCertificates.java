@@ -30,9 +30,7 @@ final class LongLivedCertificates {
   /// @param data the data directory of `up`
   static void replaceAll(Path data) throws IOException, OperatorCreationException {
     Path credentials = data.resolve("credentials");
-    PrivateKey key =
-        new JcaPEMKeyConverter()
-            .getPrivateKey((PrivateKeyInfo) first(credentials.resolve("authority-key.pem")));
+    PrivateKey key = privateKey(credentials.resolve("authority-key.pem"));
     X509CertificateHolder authority = extended(credentials.resolve("authority.pem"), key);
     List<Path> files = new ArrayList<>();
     try (Stream<Path> all = Files.walk(data)) {
@@ -63,6 +61,10 @@ final class LongLivedCertificates {
       copy.addExtension(issued.getExtension(id));
     }
     return copy.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key));
+  }
+
+  static PrivateKey privateKey(Path file) throws IOException {
+    return new JcaPEMKeyConverter().getPrivateKey((PrivateKeyInfo) first(file));
   }
 
   private static Object first(Path file) throws IOException {

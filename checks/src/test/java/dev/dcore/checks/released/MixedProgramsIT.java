@@ -1,5 +1,6 @@
 package dev.dcore.checks.released;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,14 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// A member on the jars of a release runs beside one on today's jars. They wait for a lock in
-/// different ways, and only today's batches its requests.
+/// A member on the jars of a release runs beside one on today's jars. Members of 0.2 and 0.3 wait
+/// for a lock in a different way, and do not batch their requests.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-3")
-@Tag("all-only")
 @Needs("git")
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // It first builds the release.
 class MixedProgramsIT {
@@ -37,9 +36,9 @@ class MixedProgramsIT {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"140ee2b6", "56d26a76"})
-  void theyExcludeEachOtherOnALockAndAnswerEachOthersRequests(String commit) throws Exception {
-    Path released = Release.built(commit).lib();
+  @MethodSource("dev.dcore.checks.released.Release#versions")
+  void theyExcludeEachOtherOnALockAndAnswerEachOthersRequests(String version) throws Exception {
+    Path released = Release.of(version).lib();
     Javac.compile(SOURCES, directory.resolve("classes"));
     try (Node store =
             Node.builder()
@@ -48,7 +47,7 @@ class MixedProgramsIT {
                 .dataDirectory(directory.resolve("store"))
                 .expect(1)
                 .start()
-                .awaitUp(Calls.PATIENCE);
+                .awaitUp(PATIENCE);
         ExecutorService threads = Executors.newCachedThreadPool()) {
       Future<String> old = threads.submit(() -> run(released, "old", "new", store));
       Future<String> current = threads.submit(() -> run(LIB, "new", "old", store));

@@ -9,9 +9,11 @@ import dev.dcore.cli.Dcore;
 import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.testing.Needs;
+import dev.dcore.kernel.testing.ProjectRoot;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,12 +36,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// is named:
 ///
 /// ```sh
-/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.3 -Ddcore.commit=56d26a76
+/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.4 -Ddcore.commit=c7e1ce69
 /// ```
 ///
 /// Each recording is `NAME.zip`, the data directory, and `NAME.json`, what the agents answered
-/// about it. Those that end in order also have `NAME.dcb`, a backup. Everything is stored twice:
-/// under `early` before a checkpoint, and under `late` in the log after it.
+/// about it. Those that end in order, and `shared`, also have `NAME.dcb`, a backup. Everything is
+/// stored twice: under `early` before a checkpoint of the store, and under `late` in the log after
+/// it.
 @Needs("git")
 class RecordRelease {
   /// Logs for people, which name paths of the recording machine.
@@ -49,6 +52,7 @@ class RecordRelease {
 
   private final List<String> questions = new ArrayList<>();
   private final JsonObject facts = new JsonObject();
+  private final HttpClient http = HttpClient.newHttpClient();
   private Release release;
   private Calls calls;
   private Path into;
@@ -63,6 +67,7 @@ class RecordRelease {
 
   @AfterEach
   void down() throws Exception {
+    http.close();
     new Dcore(directory).run("down");
   }
 
@@ -81,23 +86,27 @@ class RecordRelease {
         "--app=" + shop,
         "--etcd=" + port,
         "--etcd-insecure");
-    RecordedEtcd etcd = new RecordedEtcd(URI.create("http://127.0.0.1:" + port));
+    RecordedEtcd etcd = new RecordedEtcd(http, URI.create("http://127.0.0.1:" + port));
     LongLivedCertificates.replaceAll(calls.data());
     calls.awaitShop("n1", "holding", "false");
     calls.awaitShop("n2", "open", "true");
     calls.awaitShop("n3", "holding", "false");
+    new RecordedRights(calls, facts).revokeCertificates();
     secrets();
     everything("early");
     JsonObject earlyEtcd = etcd.record("early", 1_001);
+    etcd.recordUser("early");
     calls.shop("n1", "fill n2");
     for (String agent : List.of("n1", "n2", "n3")) {
       calls.agent(agent).post("/v1/store/checkpoint");
     }
     everything("late");
     facts.put("etcd", List.of(earlyEtcd, etcd.record("late", 1_002)));
+    etcd.recordUser("late");
+    etcd.enableAuthentication();
     questions.addAll(
         List.of("/v1/config/list", "/v1/resources?type=room", "/v1/message/dead?limit=100"));
-    writeAnswers(name);
+    writeAnswers(name, "/v1/queue", "/v1/topic");
     if (end.equals("stopped")) {
       release.run(directory, "backup", into.resolve(name + ".dcb").toString());
     }
@@ -124,14 +133,40 @@ class RecordRelease {
     store("early");
     calls.post("/v1/store/checkpoint");
     store("late");
-    writeAnswers("own");
+    writeAnswers("own", "/v1/queue", "/v1/topic");
     release.run(directory, "backup", into.resolve("own.dcb").toString(), "--agent", "n1");
     stop("n1", "stopped");
     archive("own");
   }
 
+  /// Keys, settings and services that two agents share by gossip. One agent stops in order, and the
+  /// other is killed.
+  @Test
+  void shared() throws Exception {
+    release.run(
+        directory,
+        "up",
+        "--detach",
+        "--cluster=shared",
+        "--nodes=2",
+        "--coordinator=gossip",
+        "--shared-keys");
+    LongLivedCertificates.replaceAll(calls.data());
+    for (String age : RecordedContents.AGES) {
+      questions.addAll(new RecordedSharedKeys(calls, age).record());
+      configuration(age);
+      new RecordedRights(calls, facts).record(age);
+    }
+    writeAnswers("shared", "/v1/config/list", "/v1/access");
+    release.run(directory, "backup", into.resolve("shared.dcb").toString(), "--agent", "n1");
+    stop("n1", "killed");
+    stop("n2", "stopped");
+    archive("shared");
+  }
+
   private void everything(String age) throws Exception {
     store(age);
+    new RecordedRights(calls, facts).record(age);
     configuration(age);
     resource(age);
     messages(age);
@@ -147,6 +182,18 @@ class RecordRelease {
     keys(age);
     jobs(age);
     topic(age);
+    quotas(age);
+  }
+
+  /// The quota counts one key that is older than it, and one that is newer.
+  private void quotas(String age) throws IOException {
+    String prefix = "limited-" + age + "/";
+    calls.send("PUT", "/v1/kv", "before", "key", prefix + "before");
+    calls.send("PUT", "/v1/quota", "", "prefix", prefix, "bytes", RecordedContents.QUOTA_BYTES);
+    calls.send("PUT", "/v1/kv", "after", "key", prefix + "after");
+    calls.send("PUT", "/v1/quota", "", "prefix", "freed-" + age + "/", "bytes", 1);
+    calls.agent("n1").delete("/v1/quota", "prefix", "freed-" + age + "/");
+    questions.add("/v1/quota");
   }
 
   private void keys(String age) throws Exception {
@@ -155,6 +202,8 @@ class RecordRelease {
       calls.send("PUT", "/v1/kv", value, "key", prefix + "text");
     }
     calls.send("PUT", "/v1/kv", "", "key", prefix + "empty");
+    // RocksDB stores values above 4 KiB in a layout of their own.
+    calls.send("PUT", "/v1/kv", "large".repeat(1_000), "key", prefix + "large");
     byte[] bytes = {0, (byte) 0xff, (byte) 0xc0, '\n'};
     calls.agent("n1").send("PUT", "/v1/kv", bytes, "key", (prefix + "ÿ").getBytes(ISO_8859_1));
     calls.send("PUT", "/v1/kv", "timed", "key", prefix + "timed", "ttl", MONTH_MILLIS);
@@ -248,8 +297,8 @@ class RecordRelease {
     questions.addAll(List.of("/v1/keys", "/v1/access", "/v1/certificates"));
   }
 
-  private void writeAnswers(String name) throws IOException {
-    questions.addAll(List.of("/v1/queue", "/v1/topic"));
+  private void writeAnswers(String name, String... more) throws IOException {
+    questions.addAll(List.of(more));
     JsonObject answers = new JsonObject();
     for (String question : questions) {
       answers.put(question, calls.get(question));
@@ -287,13 +336,18 @@ class RecordRelease {
       for (Path file : files) {
         if (!LEFT_OUT.matcher(file.getFileName().toString()).matches()) {
           byte[] bytes = Files.readAllBytes(file);
-          assertFalse(
-              new String(bytes, ISO_8859_1).contains(directory.toString()),
-              file + " names a path of this machine");
+          assertNamesNoPath(file, bytes);
           zip.putNextEntry(new ZipEntry(calls.data().relativize(file).toString()));
           zip.write(bytes);
         }
       }
+    }
+  }
+
+  private void assertNamesNoPath(Path file, byte[] bytes) {
+    String text = new String(bytes, ISO_8859_1);
+    for (Path path : List.of(directory, ProjectRoot.find())) {
+      assertFalse(text.contains(path.toString()), file + " names a path of this machine");
     }
   }
 

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,13 +19,18 @@ import org.junit.jupiter.api.function.Executable;
 
 /// Checks that running agents have everything that [RecordRelease] stored, and that it works.
 ///
+/// @param name of the recording, like `0.2/memory-killed`
 /// @param facts what the release answered
-record RecordedContents(Calls calls, JsonObject facts) {
-  private static final List<String> AGES = List.of("early", "late");
+record RecordedContents(Calls calls, String name, JsonObject facts) {
+  static final List<String> AGES = List.of("early", "late");
+  static final int QUOTA_BYTES = 1_000;
 
-  /// What is not in the store, and so in no backup.
+  /// What a restored agent does not answer as the recorded cluster did.
   private static final List<String> OF_NODES =
-      List.of("/v1/message/", "/v1/keys", "/v1/access", "/v1/certificates", "/v1/crdt");
+      List.of("/v1/message/", "/v1/keys", "/v1/certificates");
+
+  /// What backups hold from 0.4 on.
+  private static final List<String> OUTSIDE_THE_STORE = List.of("/v1/access", "/v1/crdt");
 
   /// Fields that change with time or with a restart, by the beginning of the question.
   private static final Map<String, Set<String>> CHANGING =
@@ -36,12 +43,21 @@ record RecordedContents(Calls calls, JsonObject facts) {
           // The recorder extends the certificates after the agents have announced them.
           "/v1/certificates", Set.of("ends"));
 
+  static RecordedContents of(Recording recording, String name) throws IOException {
+    return new RecordedContents(recording.calls(), name, Recording.facts(name));
+  }
+
+  /// Whether this release or a later one made the recording.
+  boolean since(String version) {
+    return name.compareTo(version) >= 0;
+  }
+
   /// The agents give the answers that the release gave; they may have more fields.
   void sameAnswers(boolean fromBackup) throws IOException {
     JsonObject answers = facts.object("answers");
     assertFalse(answers.isEmpty());
     for (String question : answers.keySet()) {
-      if (!fromBackup || OF_NODES.stream().noneMatch(question::startsWith)) {
+      if (!fromBackup || isInBackup(question)) {
         JsonObject recorded = new JsonObject(answers.object(question));
         recorded.keySet().removeAll(Set.of("revision", "position")); // That of the whole store.
         if (fromBackup) {
@@ -56,6 +72,23 @@ record RecordedContents(Calls calls, JsonObject facts) {
         assertContains(question, recorded, calls.get(question), changing);
       }
     }
+  }
+
+  /// As [#sameAnswers] under `--shared-keys`, where an agent numbers revisions and versions afresh
+  /// at each start.
+  void sameSharedAnswers() throws IOException {
+    JsonObject answers = facts.object("answers");
+    assertFalse(answers.isEmpty());
+    Set<String> changing =
+        Set.of("revision", "position", "createRevision", "created", "version", "healthy", "detail");
+    for (String question : answers.keySet()) {
+      assertContains(question, answers.object(question), calls.get(question), changing);
+    }
+  }
+
+  private boolean isInBackup(String question) {
+    return OF_NODES.stream().noneMatch(question::startsWith)
+        && (since("0.4") || OUTSIDE_THE_STORE.stream().noneMatch(question::startsWith));
   }
 
   /// A restore ends the attempts that were running, and hides their jobs until they time out.
@@ -88,9 +121,9 @@ record RecordedContents(Calls calls, JsonObject facts) {
       case Map<?, ?> fields -> {
         Map<?, ?> foundFields = assertInstanceOf(Map.class, found, where);
         fields.forEach(
-            (name, value) -> {
-              if (!ignored.contains(name.toString())) {
-                assertContains(where + " ." + name, value, foundFields.get(name), ignored);
+            (field, value) -> {
+              if (!ignored.contains(field.toString())) {
+                assertContains(where + " ." + field, value, foundFields.get(field), ignored);
               }
             });
       }
@@ -105,13 +138,30 @@ record RecordedContents(Calls calls, JsonObject facts) {
     }
   }
 
-  /// Keys, leases, queues and topics, which an agent's own store has too.
+  /// Keys, leases, queues, topics and quotas, which an agent's own store has too.
   void storeWorks(boolean fromBackup) throws Exception {
     for (String age : AGES) {
       keysWork(age + "/", fromBackup);
       jobsWork(age, fromBackup);
       topicWorks(age, fromBackup);
+      if (since("0.4")) {
+        quotasWork(age);
+      }
     }
+  }
+
+  private void quotasWork(String age) throws IOException {
+    String key = "limited-" + age + "/new";
+    // This value would fit if the quota had forgotten the recorded keys.
+    String large = "x".repeat(QUOTA_BYTES - 200);
+    AdminClient.Refused refused =
+        assertThrows(
+            AdminClient.Refused.class, () -> calls.send("PUT", "/v1/kv", large, "key", key));
+    assertEquals(ErrorCode.STORE_FULL, refused.code());
+    calls.send("PUT", "/v1/kv", large, "key", "freed-" + age + "/new");
+
+    calls.agent("n1").delete("/v1/kv/list", "prefix", "limited-" + age + "/");
+    assertEquals(1, calls.send("PUT", "/v1/kv", large, "key", key).number("version"));
   }
 
   private void keysWork(String prefix, boolean fromBackup) throws IOException {
@@ -203,15 +253,29 @@ record RecordedContents(Calls calls, JsonObject facts) {
     }
   }
 
-  /// What recordings hold from 0.3 on.
+  /// What recordings hold from 0.3 on. It leaves etcd's authentication disabled.
   void etcdWorks(URI endpoint, boolean fromBackup) throws Exception {
-    RecordedEtcd etcd = new RecordedEtcd(endpoint);
-    for (JsonObject recorded : facts.list("etcd")) {
-      if (!fromBackup) {
-        etcd.samePast(recorded);
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      RecordedEtcd etcd = new RecordedEtcd(client, endpoint);
+      if (since("0.4")) {
+        etcd.usersWork(AGES);
+        for (String age : AGES) {
+          etcd.grantWorks(RecordedRights.team(age), rights().token(age));
+        }
+        etcd.disableAuthentication();
       }
-      etcd.leasesWork(recorded, fromBackup);
+      for (JsonObject recorded : facts.list("etcd")) {
+        if (!fromBackup) {
+          etcd.samePast(recorded);
+        }
+        etcd.leasesWork(recorded, fromBackup);
+      }
     }
+  }
+
+  /// What recordings hold from 0.4 on.
+  RecordedRights rights() {
+    return new RecordedRights(calls, facts);
   }
 
   void servicesBecomeHealthy() throws Exception {
@@ -247,13 +311,12 @@ record RecordedContents(Calls calls, JsonObject facts) {
     }
   }
 
-  void tokensKeepTheirRoles() throws IOException {
-    AdminClient owner = calls.agent("n3");
-    AdminClient reader = new AdminClient("n3", owner.address(), facts.text("accessToken"));
-    assertEquals("n3", reader.get("/v1/status").text("name"));
+  void tokensKeepTheirRoles(String agent) throws IOException {
+    AdminClient reader = calls.holder(agent, facts.text("accessToken"));
+    assertEquals(agent, reader.get("/v1/status").text("name"));
     assertRefused(403, () -> reader.delete("/v1/kv", "key", "early/text"));
     for (String token : List.of("revokedToken", "expiredToken")) {
-      AdminClient refused = new AdminClient("n3", owner.address(), facts.text(token));
+      AdminClient refused = calls.holder(agent, facts.text(token));
       assertRefused(401, () -> refused.get("/v1/status"));
     }
   }
@@ -262,7 +325,7 @@ record RecordedContents(Calls calls, JsonObject facts) {
     return facts.object("answers").object(question);
   }
 
-  private static void assertRefused(int status, Executable call) {
+  static void assertRefused(int status, Executable call) {
     assertEquals(status, assertThrows(AdminClient.Refused.class, call).status());
   }
 

@@ -1,9 +1,12 @@
 package dev.dcore.checks.released;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
@@ -15,10 +18,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/// What a recording holds of etcd's API: leases with their keys, and the past revisions of a key.
+/// What a recording holds of etcd's API: leases with their keys, the past revisions of a key, and
+/// users with their roles.
 ///
-/// @param endpoint of an agent's JSON gateway, without TLS
-record RecordedEtcd(URI endpoint) {
+/// @param endpoint of an agent's JSON gateway
+record RecordedEtcd(HttpClient client, URI endpoint) {
   private static final long TTL_SECONDS = Calls.MONTH_MILLIS / 1_000;
 
   /// Stores two leases, one with an id that the client chose, and overwrites and deletes a key.
@@ -67,6 +71,75 @@ record RecordedEtcd(URI endpoint) {
     }
   }
 
+  /// Stores a user named after the age who may write one key and read another, and a user who is
+  /// deleted again.
+  void recordUser(String age) throws Exception {
+    call("auth/role/add", "{'name':'%s'}", age);
+    String permission = "{'name':'%s','perm':{'permType':'%s','key':'%s'}}";
+    call("auth/role/grant", permission, age, "READWRITE", key(age + "-written"));
+    call("auth/role/grant", permission, age, "READ", key(age + "-read"));
+    addUser(age, age);
+    addUser(age + "-deleted", age);
+    call("auth/user/delete", "{'name':'%s-deleted'}", age);
+  }
+
+  /// From then on, every call needs a user.
+  void enableAuthentication() throws Exception {
+    call("auth/role/add", "{'name':'root'}");
+    addUser("root", "root");
+    call("auth/enable", "{}");
+  }
+
+  private void addUser(String name, String role) throws Exception {
+    call("auth/user/add", "{'name':'%s','password':'%s'}", name, password(name));
+    call("auth/user/grant", "{'user':'%s','role':'%s'}", name, role);
+  }
+
+  /// Each user logs in with the recorded password, and has exactly the recorded rights.
+  void usersWork(List<String> ages) throws Exception {
+    assertRefused("user name is empty", send("", "kv/range", keyOf("any")));
+    for (String age : ages) {
+      String token = logIn(age, password(age));
+      succeeded(send(token, "kv/put", keyOf(age + "-written")));
+      succeeded(send(token, "kv/range", keyOf(age + "-read")));
+      assertRefused("permission denied", send(token, "kv/put", keyOf(age + "-read")));
+      assertRefused("permission denied", send(token, "kv/range", keyOf("other")));
+      assertRefused("authentication failed", authenticate(age, "wrong"));
+      String deleted = age + "-deleted";
+      assertRefused("authentication failed", authenticate(deleted, password(deleted)));
+    }
+  }
+
+  /// The holder of a grant logs in with its token, and may write only below its name.
+  void grantWorks(String holder, String password) throws Exception {
+    String token = logIn(holder, password);
+    succeeded(send(token, "kv/put", "{\"key\":\"" + base64(holder + "/etcd") + "\"}"));
+    assertRefused("permission denied", send(token, "kv/put", keyOf("other")));
+  }
+
+  void disableAuthentication() throws Exception {
+    succeeded(send(logIn("root", password("root")), "auth/disable", "{}"));
+  }
+
+  /// Reads a key without logging in.
+  HttpResponse<String> read() throws Exception {
+    return send("", "kv/range", keyOf("any"));
+  }
+
+  private String logIn(String user, String password) throws Exception {
+    return succeeded(authenticate(user, password)).text("token");
+  }
+
+  private HttpResponse<String> authenticate(String user, String password) throws Exception {
+    String body = "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(user, password);
+    return send("", "auth/authenticate", body);
+  }
+
+  static void assertRefused(String reason, HttpResponse<String> response) {
+    assertNotEquals(200, response.statusCode(), response::body);
+    assertTrue(response.body().contains(reason), response::body);
+  }
+
   private JsonObject range(String name, String revision) throws Exception {
     return call("kv/range", "{'key':'%s','revision':'%s'}", key(name), revision);
   }
@@ -75,18 +148,34 @@ record RecordedEtcd(URI endpoint) {
   @SuppressWarnings("AnnotateFormatMethod") // The quotes are replaced first.
   private JsonObject call(String method, String request, Object... values)
       throws IOException, InterruptedException {
-    String body = request.replace('\'', '"').formatted(values);
-    try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      HttpResponse<String> response =
-          client.send(
-              HttpRequest.newBuilder(endpoint.resolve("/v3/" + method))
-                  .timeout(Calls.PATIENCE)
-                  .POST(HttpRequest.BodyPublishers.ofString(body))
-                  .build(),
-              HttpResponse.BodyHandlers.ofString());
-      assertEquals(200, response.statusCode(), () -> method + " " + body + ": " + response.body());
-      return JsonObject.parse(response.body());
+    return succeeded(send("", method, request.replace('\'', '"').formatted(values)));
+  }
+
+  /// @param token of a login, or empty
+  private HttpResponse<String> send(String token, String method, String body)
+      throws IOException, InterruptedException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(endpoint.resolve("/v3/" + method))
+            .version(HttpClient.Version.HTTP_1_1)
+            .timeout(PATIENCE)
+            .POST(HttpRequest.BodyPublishers.ofString(body));
+    if (!token.isEmpty()) {
+      request.header("Authorization", token);
     }
+    return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  static JsonObject succeeded(HttpResponse<String> response) throws IOException {
+    assertEquals(200, response.statusCode(), () -> response.uri() + ": " + response.body());
+    return JsonObject.parse(response.body());
+  }
+
+  private static String password(String user) {
+    return "password of " + user;
+  }
+
+  private static String keyOf(String name) {
+    return "{\"key\":\"" + key(name) + "\"}";
   }
 
   private static String key(String name) {

@@ -1,12 +1,16 @@
 package dev.dcore.checks.released;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
 import dev.dcore.cli.Dcore;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.etcd.EtcdDoor;
+import dev.dcore.io.identity.Authority;
 import dev.dcore.kernel.contracts.StoredFiles;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.JsonObject;
@@ -14,6 +18,8 @@ import dev.dcore.node.agent.Agent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +46,10 @@ final class Recording implements AutoCloseable {
 
   static JsonObject facts(String name) throws IOException {
     return JsonObject.parse(Files.readString(file(name + ".json")));
+  }
+
+  Path directory() {
+    return directory;
   }
 
   Calls calls() {
@@ -82,6 +92,9 @@ final class Recording implements AutoCloseable {
       if (!cluster.voters().isEmpty()) {
         builder.voters(cluster.voters().toArray(String[]::new));
       }
+      if (cluster.sharedKeys()) {
+        builder.coordinator(Coordinators.gossip()).sharedKeys(true);
+      }
       if (!cluster.applications().isEmpty()) {
         builder.application(new Shop());
       }
@@ -91,12 +104,41 @@ final class Recording implements AutoCloseable {
   }
 
   /// Restores a backup for one new agent, and starts it in this JVM.
-  Recording restore(String backup, String state) throws Exception {
+  Recording restore(String backup, String state, NodeBuilder builder) throws Exception {
     new Dcore(directory)
         .run("restore", file(backup).toString(), ".dcore/n1", "--state", state)
         .succeeded();
-    start("n1", Node.builder().application(new Shop()));
+    start("n1", builder);
     return awaitStore();
+  }
+
+  /// As [#restore], for the backup of an agent without a replicated store.
+  Recording restoreAlone(String backup, NodeBuilder builder) throws Exception {
+    Dcore dcore = new Dcore(directory);
+    dcore.run("identity", ".dcore/n1").succeeded();
+    dcore.run("restore", file(backup).toString(), "--data-dir=.dcore/n1").succeeded();
+    start("n1", builder);
+    return awaitStore();
+  }
+
+  /// Unpacks only the authority of a recording, which an operator saves beside the backups.
+  ///
+  /// @return a builder of nodes that get their certificates from it
+  NodeBuilder withAuthorityOf(String name) throws IOException {
+    Files.createDirectories(authority());
+    try (FileSystem zip = FileSystems.newFileSystem(file(name + ".zip"))) {
+      for (String file : List.of(Authority.CERTIFICATE, Authority.KEY, "secrets")) {
+        Files.copy(zip.getPath("credentials", file), authority().resolve(file));
+      }
+    }
+    return Node.builder()
+        .cluster(Authority.load(authority()).cluster())
+        .authorityDirectory(authority());
+  }
+
+  /// The directory of the cluster's authority.
+  Path authority() {
+    return data.resolve("credentials");
   }
 
   /// Starts an agent in this JVM.
@@ -108,7 +150,7 @@ final class Recording implements AutoCloseable {
 
   private Recording awaitStore() throws Exception {
     for (Agent agent : agents) {
-      agent.node().awaitUp(Calls.PATIENCE);
+      agent.node().awaitUp(PATIENCE);
     }
     Calls.await("the store answers", () -> calls().get("/v1/kv/list").containsKey("keys"));
     return this;
@@ -117,6 +159,12 @@ final class Recording implements AutoCloseable {
   /// Serves etcd's API of the first agent in this JVM.
   EtcdDoor serveEtcd() throws IOException {
     return EtcdDoor.insecure(
+        agents.getFirst().node(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  }
+
+  /// As [#serveEtcd], but only to clients with a certificate.
+  EtcdDoor serveEtcdWithTls() throws IOException {
+    return EtcdDoor.secure(
         agents.getFirst().node(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.checks.released;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.checks.released.Transcript.Api;
@@ -21,7 +22,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -138,7 +138,7 @@ class ReleasedAnswersIT {
       Api g2 = dcore.api("g2");
       g2.ask(202, "POST /v1/join?member=" + g1.facts().address());
       dcore.run("join --data-dir=g3 " + g1.facts().address());
-      second.node().cluster().awaitMembers(3, Duration.ofMinutes(1));
+      second.node().cluster().awaitMembers(3, PATIENCE);
       for (String key : List.of("a", "b")) {
         g1.ask("PUT /v1/kv?key=" + key + "1 1");
         g2.ask("PUT /v1/kv?key=" + key + "1 2");
@@ -181,7 +181,7 @@ class ReleasedAnswersIT {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (Agent agent =
         Agent.start(Node.builder().name("r1").expect(1), directory.resolve("r1"), anyPort)) {
-      Resources resources = agent.node().awaitUp(Duration.ofMinutes(1)).resources();
+      Resources resources = agent.node().awaitUp(PATIENCE).resources();
       resources.type(
           "room",
           new ResourceHandler() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.testbed.process.Child;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,15 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Programs that were compiled against the jars of a release run on today's jars without being
 /// compiled again. The short form is [ReleasedApiTest].
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-3")
-@Tag("all-only")
 @Needs("git")
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // It first builds the release.
 class ReleasedBinariesIT {
@@ -37,15 +35,16 @@ class ReleasedBinariesIT {
 
   @TempDir private Path directory;
 
+  /// The program of a release also uses the sources of the earlier ones.
   @ParameterizedTest
-  @CsvSource({"140ee2b6, old.Of02, 0.2", "56d26a76, old.Of03, 0.2 0.3"})
-  void aProgramRunsOnTheClassPathAndAsAModule(String commit, String main, String folders)
-      throws Exception {
+  @MethodSource("dev.dcore.checks.released.Release#versions")
+  void aProgramRunsOnTheClassPathAndAsAModule(String version) throws Exception {
+    String main = "old.Of" + version.replace(".", "");
     Path classes = directory.resolve("classes");
     Javac.compile(
-        Stream.of(folders.split(" ", -1)).map(SOURCES::resolve).toList(),
+        sourcesUpTo(version),
         classes,
-        List.of("--module-path", ModulePath.of(NODE, Release.built(commit).lib())));
+        List.of("--module-path", ModulePath.of(NODE, Release.of(version).lib())));
 
     String modules = classes + ":" + ModulePath.of(NODE, LIB);
     // As with Maven, the libraries of automatic modules are on the class path.
@@ -63,12 +62,18 @@ class ReleasedBinariesIT {
 
   /// It covers the members that the programs do not call, in all modules of the command.
   @ParameterizedTest
-  @ValueSource(strings = {"140ee2b6", "56d26a76"})
-  void everyPublicMemberLinks(String commit) throws Exception {
-    Linkage linkage = Linkage.of(Release.built(commit).lib());
+  @MethodSource("dev.dcore.checks.released.Release#versions")
+  void everyPublicMemberLinks(String version) throws Exception {
+    Linkage linkage = Linkage.of(Release.of(version).lib());
 
     assertEquals("", String.join("\n", linkage.failures()));
     assertTrue(linkage.linked() > 5_000, () -> "only " + linkage.linked() + " members were found");
+  }
+
+  private static List<Path> sourcesUpTo(String version) throws IOException {
+    try (Stream<Path> folders = Files.list(SOURCES)) {
+      return folders.filter(each -> each.compareTo(SOURCES.resolve(version)) <= 0).toList();
+    }
   }
 
   private String run(String... launch) throws Exception {

@@ -79,7 +79,9 @@ class ReleasedCommandsTest {
         .flatMap(arm -> Stream.of(arm.group(1).split(" \\| ")))
         .filter(word -> word.matches("[a-z]+"))
         .forEach(word -> promises.add("the launcher", "runs " + word));
-    try (Stream<Path> files = Files.walk(root.resolve("cli/src"))) {
+    try (Stream<Path> cli = Files.walk(root.resolve("cli/src"));
+        Stream<Path> scripts = Files.list(root.resolve("scripts"))) {
+      Stream<Path> files = Stream.concat(cli, scripts);
       StringBuilder sources = new StringBuilder(launcher);
       for (Path file : files.filter(each -> isSource(root.relativize(each))).toList()) {
         sources.append(Files.readString(file));
@@ -93,7 +95,7 @@ class ReleasedCommandsTest {
   }
 
   private static boolean isSource(Path file) {
-    return file.toString().matches("cli/src/(main/.*\\.java|build/.*\\.sh|dist/bin/dcore)");
+    return file.toString().matches("cli/src/(main/.*\\.java|dist/bin/dcore)|scripts/.*\\.sh");
   }
 
   private static List<String> breaks(CommandSpec before, CommandSpec after) {

@@ -1,16 +1,25 @@
 package dev.dcore.checks.released;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.Dcore;
 import dev.dcore.etcd.EtcdDoor;
+import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,21 +36,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedDataIT {
   @TempDir private Path directory;
 
+  private final List<Recording> running = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    running.forEach(Recording::close);
+  }
+
+  /// Resources get new owners only when the recorded leases have expired, ten seconds after the
+  /// start. So a release's clusters are opened one after another, and share that wait.
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "0.2/memory-stopped",
-        "0.2/memory-killed",
-        "0.2/rocksdb-stopped",
-        "0.3/memory-stopped",
-        "0.3/memory-killed",
-        "0.3/rocksdb-stopped",
-        "0.3/rocksdb-killed"
-      })
-  void aClusterKeepsEverything(String name) throws Exception {
-    try (Recording recording = new Recording(directory)) {
-      assertEverything(name, recording.unpack(name).start());
+  @CsvSource({
+    "0.2, memory-stopped memory-killed rocksdb-stopped",
+    "0.3, memory-stopped memory-killed rocksdb-stopped rocksdb-killed",
+    "0.4, memory-stopped memory-killed rocksdb-stopped rocksdb-killed"
+  })
+  void aClusterKeepsEverything(String version, String clusters) throws Exception {
+    Map<String, Recording> opened = new LinkedHashMap<>();
+    for (String cluster : clusters.split(" ", -1)) {
+      String name = version + "/" + cluster;
+      Recording recording = recording();
+      opened.put(name, recording);
+      assertAll(name, () -> assertData(name, recording.unpack(name).start()));
     }
+    opened.forEach((name, each) -> assertAll(name, () -> assertCoordinationAndJoin(name, each)));
   }
 
   /// As an operator does it. The agents run the application that the release compiled.
@@ -52,64 +70,129 @@ class ReleasedDataIT {
     try (Recording recording = new Recording(directory)) {
       recording.unpack(name);
       dcore.run("up", "--detach").succeeded();
-      assertEverything(name, recording);
+      assertData(name, recording);
+      assertCoordinationAndJoin(name, recording);
     } finally {
       dcore.run("down");
     }
   }
 
-  private static void assertEverything(String name, Recording recording) throws Exception {
-    JsonObject facts = Recording.facts(name);
-    RecordedContents contents = new RecordedContents(recording.calls(), facts);
+  private static void assertData(String name, Recording recording) throws Exception {
+    RecordedContents contents = RecordedContents.of(recording, name);
     contents.sameAnswers(/* fromBackup= */ false);
     contents.sameHistory();
     contents.storeWorks(/* fromBackup= */ false);
     contents.messagesArriveOnce();
-    contents.coordinationWorks(/* fromBackup= */ false);
-    contents.servicesBecomeHealthy();
-    contents.tokensKeepTheirRoles();
-    if (!name.startsWith("0.2/")) {
+    contents.tokensKeepTheirRoles("n3");
+    if (contents.since("0.3")) {
       contents.crdtsWork();
       try (EtcdDoor server = recording.serveEtcd()) {
         contents.etcdWorks(server.endpoint(), /* fromBackup= */ false);
       }
     }
+    if (contents.since("0.4")) {
+      assertRights(recording, contents, "n3");
+    }
+  }
+
+  private static void assertCoordinationAndJoin(String name, Recording recording) throws Exception {
+    RecordedContents contents = RecordedContents.of(recording, name);
+    contents.coordinationWorks(/* fromBackup= */ false);
+    contents.servicesBecomeHealthy();
 
     NodeBuilder joining = Node.builder().cluster(recording.cluster().cluster());
     joining.seeds(recording.cluster().nodes().getFirst().address());
-    recording.start("n4", joining.joinToken(facts.text("joinToken"))).awaitUp(Calls.PATIENCE);
+    recording.start("n4", joining.joinToken(contents.facts().text("joinToken"))).awaitUp(PATIENCE);
+    recording.close();
   }
 
-  /// A backup has the store at one moment, without the history of its keys.
-  @ParameterizedTest
-  @CsvSource({
-    "0.2/memory-stopped, rocksdb",
-    "0.2/rocksdb-stopped, memory",
-    "0.3/memory-stopped, rocksdb",
-    "0.3/rocksdb-stopped, memory"
-  })
-  void aBackupRestoresEverythingIntoTheOtherKindOfState(String name, String state)
+  private static void assertRights(Recording recording, RecordedContents contents, String agent)
       throws Exception {
+    contents.rights().tokensWork(agent);
+    try (EtcdDoor server = recording.serveEtcdWithTls()) {
+      RecordedRights.certificatesStayRevoked(
+          server.endpoint(), recording.authority(), recording.directory());
+    }
+  }
+
+  /// A backup has the store at one moment, without the history of its keys. From 0.4 on it also has
+  /// replicated data, grants and revocations. The restored agents share the wait for old leases.
+  @Test
+  void aBackupRestoresEverythingIntoTheOtherKindOfState() throws Exception {
+    Map<String, RecordedContents> restored = new LinkedHashMap<>();
+    for (String version : List.of("0.2", "0.3", "0.4")) {
+      for (String state : List.of("rocksdb", "memory")) {
+        String name = version + (state.equals("memory") ? "/rocksdb-stopped" : "/memory-stopped");
+        assertAll(name, () -> restored.put(name, assertRestored(name, state)));
+      }
+    }
+    restored.forEach(
+        (name, each) -> assertAll(name, () -> each.coordinationWorks(/* fromBackup= */ true)));
+  }
+
+  private RecordedContents assertRestored(String name, String state) throws Exception {
+    Recording recording = recording();
+    RecordedContents contents = RecordedContents.of(recording, name);
+    NodeBuilder agent = contents.since("0.4") ? recording.withAuthorityOf(name) : Node.builder();
+    recording.restore(name + ".dcb", state, agent.application(new Shop()));
+    contents.sameAnswers(/* fromBackup= */ true);
+    contents.storeWorks(/* fromBackup= */ true);
+    if (contents.since("0.3")) {
+      try (EtcdDoor server = recording.serveEtcd()) {
+        contents.etcdWorks(server.endpoint(), /* fromBackup= */ true);
+      }
+    }
+    if (contents.since("0.4")) {
+      contents.crdtsWork();
+      contents.tokensKeepTheirRoles("n1");
+      assertRights(recording, contents, "n1");
+    }
+    return contents;
+  }
+
+  /// In a directory of its own; its agents run until the test ends.
+  private Recording recording() throws IOException {
+    running.add(new Recording(Files.createTempDirectory(directory, "recording")));
+    return running.getLast();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "0.4/shared")
+  void agentsThatShareKeysByGossipKeepEverything(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
-      recording.restore(name + ".dcb", state);
-      RecordedContents contents = new RecordedContents(recording.calls(), Recording.facts(name));
-      contents.sameAnswers(/* fromBackup= */ true);
-      contents.storeWorks(/* fromBackup= */ true);
-      contents.coordinationWorks(/* fromBackup= */ true);
-      if (!name.startsWith("0.2/")) {
-        try (EtcdDoor server = recording.serveEtcd()) {
-          contents.etcdWorks(server.endpoint(), /* fromBackup= */ true);
-        }
+      assertShared(RecordedContents.of(recording.unpack(name).start(), name), "n2");
+      for (String age : RecordedContents.AGES) {
+        new RecordedSharedKeys(recording.calls(), age).leaseWorks();
       }
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = "0.4/shared")
+  void aBackupRestoresWhatAgentsSharedByGossip(String name) throws Exception {
+    try (Recording recording = new Recording(directory)) {
+      NodeBuilder agent = recording.withAuthorityOf(name);
+      agent.coordinator(Coordinators.gossip()).sharedKeys(true);
+      recording.restoreAlone(name + ".dcb", agent);
+      assertShared(RecordedContents.of(recording, name), "n1");
+    }
+  }
+
+  /// @param last the agent that must see what `n1` writes
+  private static void assertShared(RecordedContents contents, String last) throws Exception {
+    contents.sameSharedAnswers();
+    for (String age : RecordedContents.AGES) {
+      new RecordedSharedKeys(contents.calls(), age).work(last);
+    }
+    contents.rights().tokensWork(last);
+  }
+
   /// The backup replaces what the first round has changed.
   @ParameterizedTest
-  @ValueSource(strings = {"0.2/own", "0.3/own"})
+  @ValueSource(strings = {"0.2/own", "0.3/own", "0.4/own"})
   void anAgentsOwnStoreAndItsBackupKeepEverything(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
-      RecordedContents contents = new RecordedContents(recording.calls(), Recording.facts(name));
+      RecordedContents contents = RecordedContents.of(recording, name);
       recording.unpack(name).start();
       contents.sameAnswers(/* fromBackup= */ false);
       contents.sameHistory();

@@ -1,5 +1,6 @@
 package dev.dcore.checks.released;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.Dcore;
@@ -20,13 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Agents are replaced one by one with this build, by the steps in `docs/deploy.md`, while clients
 /// use them. No call fails, and nothing is lost.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-3")
 class RollingUpgradeIT {
   /// The manual's wait between `drain` and `leave`.
   private static final Duration DRAINING = Duration.ofSeconds(5);
@@ -62,12 +62,11 @@ class RollingUpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.2, 140ee2b6", "0.3, 56d26a76"})
-  @Tag("all-only")
+  @MethodSource("dev.dcore.checks.released.Release#versions")
   @Needs("git")
   @Timeout(value = 15, unit = TimeUnit.MINUTES) // It first builds the release.
-  void agentsOfAReleaseAreReplaced(String version, String commit) throws Exception {
-    Release release = Release.built(commit);
+  void agentsOfAReleaseAreReplaced(String version) throws Exception {
+    Release release = Release.of(version);
     release.run(directory, "up", "--detach");
     assertEquals(List.of("n1", "n2", "n3"), agentsOf(release));
     if (version.equals("0.2")) {
@@ -99,7 +98,7 @@ class RollingUpgradeIT {
                 .seeds(cluster.nodes().stream().map(RecordedNode::address).toArray(String[]::new))
                 .clientOf(cluster.voters().toArray(String[]::new))
                 .start()
-                .awaitUp(Calls.PATIENCE);
+                .awaitUp(PATIENCE);
         UpgradeLoad load = new UpgradeLoad(data, member.queue("jobs", Integer.class), PAUSE)) {
       load.start();
       if (withCrdts) {

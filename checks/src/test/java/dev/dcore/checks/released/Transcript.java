@@ -1,5 +1,6 @@
 package dev.dcore.checks.released;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -32,9 +33,6 @@ import picocli.CommandLine;
 final class Transcript implements AutoCloseable {
   /// For a command whose exit code is a verdict on what it has found.
   static final int ANY_EXIT = -1;
-
-  /// Many elections and suspicions long.
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final Duration POLL = Duration.ofMillis(200);
 

@@ -1,6 +1,6 @@
 package dev.dcore.checks.released;
 
-import static dev.dcore.checks.released.Calls.PATIENCE;
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
