@@ -66,6 +66,9 @@ public final class Of04 {
     try (Node node = builder.start().awaitUp(LONG)) {
       node.keyValues().put("colour", "red");
       equal(Optional.of("red"), node.keyValues().get("colour"));
+      Setting<String> mode = node.configuration().setting("mode", String.class, "slow");
+      mode.set("fast");
+      eventually(() -> mode.known() && mode.get().equals("fast"));
     }
   }
 }
