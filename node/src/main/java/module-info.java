@@ -87,6 +87,12 @@ module dev.dcore.node {
   exports dev.dcore.node.tracing to
       dev.dcore.cli;
 
+  // RecordCodec reads their records by reflection.
+  opens dev.dcore.node.configuration to
+      dev.dcore.kernel;
+  opens dev.dcore.node.gossip to
+      dev.dcore.kernel;
+
   uses dev.dcore.io.coordinators.KvConnector;
   uses dev.dcore.node.base.Implementation;
 

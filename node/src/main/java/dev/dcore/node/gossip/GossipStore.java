@@ -294,7 +294,15 @@ public final class GossipStore implements KvStore {
       expiredNanos = scheduler.nanoTime();
       expireLeases();
     }
-    write(takeBatch());
+    List<Queued> batch = takeBatch();
+    try {
+      write(batch);
+    } catch (RuntimeException | Error e) {
+      // The batch has left the queue, so nothing else would end its callers' waits.
+      var why = new KvStoreFailed(ErrorCode.INDETERMINATE, "the write failed: " + e);
+      scheduler.execute(() -> batch.forEach(each -> each.answer.completeExceptionally(why)));
+      throw e;
+    }
     view.publish();
   }
 
