@@ -14,51 +14,50 @@ import dev.dcore.node.crdt.CrdtApi;
 import dev.dcore.node.crdt.CrdtApi.Level;
 import dev.dcore.node.crdt.CrdtApi.Target;
 import dev.dcore.node.endpoints.Caller;
+import dev.dcore.sim.program.InSimulator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `dcore crdt` and its routes, on agents that share no store.
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ExtendWith(InSimulator.class)
 class CrdtCommandsTest {
   private static final Level ONE = new Level("one", Duration.ofSeconds(5));
 
   /// Waits for the other agent, with a timeout that a passing test never reaches.
   private static final String ALL = " --consistency=all --timeout=50s";
 
-  @TempDir private static Path directory;
-  private static Dcore dcore;
-  private static LocalAgents agents;
+  @TempDir private Path directory;
+  private Dcore dcore;
+  private LocalAgents agents;
 
   record Cart(List<String> items) {}
 
-  @BeforeAll
-  static void start() throws Exception {
+  @BeforeEach
+  void start() throws Exception {
     dcore = new Dcore(directory);
     agents = LocalAgents.up(dcore, 2, "gossip");
     assertEquals("no update has reached n1 yet\n", out("status --agent=n1"));
     assertEquals("no objects on n1\n", out("list --agent=n1"));
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     agents.close();
   }
 
-  private static Dcore.Ended run(String line) throws Exception {
+  private Dcore.Ended run(String line) throws Exception {
     return dcore.run(("crdt " + line).split(" "));
   }
 
-  private static String out(String line) throws Exception {
+  private String out(String line) throws Exception {
     return run(line).succeeded().out();
   }
 
@@ -149,8 +148,8 @@ class CrdtCommandsTest {
     refuses(Kind.MULTI_MAP, "k", Bytes.utf8("AAAA"), "`context` of an earlier read");
   }
 
-  private static void refuses(
-      Kind type, @Nullable String key, byte @Nullable [] replaces, String said) throws Exception {
+  private void refuses(Kind type, @Nullable String key, byte @Nullable [] replaces, String said)
+      throws Exception {
     Caller agent = Caller.of(dcore.client("n1"));
     var put = new CrdtApi.Put(new Target("refused", type), key, replaces, null, ONE, new byte[1]);
     var refused = assertThrows(AdminClient.Refused.class, () -> agent.call(CrdtApi.PUT, put));
@@ -159,10 +158,9 @@ class CrdtCommandsTest {
   }
 
   @Test
-  @Order(Order.DEFAULT + 1)
   void forgettingAMemberSaysThatQuorumsStillCountTheLeastNumber() throws Exception {
     var _ = out("add last" + ALL);
-    Dcore.await("n2 enrols", Duration.ofMinutes(1), () -> out("status --agent=n1").contains("n2 "));
+    Dcore.await("n2 enrols", PATIENCE, () -> out("status --agent=n1").contains("n2 "));
     run("forget n2 --agent=n1").is(1, "still running");
     agents.node("n2").close();
     Dcore.await(

@@ -12,6 +12,7 @@ import dev.dcore.node.Catalogue;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Setting;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.sim.program.InSimulator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +21,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands for two agents that only gossip, so that each has its own store.
+@Tag("slow")
+@ExtendWith(InSimulator.class)
 class OwnStoresTest {
   @TempDir private Path directory;
   private Dcore dcore;

@@ -11,39 +11,45 @@ import dev.dcore.node.Setting;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.sim.program.InSimulator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands about the store that three agents keep together.
+@Tag("slow")
+@ExtendWith(InSimulator.class)
 class ReplicatedCommandsTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
-  @TempDir private static Path directory;
-  private static Dcore dcore;
-  private static LocalAgents agents;
+  @TempDir private Path directory;
+  @TempDir private Path elsewhere;
+  private Dcore dcore;
+  private LocalAgents agents;
 
-  @BeforeAll
-  static void start() throws Exception {
+  @BeforeEach
+  void start() throws Exception {
     dcore = new Dcore(directory);
     agents = LocalAgents.up(dcore, 3, "raft");
     var _ = dcore.leader();
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     agents.close();
   }
 
   @Test
-  void aCommandAvoidsAnAgentThatIsLeaving(@TempDir Path elsewhere) throws Exception {
+  void aCommandAvoidsAnAgentThatIsLeaving() throws Exception {
     Dcore own = new Dcore(elsewhere);
     try (LocalAgents two = LocalAgents.up(own, 2, "raft")) {
       var _ = own.leader();

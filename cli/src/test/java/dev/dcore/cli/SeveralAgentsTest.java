@@ -15,6 +15,7 @@ import dev.dcore.node.admin.Routes;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.monitoring.Health;
 import dev.dcore.node.store.StoreApi;
+import dev.dcore.sim.program.InSimulator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,25 +24,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands with nothing but addresses and a token. The agents a and b share a store, but a fails
 /// every put, get, backup and stream of events, and lacks a route that 0.4 added. The agent c has a
 /// store of its own.
+@Tag("slow")
+@ExtendWith(InSimulator.class)
 final class SeveralAgentsTest {
-  private static final List<Agent> AGENTS = new ArrayList<>();
+  private final List<Agent> agents = new ArrayList<>();
 
-  @TempDir private static Path directory;
-  private static String a;
-  private static String b;
-  private static String c;
-  private static String gone;
+  @TempDir private Path directory;
+  private String a;
+  private String b;
+  private String c;
+  private String gone;
 
-  @BeforeAll
-  static void start() throws Exception {
+  @BeforeEach
+  void start() throws Exception {
     Files.writeString(directory.resolve("token"), "shared\n");
     a = start("a", Node.builder().expect(1), SeveralAgentsTest::breakRoutes);
     Dcore.await("a is ready", PATIENCE, () -> Health.ready(node(0)).ok());
@@ -51,13 +56,13 @@ final class SeveralAgentsTest {
     Dcore.await("b is ready", PATIENCE, () -> Health.ready(node(1)).ok());
   }
 
-  private static String start(String name, NodeBuilder builder, Routes.Subject... routes)
+  private String start(String name, NodeBuilder builder, Routes.Subject... routes)
       throws Exception {
     Path home = Files.createDirectory(directory.resolve(name));
     Files.copy(directory.resolve("token"), home.resolve(AdminServer.TOKEN_FILE));
-    AGENTS.add(
+    agents.add(
         Agent.start(builder.name(name), home, NodeBuilder.listenAddress("127.0.0.1:0"), routes));
-    return AGENTS.getLast().facts().admin();
+    return agents.getLast().facts().admin();
   }
 
   private static void breakRoutes(Node node, Routes routes) {
@@ -95,10 +100,10 @@ final class SeveralAgentsTest {
         });
   }
 
-  @AfterAll
-  static void stop() {
-    AGENTS.forEach(agent -> agent.node().halt());
-    AGENTS.forEach(Agent::close);
+  @AfterEach
+  void stop() {
+    agents.forEach(agent -> agent.node().halt());
+    agents.forEach(Agent::close);
   }
 
   @Test
@@ -212,11 +217,11 @@ final class SeveralAgentsTest {
     assertTrue(ended.out().contains("the agent " + gone + " does not answer"), ended::out);
   }
 
-  private static Node node(int index) {
-    return AGENTS.get(index).node();
+  private Node node(int index) {
+    return agents.get(index).node();
   }
 
-  private static Dcore.Ended at(String agents, String... command) throws Exception {
+  private Dcore.Ended at(String agents, String... command) throws Exception {
     Stream<String> options = Stream.of("--agent", agents, "--token-file", "token");
     return new Dcore(directory)
         .run(Stream.concat(Stream.of(command), options).toArray(String[]::new));

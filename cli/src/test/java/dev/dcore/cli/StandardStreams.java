@@ -79,13 +79,34 @@ public final class StandardStreams implements AutoCloseable {
     }
   }
 
-  /// Every `print` of a [PrintStream] ends in one of its two `write` methods.
+  /// Every `print` of a [PrintStream] ends in one of its two `write` methods. Text is routed before
+  /// that, because the simulator captures whatever `System.out` itself encodes.
   private static final class RoutedOutput extends PrintStream {
     private final Route<PrintStream> route;
 
     RoutedOutput(Route<PrintStream> route) {
       super(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
       this.route = route;
+    }
+
+    @Override
+    public void print(String text) {
+      route.stream().print(text);
+    }
+
+    @Override
+    public void println(String line) {
+      route.stream().println(line);
+    }
+
+    @Override
+    public void println(Object line) {
+      route.stream().println(line);
+    }
+
+    @Override
+    public void println() {
+      route.stream().println();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.dcore.cli.agents;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.process.Processes;
 import java.nio.file.Path;
@@ -19,7 +20,12 @@ public record AgentProcess(long pid, Instant startedAt) {
 
   /// @param home the agent's own directory, here and below
   public boolean runsIn(Path home) {
-    return handle(home).isPresent();
+    return isSimulated() || handle(home).isPresent();
+  }
+
+  /// In the simulator an agent has the pid 0, and only its facts show that it runs.
+  private boolean isSimulated() {
+    return pid == 0 && Platform.current().process().isEmpty();
   }
 
   /// Sends SIGTERM, which asks it to leave and end. On Windows this kills it.

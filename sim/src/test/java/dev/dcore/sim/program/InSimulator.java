@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Its `@BeforeEach` and `@AfterEach` methods, which take no parameters, are part of the same run.
 /// A field with `@TempDir` gets a simulated directory.
-final class InSimulator implements InvocationInterceptor {
+public final class InSimulator implements InvocationInterceptor {
   @Override
   public void interceptBeforeEachMethod(
       Invocation<Void> before, ReflectiveInvocationContext<Method> call, ExtensionContext context) {
