@@ -6,6 +6,7 @@ import dev.dcore.cli.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -13,8 +14,9 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// Keeps two golden files equal to the commands: the help that the launcher prints without a build,
 /// and the manual's list of commands. It is in this module because only here is `bench` a command.
+@Tag("static")
 class CommandsPageTest {
-  private static final Path HELP = Path.of("../cli/src/build/help.md");
+  private static final Path HELP = Path.of("../scripts/help.md");
   private static final Path MANUAL = Path.of("../docs/cli.md");
   private static final int WIDTH = 80;
   private static final String REWRITE =

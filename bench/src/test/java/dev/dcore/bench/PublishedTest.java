@@ -6,9 +6,11 @@ import dev.dcore.bench.figures.Row;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One part of `dcore bench all` cannot stop the others.
+@Tag("real-time")
 class PublishedTest {
   @Test
   void aPartThatThrowsGivesARowWithItsError() throws InterruptedException {

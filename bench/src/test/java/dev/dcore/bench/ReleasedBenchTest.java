@@ -10,9 +10,11 @@ import dev.dcore.cli.released.JsonFields;
 import dev.dcore.kernel.released.Promises;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Scripts written for a release find the options of `dcore bench` and the fields of its rows.
+@Tag("static")
 class ReleasedBenchTest {
   private static final String FILE = "bench.txt";
 

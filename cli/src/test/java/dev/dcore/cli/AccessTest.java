@@ -48,10 +48,12 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tokens that are granted at one agent of a protected cluster, and used at another over HTTPS.
+@Tag("real-time")
 class AccessTest {
 
   @TempDir private static Path directory;

@@ -20,9 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What goes wrong between processes at an agent's start is one sentence and an exit code.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-7")
 class AgentErrorsIT {
 
   @TempDir private Path directory;

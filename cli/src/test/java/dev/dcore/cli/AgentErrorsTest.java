@@ -9,12 +9,12 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /// A wrong option or a port in use ends an agent with one sentence and an exit code.
-@Isolated("the command replaces this JVM's logging")
+@Tag("real-time")
 class AgentErrorsTest {
   @TempDir private Path directory;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The streams and signals of an agent's process, as a container has them.
-@Tag("slow")
+@Tag("real-time")
 class AgentLogIT {
   private static final String OPTIONS = "name = a\ndata-dir = a\nlog-format = json\n";
 

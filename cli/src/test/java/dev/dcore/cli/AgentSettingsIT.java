@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Options from a file and from variables, as far as processes have them.
-@Tag("slow")
+@Tag("real-time")
 class AgentSettingsIT {
 
   @TempDir private Path directory;

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `dcore aggregate` and its routes, on agents that share no store.
+@Tag("real-time")
 class AggregateCommandTest {
   @TempDir private static Path directory;
   private static Dcore dcore;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rules of `dcore metrics --rules`, as Prometheus reads them.
-@Tag("slow")
+@Tag("real-time")
 class AlertRulesIT {
   @Test
   void promtoolAcceptsTheRules(@TempDir Path directory) throws Exception {

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A real Prometheus with the rules of `dcore metrics --rules` watches real agents under faults:
 /// five of a cluster, and one whose seed never answers. The rules are not changed and some wait for
 /// a minute, so faults overlap. The short form is [AlertRulesIT].
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
 @Needs("prometheus")

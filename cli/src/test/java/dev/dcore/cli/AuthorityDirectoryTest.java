@@ -54,10 +54,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Agents in this JVM that issue their own certificates.
+@Tag("real-time")
 class AuthorityDirectoryTest {
 
   @TempDir private Path directory;

@@ -37,10 +37,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backups of an agent with certificates, which has granted tokens and revoked a name.
+@Tag("real-time")
 class BackupCommandTest {
   @TempDir private static Path directory;
   private static Path issuer;

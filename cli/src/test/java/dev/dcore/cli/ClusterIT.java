@@ -48,10 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// start. Each test leaves all agents running, and the last stops them.
 ///
 /// `-Ddcore.seed=7` replays the damage and the random faults of a run.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-4")
-@Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {

@@ -33,10 +33,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands about locks, elections and the coordinator's data, at one agent that votes alone.
+@Tag("real-time")
 class CoordinationCommandsTest {
   @TempDir private static Path directory;
   private static Path home = Path.of("");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `status`, `doctor` and readiness say of an agent whose etcd is not well.
-@Tag("slow")
+@Tag("real-time")
 @Needs("etcd")
 class CoordinatorTroubleIT {
 

@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `dcore up` with other coordinators than Raft, and `dcore lock` on them.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-6")
 class CoordinatorsIT {
 
   @TempDir private Path directory;

@@ -40,10 +40,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Agents in this JVM whose certificates are renewed, revoked and replaced.
+@Tag("real-time")
 class CredentialsLifeTest {
   private static final SwimConfig FAST = SwimConfig.DEFAULT.faster(10);
 

@@ -27,10 +27,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The report of a protected agent that has written every secret into its log.
+@Tag("real-time")
 class DumpCommandTest {
   private static final String VALUE = "hunter2-of-the-store";
 

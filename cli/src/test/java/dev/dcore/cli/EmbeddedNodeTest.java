@@ -4,9 +4,11 @@ import static dev.dcore.cli.CommandLineTest.run;
 
 import dev.dcore.node.Node;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-time")
 class EmbeddedNodeTest {
   @Test
   void aNodeInAProgramIsNotTakenForAnAgentThatStarts(@TempDir Path home) throws Exception {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Agents that are told how many to expect found a store together. No ids are typed.
-@Tag("slow")
+@Tag("real-time")
 class FoundingIT {
   @TempDir private Path directory;
   private final List<Agent> agents = new ArrayList<>();

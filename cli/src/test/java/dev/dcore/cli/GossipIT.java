@@ -16,9 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Real agents of `up --coordinator gossip --shared-keys`. The simulator's `GossipTest` has the
 /// same behaviour in every `check`.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-6")
 class GossipIT {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// An agent that uses no feature does not load one. Each class costs about 7 KiB of resident
 /// memory, and the start-up cache holds all that its training loaded.
-@Tag("slow")
+@Tag("real-time")
 class IdleAgentIT {
   /// Without the cache, which would load its classes whether or not the agent uses them.
   private static final String FLAGS =

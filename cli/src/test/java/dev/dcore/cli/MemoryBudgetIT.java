@@ -28,9 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// An agent refuses what exceeds its `--memory`, and exits if it runs out of memory nevertheless.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-4")
 @EnabledOnOs(OS.LINUX)
 class MemoryBudgetIT {
   private static final int LARGE_BYTES = 512 << 10;

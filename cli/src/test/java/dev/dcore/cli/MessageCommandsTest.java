@@ -18,10 +18,12 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that send messages, at one agent that is their receiver too.
+@Tag("real-time")
 class MessageCommandsTest {
   @TempDir private static Path directory;
   private static Agent agent;

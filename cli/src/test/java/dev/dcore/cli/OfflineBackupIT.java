@@ -1,21 +1,20 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeStore;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The command runs as a process, so that its heap can be small.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-7")
 class OfflineBackupIT {
   private static final int KEYS = 200;
   private static final int VALUE_BYTES = 500_000;
@@ -24,7 +23,7 @@ class OfflineBackupIT {
   void aStoreThatIsLargerThanTheHeapIsBackedUp(@TempDir Path directory) throws Exception {
     Path home = directory.resolve("n1");
     try (Node node = Node.builder().name("n1").dataDirectory(home).voters().start()) {
-      Group group = node.awaitUp(Duration.ofMinutes(1)).group().orElseThrow();
+      Group group = node.awaitUp(PATIENCE).group().orElseThrow();
       for (int key = 0; key < KEYS; key++) {
         var _ = node.keyValues().bytes().put(new byte[] {(byte) key}, new byte[VALUE_BYTES]).join();
       }

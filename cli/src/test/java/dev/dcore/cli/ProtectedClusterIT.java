@@ -29,10 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Keys and certificates of real agents that share one cluster. It begins without any, and is
 /// protected while it runs.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-7")
-@Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProtectedClusterIT {

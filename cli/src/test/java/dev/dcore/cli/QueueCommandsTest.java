@@ -1,5 +1,6 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands about queues, at one agent with a store of its own.
+@Tag("real-time")
 class QueueCommandsTest {
   @TempDir private static Path directory;
   private static Agent agent;
@@ -164,7 +166,7 @@ class QueueCommandsTest {
 
   @Test
   void aWaitEndsWhenItsClientLeaves() throws Exception {
-    AdminClient client = AdminClient.of(agent.facts(), directory).within(Duration.ofMinutes(1));
+    AdminClient client = AdminClient.of(agent.facts(), directory).within(PATIENCE);
     CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
     // The agent closes the connection. After a wait to its end it would answer.
@@ -221,7 +223,7 @@ class QueueCommandsTest {
                 "-c",
                 script,
                 said.toString());
-        Dcore.await("the job runs", Duration.ofMinutes(1), () -> Files.size(said) > 0);
+        Dcore.await("the job runs", PATIENCE, () -> Files.size(said) > 0);
       }
       Dcore.await(
           "the command ends",

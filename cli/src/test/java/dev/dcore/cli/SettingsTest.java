@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Options of `dcore agent` from a file and from variables. The name `a b` is refused by the agent
 /// itself: an error that quotes it shows that the option arrived, and from where.
+@Tag("real-time")
 class SettingsTest {
   private static final String REFUSED = ": a member's name must have ";
 

@@ -17,10 +17,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `dcore sim check`: what it prints, and its exit codes.
+@Tag("slow")
 final class SimCheckTest {
   private static final String SOURCE =
       """

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// `--guided` and `--forks`. The files are combination locks that one seed in 262,144 opens, and
 /// only their branches tell how far a run has come.
+@Tag("slow")
 final class SimGuidedTest {
   @TempDir private Path directory;
 

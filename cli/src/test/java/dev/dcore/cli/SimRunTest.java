@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `dcore sim new` and `dcore sim run`: a protocol in one file.
+@Tag("slow")
 final class SimRunTest {
   @TempDir private Path directory;
   private Path file;

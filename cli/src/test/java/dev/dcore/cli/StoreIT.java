@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The store of a real agent that shares it with no other.
-@Tag("slow")
+@Tag("real-time")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StoreIT {
   @TempDir private static Path directory;

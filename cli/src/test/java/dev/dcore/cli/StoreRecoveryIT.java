@@ -19,10 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The store that three agents keep together, while data directories are lost, and agents are added
 /// and dropped. The agents are real processes wherever `up` has something to decide.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-7")
-@Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StoreRecoveryIT {

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands about topics that keep their messages, at one agent with a store of its own.
+@Tag("real-time")
 class TopicCommandsTest {
   @TempDir private static Path directory;
   private static Agent agent;

@@ -13,11 +13,13 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.store.StoreFeature;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /// A program that forgets to share its store is warned. This module has a logging backend.
+@Tag("real-time")
 class UnsharedKeysTest {
   @TempDir private Path directory;
 

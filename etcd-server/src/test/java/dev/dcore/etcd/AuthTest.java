@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Root works at one member, and the users at another.
+@Tag("real-time")
 class AuthTest {
   private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
   private static final String NO_USER = "INVALID_ARGUMENT etcdserver: user name is empty";

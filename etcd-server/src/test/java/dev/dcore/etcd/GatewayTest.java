@@ -15,9 +15,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Keys and values are in Base64: `YQ==` is `a`, `Yg==` is `b`, and so on.
+@Tag("real-time")
 @EtcdCluster
 class GatewayTest {
   private final URI endpoint;

@@ -31,10 +31,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rights of `dcore access grant` on the etcd port, while etcd's authentication is disabled.
+@Tag("real-time")
 class GrantsTest {
   private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
 

@@ -11,9 +11,11 @@ import dev.dcore.node.LocalCluster;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A cluster and its etcd ports on the JDK's sockets, which macOS and Windows have.
+@Tag("real-time")
 class NioTest {
   @Test
   void aWriteAtOneNodeReachesAWatcherAtAnother() throws Exception {

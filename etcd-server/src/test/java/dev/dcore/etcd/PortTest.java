@@ -27,10 +27,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The server's limits, and what it does without a leader.
+@Tag("real-time")
 @DcoreCluster(nodes = 3)
 class PortTest {
   private static final InetSocketAddress ANY_PORT =

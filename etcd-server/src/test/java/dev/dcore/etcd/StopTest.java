@@ -18,9 +18,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What clients see when a member shuts down gracefully.
+@Tag("real-time")
 @EtcdCluster(members = 3)
 class StopTest {
   private static final String GO_AWAY = "\0\0\10\7\0\0\0\0\0";

@@ -21,11 +21,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes of one cluster coordinate by each coordinator that needs no other servers.
+@Tag("real-time")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CoordinatorsTest {
   private LocalCluster cluster;

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A directory holds a store of the node's own or a replica, and stays what it is.
+@Tag("real-time")
 class DataDirectoryTest {
   private static final byte[] KEY = "key".getBytes(StandardCharsets.UTF_8);
 

@@ -20,10 +20,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the [DcoreContract] against members and against clients of one cluster of three agents.
+@Tag("real-time")
 class DcoreTest {
   private static final List<Agent> AGENTS = new ArrayList<>();
   private static final List<DcoreClient> CLIENTS = new ArrayList<>();

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.queue.QueueAnswer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The queues of a node that is alone. [DcoreContract] has the rest.
+@Tag("real-time")
 class JobQueueTest {
   @Test
   void nodeAloneKeepsQueuesInItsOwnStore(@TempDir Path directory) throws Exception {

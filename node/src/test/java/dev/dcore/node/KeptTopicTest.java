@@ -22,10 +22,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Durable topics across restarts and restores of one node. [DcoreContract] has the rest.
+@Tag("real-time")
 class KeptTopicTest {
   private static <T> T next(BlockingQueue<T> seen) throws InterruptedException {
     T next = seen.poll(30, TimeUnit.SECONDS);

@@ -22,10 +22,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What takes several commands, on a group of one node.
+@Tag("real-time")
 class KeyValuesTest {
   private static final int KEYS = 2 * KvMutation.PART_KEYS + 100;
   private static final int STEPS = 100;

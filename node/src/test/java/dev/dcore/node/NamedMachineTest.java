@@ -27,10 +27,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// State machines of a user's own beside keys and values.
+@Tag("real-time")
 class NamedMachineTest {
   private static final byte[] ALL = {};
 

@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A reliable transfer between processes of which one after the other is killed.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-2")
 class ReliableKillsTest {
   /// Before both are killed in the end.
   private static final int KILLS = Soak.size("dcore.kills", 2, 100);

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A service of a user's own on real nodes.
+@Tag("real-time")
 class ServiceTest {
   @TempDir private Path directory;
 

@@ -17,11 +17,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Bugs in users' code that would fail a simulated run. The simulator's `UserCodeTest` has the
 /// rest.
+@Tag("real-time")
 class UserCodeTest {
   @TempDir private Path directory;
 

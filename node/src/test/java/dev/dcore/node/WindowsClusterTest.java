@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster's whole life under Windows's rules for files. On Windows it uses the real ones.
-@Tag("slow")
+@Tag("real-time")
 final class WindowsClusterTest {
   private final WindowsLike windows = new WindowsLike();
   private final List<Node> running = new ArrayList<>();

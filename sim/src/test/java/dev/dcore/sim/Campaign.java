@@ -16,7 +16,7 @@ import java.util.function.LongFunction;
 /// Runs many seeds and adds up what happened in them: a fault that never happens tests nothing.
 ///
 /// All seeds must pass, but only the fixed ones count towards the totals, so that the totals do not
-/// depend on the commit. The totals are always checked, except in the replay of a single seed.
+/// depend on the day. The totals are always checked, except in the replay of a single seed.
 public final class Campaign {
   private final boolean replays = Long.getLong(ParallelSeeds.SEED_PROPERTY) != null;
   private final Map<String, Integer> happened = new TreeMap<>();
@@ -46,9 +46,7 @@ public final class Campaign {
 
   /// The command that runs one seed of a test again, up to the seed.
   public static String replayOf(Class<?> test) {
-    return "./dcore test -pl sim -Dtest="
-        + test.getSimpleName()
-        + " -Ddcore.test.excludedTags= -Ddcore.seed=";
+    return "./dcore test -pl sim -Dtest=" + test.getSimpleName() + " -Ddcore.seed=";
   }
 
   /// Asserts that each kind of fault happened, and that each buggify point fired.

@@ -10,9 +10,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The store of a program that is no member, as `dcore lock` is: through an agent's admin API.
+@Tag("real-time")
 class ClientStoreTest extends LinearizableStoreContract {
   @TempDir private static Path directory;
   private static Agent agent;

@@ -8,8 +8,10 @@ import dev.dcore.node.LocalCluster;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /// The store of three nodes; each connection is another node.
+@Tag("real-time")
 class RaftStoreTest extends LinearizableStoreContract implements RegistryContract {
   private static final AtomicInteger connections = new AtomicInteger();
   private static LocalCluster cluster;

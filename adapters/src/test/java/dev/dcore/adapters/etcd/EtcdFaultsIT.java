@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
+@Tag("real-time")
 @Needs("etcd")
-@Tag("turn-6")
 class EtcdFaultsIT extends FaultsContract {
   private static final int ANSWER_MILLIS = 2_000;
 

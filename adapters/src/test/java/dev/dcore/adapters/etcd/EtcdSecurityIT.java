@@ -42,9 +42,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server that wants a certificate and a password of its clients.
+@Tag("real-time")
 @Needs("etcd")
 @Tag("soak")
-@Tag("turn-7")
 class EtcdSecurityIT {
   private static final KvOp.Put PUT = new KvOp.Put(new byte[] {1}, new byte[] {2});
 

@@ -6,12 +6,10 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.testing.Needs;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 
-@Order(1)
+@Tag("real-time")
 @Needs("zookeeper")
-@Tag("turn-2")
 class ZooKeeperFaultsIT extends FaultsContract {
   private List<ZooKeeperProcess> servers;
 

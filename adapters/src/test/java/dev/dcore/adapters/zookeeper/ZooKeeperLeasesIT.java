@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Leases as nodes: their races, what they leave behind, and the writes of release 0.2 beside them.
+@Tag("real-time")
 @Needs("zookeeper")
 @ExtendWith(SharedServers.Resolver.class)
 class ZooKeeperLeasesIT {

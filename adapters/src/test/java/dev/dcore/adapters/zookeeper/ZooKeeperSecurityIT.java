@@ -45,9 +45,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server that wants a certificate of its clients, and keys that have an owner.
+@Tag("real-time")
 @Needs("zookeeper")
 @Tag("soak")
-@Tag("turn-7")
 class ZooKeeperSecurityIT {
   private static Path own;
   private static Path strange;

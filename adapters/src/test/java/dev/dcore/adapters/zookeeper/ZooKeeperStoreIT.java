@@ -8,11 +8,11 @@ import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Coordinator;
 import dev.dcore.node.Coordinators;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The contract of stores, on servers of the installed package.
-@Order(1)
+@Tag("real-time")
 @Needs("zookeeper")
 @ExtendWith(SharedServers.Resolver.class)
 class ZooKeeperStoreIT extends LinearizableStoreContract implements RegistryContract {

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The cases in which [Guarantees.Watches#LATEST_CHANGE] differs from every change. A watcher reads
 /// each key that has changed; the tests cause each case by holding that read back.
+@Tag("real-time")
 @Needs("zookeeper")
 @ExtendWith(SharedServers.Resolver.class)
 class ZooKeeperWatchesIT {

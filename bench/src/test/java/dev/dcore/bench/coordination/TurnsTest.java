@@ -13,9 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each load is what it says, and what fails is no figure.
+@Tag("real-time")
 class TurnsTest {
   private static final Duration TURN = Duration.ofMillis(100);
 

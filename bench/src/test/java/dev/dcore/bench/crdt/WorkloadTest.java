@@ -13,9 +13,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The benchmark notices members that do not hold the same data.
+@Tag("static")
 class WorkloadTest {
   private static final int ENTRIES = 5 * Workload.BATCH;
 

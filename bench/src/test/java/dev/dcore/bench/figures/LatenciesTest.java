@@ -3,9 +3,11 @@ package dev.dcore.bench.figures;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Latencies in buckets.
+@Tag("static")
 class LatenciesTest {
   @Test
   void aBucketIsAtMostASixtyFourthWide() {

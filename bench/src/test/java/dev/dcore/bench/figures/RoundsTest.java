@@ -3,8 +3,10 @@ package dev.dcore.bench.figures;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("static")
 class RoundsTest {
   @Test
   void twoContendersTakeTurnsInBeginning() {

@@ -10,9 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a benchmark prints.
+@Tag("static")
 class RowTest {
   private static final Figure START = Figure.atMost("start", "s", 4);
   private static final Figure SPEED = Figure.atLeast("speed", "× real time", 50);

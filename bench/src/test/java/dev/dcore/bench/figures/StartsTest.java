@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How turns and starts become one figure.
+@Tag("static")
 class StartsTest {
   private static final Figure WRITES = Figure.atLeast("writes", "/s", Figure.NONE);
   private static final Figure READS = Figure.atLeast("reads", "/s", Figure.NONE);

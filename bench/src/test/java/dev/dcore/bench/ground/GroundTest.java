@@ -14,10 +14,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /// How `dcore bench ground` makes figures of what commands print, none of which is started here.
+@Tag("real-time")
 class GroundTest {
   @Test
   void theCommandLineFindsBench() {

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class JobLoadTest {
   private final List<byte[]> jobs = new ArrayList<>();
   private final List<Consumer<byte[]>> workers = new ArrayList<>();

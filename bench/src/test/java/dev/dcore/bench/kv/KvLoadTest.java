@@ -11,9 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The load is what it says, and what fails is counted as such.
+@Tag("real-time")
 class KvLoadTest {
   private static final long TURN = Duration.ofMillis(200).toNanos();
   private static final int OUTSTANDING = 5;

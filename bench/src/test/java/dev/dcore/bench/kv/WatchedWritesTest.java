@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A store cannot look fast by serving only some of its watchers.
+@Tag("static")
 class WatchedWritesTest {
   private final List<Runnable> watchers = new ArrayList<>();
 

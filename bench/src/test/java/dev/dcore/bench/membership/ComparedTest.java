@@ -9,9 +9,11 @@ import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Statistic;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Figures with what stands beside them.
+@Tag("static")
 class ComparedTest {
   private static final Samples THOUSAND =
       new Samples(IntStream.rangeClosed(1, 1_000).mapToObj(i -> (double) i).toList());

@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The load is what it says, and what fails is no figure.
+@Tag("real-time")
 class MessageLoadTest {
   private static final Duration TURN = Duration.ofMillis(50);
 

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The published figures are those of the saved results.
+@Tag("static")
 class BenchmarksPageTest {
   private static final Path ROOT = Path.of("..");
 

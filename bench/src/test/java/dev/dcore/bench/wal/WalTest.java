@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What fails while logs are measured is said, and is no figure.
+@Tag("real-time")
 class WalTest {
   private static final long MOMENT = Duration.ofMillis(1).toNanos();
 

@@ -13,10 +13,12 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Keeps the API apart from the internals, and documented. Each rule is shown to fail on a fixture
 /// that breaks it.
+@Tag("static")
 class ApiMarksTest {
   private static final List<String> LIBRARIES =
       List.of("kernel", "io", "node", "sim", "adapters", "etcd", "jackson", "spring", "vertx");

@@ -14,12 +14,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Holds the class files of all modules to the tables of allowed imports and to the rules of
 /// determinism. Each rule is shown to fail on a fixture that breaks it.
+@Tag("static")
 class ArchitectureTest {
   private static final List<ClassFacts> CLASSES = Project.mainClasses();
 

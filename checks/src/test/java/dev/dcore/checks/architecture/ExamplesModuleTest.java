@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An IDE that imports the root `pom.xml` sees the sources of the examples.
+@Tag("static")
 class ExamplesModuleTest {
   private static final Path EXAMPLES = Project.ROOT.resolve("examples");
 

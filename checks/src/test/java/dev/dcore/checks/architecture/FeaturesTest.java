@@ -16,9 +16,11 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that no packages form a cycle, and the tiers of the module `node`.
+@Tag("static")
 class FeaturesTest {
   private static final String NODE = "dev.dcore.node";
   private static final List<ClassFacts> CLASSES = Project.classesOf("node");

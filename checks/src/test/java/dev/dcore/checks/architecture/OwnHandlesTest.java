@@ -17,10 +17,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A handle's internal and deprecated methods have bodies that throw, so that a user's fake can
 /// omit them. The compiler therefore does not require them of our own implementations; this does.
+@Tag("static")
 class OwnHandlesTest {
   abstract static class Handle {
     void optional() {

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The places and the tests that `promises.txt` names exist.
+@Tag("static")
 class PromisesTest {
   private static final Path TABLE =
       Project.ROOT.resolve("checks/src/test/resources/architecture/promises.txt");

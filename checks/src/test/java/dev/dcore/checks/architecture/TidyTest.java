@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Main code that fits on a screen.
+@Tag("static")
 class TidyTest {
   private static final int METHOD_LINES_MAX = 60;
 

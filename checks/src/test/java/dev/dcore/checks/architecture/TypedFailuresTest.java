@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Main code does not branch on the wording of a message, and its fields do not use the empty
 /// string for "none".
+@Tag("static")
 class TypedFailuresTest {
   private static final Set<String> COMPARISONS =
       Set.of("contains", "startsWith", "endsWith", "equals", "matches", "indexOf");

@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,11 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// It runs alone and last in its JVM. Its clients are nodes inside network namespaces, and a
 /// carrier thread that one of them happens to start inherits that namespace: other tests' virtual
 /// threads would then find their loopback ports closed.
-@Isolated
-@Order(Integer.MAX_VALUE)
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-5")
 class RealHistoryIT {
   /// 0 is one round of faults, however long that takes.
   private static final int SECONDS = Soak.size("dcore.history.seconds", 0, 300);

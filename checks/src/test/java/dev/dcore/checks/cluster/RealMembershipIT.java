@@ -32,11 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// A cluster of real agents, in two namespaces with a cable between, loses a fifth of its agents at
 /// once, gets them back, is split, and loses a fifth of its packets. Without namespaces it runs on
 /// loopback, and only agents are lost.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("turn-8")
 class RealMembershipIT {
   private static final int AGENTS = Soak.size("dcore.agents", 5, 50);
   private static final List<String> NAMES = RealCluster.names(1, AGENTS);

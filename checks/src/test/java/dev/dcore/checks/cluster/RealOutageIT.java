@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// No agent hears another for a while. It has to wait for the kernel's TCP backoff, so its short
 /// form is the simulator's `OutageTest`, which also tries longer outages.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
 class RealOutageIT {

@@ -24,9 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The manual's commands for several machines, as they stand there, on network namespaces that are
 /// connected by a bridge.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-8")
 @Needs("unshare")
 class SeveralMachinesIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();

@@ -33,9 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The page of the agents in Chromium.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-2")
 @Needs("chromium")
 class DashboardTest {
   private static final InetSocketAddress ANY_PORT =

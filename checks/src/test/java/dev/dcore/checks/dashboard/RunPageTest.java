@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The page of a simulated run in Chromium.
-@Tag("slow")
+@Tag("real-time")
 @Needs("chromium")
 class RunPageTest {
   private static final String MARKUP = "</script><img src=x onerror=failures.push(1)>";

@@ -15,9 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A real kube-apiserver accepts the manifests, with strict validation and in a namespace that
 /// demands the restricted pod security level.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-8")
 @Needs({"kube-apiserver", "etcd"})
 class ManifestsIT {
   private static final String NAMESPACE =

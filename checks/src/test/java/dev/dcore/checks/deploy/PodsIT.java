@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Agents and jobs run with the commands, variables, volumes and probes of the Kubernetes
 /// manifests.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @Needs({"kubectl", "curl", "unshare"})
 class PodsIT {
@@ -68,7 +68,6 @@ class PodsIT {
   }
 
   @Test
-  @Tag("turn-2")
   void thePodsFormAStoreThatIsBackedUpAndSurvivesANewAddress() throws Exception {
     dcore("dcore-0", "kv", "put", "greeting", "hello");
 

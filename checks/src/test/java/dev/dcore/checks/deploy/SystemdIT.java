@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The units for systemd. The test takes systemd's place: it runs their commands, and receives the
 /// agent's notices.
-@Tag("slow")
+@Tag("real-time")
 @EnabledOnOs(OS.LINUX)
 class SystemdIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();

@@ -27,9 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// etcdctl, unchanged, works with the agents of `up`, over TLS and with the options that `up`
 /// prints. The tests share the agents, and each has its own keys.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-6")
 @Needs("etcdctl")
 class EtcdctlIT {
   private static final int AGENTS = 3;

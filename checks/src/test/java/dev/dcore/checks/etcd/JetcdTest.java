@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// jetcd, unchanged, works with our store. The tests share one store, and each has its own keys.
-@Tag("slow")
+@Tag("real-time")
 class JetcdTest {
   /// Seconds: longer than the tests take.
   private static final long LONG_TTL = 3_600;

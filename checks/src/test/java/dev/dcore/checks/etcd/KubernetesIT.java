@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The server hides a broken watch of the store by listing again, so the test forbids that: one
 /// resource has no cache, and the other's cache may be filled only once.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
 @Needs("kube-apiserver")

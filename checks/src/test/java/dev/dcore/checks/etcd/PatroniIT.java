@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three real Patroni nodes elect PostgreSQL's primary through the JSON gateway of three real
 /// agents. They fail over when they must and only then, and never have two primaries. Its short
 /// form is [JetcdTest], with leases and elections.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
 @Needs({"patroni", "postgresql", "python3-etcd"})

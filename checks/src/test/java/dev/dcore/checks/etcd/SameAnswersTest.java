@@ -14,9 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Thousands of drawn calls get the same responses, status codes and error texts from our store as
 /// from a real etcd, without authentication and with drawn users and roles. Revisions are compared
 /// through a [RevisionMap].
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-6")
 @Needs("etcd")
 class SameAnswersTest {
   private static final int CALLS = Soak.size("dcore.etcd.calls", 2_000, 100_000);

@@ -12,13 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
-@Tag("slow")
+@Tag("real-time")
 @Needs("curl")
-@ResourceLock("examples")
 @Tag("soak")
-@Tag("turn-1")
 class ApiIT {
   private static JsonObject curl(URI node, String... options) throws Exception {
     List<String> command = new ArrayList<>(List.of("curl", "-sS", "-m", "30"));

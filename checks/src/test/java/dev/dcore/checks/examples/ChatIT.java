@@ -20,13 +20,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
-@Tag("slow")
+@Tag("real-time")
 @Needs({"curl", "chromium"})
-@ResourceLock("examples")
 @Tag("soak")
-@Tag("turn-1")
 class ChatIT {
   private static final Duration GRACE = Duration.ofSeconds(10);
 

@@ -17,13 +17,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
-@Tag("slow")
+@Tag("real-time")
 @Needs("curl")
-@ResourceLock("examples")
 @Tag("soak")
-@Tag("turn-1")
 class PipelineIT {
   @TempDir private Path directory;
 

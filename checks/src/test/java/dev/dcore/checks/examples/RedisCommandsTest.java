@@ -38,9 +38,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the example with a real `redis-server`.
+@Tag("real-time")
 @Needs("redis-server")
 @Tag("soak")
-@Tag("turn-1")
 class RedisCommandsTest {
   private static final Path SOURCES = Path.of("").toAbsolutePath().resolveSibling("examples/redis");
   private static final int PIPELINES = 60;

@@ -18,13 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
-@Tag("slow")
+@Tag("real-time")
 @Needs("redis-cli")
-@ResourceLock("examples")
 @Tag("soak")
-@Tag("turn-1")
 class RedisIT {
   private static final int BEFORE = 50;
 

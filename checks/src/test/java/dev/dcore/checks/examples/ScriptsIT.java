@@ -13,10 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// The examples that are programs beside the agents, with `./dcore` as it is built.
-@Tag("slow")
+@Tag("real-time")
 class ScriptsIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
@@ -29,7 +28,6 @@ class ScriptsIT {
 
   @Test
   @Tag("soak")
-  @Tag("turn-2")
   void workersAndAnAgentDieAndNoJobIsLost() throws Exception {
     Path said = directory.resolve("said");
     Process example = start(said, List.of(ROOT.resolve("examples/queue/run").toString(), "80"));
@@ -40,8 +38,6 @@ class ScriptsIT {
 
   @Test
   @Tag("soak")
-  @Tag("turn-1")
-  @ResourceLock("examples")
   void theManagementAgentStartsADeadAgentAgain() throws Exception {
     ExampleCluster cluster = ExampleCluster.running();
     Path said = directory.resolve("said");

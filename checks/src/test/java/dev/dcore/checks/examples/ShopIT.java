@@ -32,14 +32,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Builds `examples/shop` as a user does, and runs it in the simulator and on real sockets.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-1")
-@Execution(ExecutionMode.SAME_THREAD)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ShopIT {
   /// In it a partition delays a charge until the shop has sent it again. The example's page and its

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class ServiceWithoutANodeTest {
   }
 
   @Test
+  @Tag("real-time")
   void aRealNodeRefusesAMockedLeaseOrTransaction(@TempDir Path directory) throws Exception {
     try (Node node = Node.builder().name("n1").dataDirectory(directory).start()) {
       TextKeyValues keys = node.keyValues();

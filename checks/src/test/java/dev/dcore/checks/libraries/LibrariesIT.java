@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 /// Other people's code works under faults, and a seed gives it the same run in every JVM.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-3")
 class LibrariesIT {
   private static final int SEEDS = Soak.size("dcore.libraries.seeds", 1, 12);
 

@@ -1,12 +1,12 @@
 package dev.dcore.checks.manual;
 
 import static dev.dcore.checks.manual.ManualPage.ROOT;
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,7 +33,7 @@ final class Archive {
     String home = "JAVA_HOME=" + System.getProperty("java.home");
     String dcore = ROOT.resolve("dcore").toString();
     List<String> dist = List.of("env", home, "DCORE_NO_BUILD=1", dcore, "dist", option);
-    String said = Child.run(Duration.ofMinutes(10), dist).out();
+    String said = Child.run(BUILD_PATIENCE, dist).out();
     Matcher name = Pattern.compile("made .*?([^/ ]+\\.tar\\.gz)").matcher(said);
     assertTrue(name.find(), said);
     return ROOT.resolve("target").resolve(name.group(1));

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// OpenAPI Generator validates an agent's document and makes a client of it. A program that knows
 /// nothing of this project then uses the agent through that client.
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-3")
 class GeneratedClientIT {
   /// The build copies the generator here, so that its libraries stay off the tests' class path.
   private static final String TOOLS =

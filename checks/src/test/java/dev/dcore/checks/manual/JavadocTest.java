@@ -1,6 +1,7 @@
 package dev.dcore.checks.manual;
 
 import static dev.dcore.checks.manual.ManualPage.ROOT;
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +13,6 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ class JavadocTest {
         List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
     command.addAll(List.of(ApiDocs.class.getName(), site.toString()));
     MODULES.forEach(module -> command.add(ROOT.resolve(module).toString()));
-    assertEquals("", Child.run(Duration.ofMinutes(4), command, 1, "").out());
+    assertEquals("", Child.run(BUILD_PATIENCE, command, 1, "").out());
     try (Stream<Path> files = Files.walk(site)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".html")).toList()) {
         PAGES.put(file, Files.readString(file));

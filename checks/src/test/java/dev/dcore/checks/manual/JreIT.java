@@ -1,6 +1,7 @@
 package dev.dcore.checks.manual;
 
 import static dev.dcore.checks.manual.ManualPage.ROOT;
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,6 @@ import dev.dcore.testbed.process.TestbedFailed;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -20,13 +20,12 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Agents and commands need no JDK. The short form of the tests for `soak` is `OutsideIT`.
+@Tag("real-time")
 class JreIT {
   /// A JRE has neither `jdk.compiler` nor `jdk.attach`.
   private static final String JRE =
       "java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.httpserver,jdk.localedata,jdk.management.agent,"
           + "jdk.management.jfr,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.unsupported,jdk.zipfs";
-
-  private static final Duration LIMIT = Duration.ofMinutes(10);
 
   @TempDir private Path directory;
 
@@ -76,7 +75,7 @@ class JreIT {
       run(dcore, "up", "--nodes", "2", "--detach");
       run(dcore, "kv", "put", "greeting", "hello");
       assertEquals("hello", run(dcore, "kv", "get", "greeting").strip());
-      String findings = Child.run(LIMIT, with(dcore, "doctor"), 1, "").out();
+      String findings = Child.run(BUILD_PATIENCE, with(dcore, "doctor"), 1, "").out();
       assertTrue(findings.contains(" in " + javaHome.toRealPath()), findings);
       run(dcore, "backup", "all.dcb");
       run(dcore, "dump", "dump.zip");
@@ -111,7 +110,7 @@ class JreIT {
   }
 
   private static String run(List<String> command, String... arguments) throws TestbedFailed {
-    return Child.run(LIMIT, with(command, arguments)).out();
+    return Child.run(BUILD_PATIENCE, with(command, arguments)).out();
   }
 
   private static List<String> with(List<String> command, String... arguments) {

@@ -1,6 +1,7 @@
 package dev.dcore.checks.manual;
 
 import static dev.dcore.checks.manual.ManualPage.ROOT;
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 
 import dev.dcore.testbed.cluster.Namespace;
 import dev.dcore.testbed.process.Child;
@@ -8,7 +9,6 @@ import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,6 @@ final class Machines implements AutoCloseable {
 
   private static final String WORKSTATION = "workstation";
   private static final Path SCRIPTS = ROOT.resolve("checks/src/test/resources/machines");
-  private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
   private final Path directory;
   private final Namespace bridge = Namespace.make();
@@ -79,7 +78,7 @@ final class Machines implements AutoCloseable {
     command.addAll(List.of(SCRIPTS + "/boot", name));
     CompletableFuture<String> said = new CompletableFuture<>();
     var _ = Child.start(name, command, directory.resolve(name + ".journal"), said::complete);
-    String first = said.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    String first = said.get(BUILD_PATIENCE.toSeconds(), TimeUnit.SECONDS);
     if (!first.equals("booted")) {
       throw new AssertionError(name + " does not boot: " + first);
     }
@@ -122,7 +121,7 @@ final class Machines implements AutoCloseable {
         """
             .formatted(commands);
     try {
-      return Child.run(TIMEOUT, onWorkstation("bash", "-c", script)).out();
+      return Child.run(BUILD_PATIENCE, onWorkstation("bash", "-c", script)).out();
     } catch (TestbedFailed e) {
       List<String> said = Files.readAllLines(directory.resolve("operator.journal"));
       String last = String.join(" | ", said.subList(Math.max(0, said.size() - 3), said.size()));

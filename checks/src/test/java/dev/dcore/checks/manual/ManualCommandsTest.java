@@ -13,11 +13,13 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /// Each `./dcore …` that a page names, also one that no test could run, is a command with such
 /// options.
+@Tag("static")
 class ManualCommandsTest {
   private static final Pattern NAMED =
       Pattern.compile("(?:\\./|bin/)dcore ([^ `\n|;)>&][^`\n|;)>&]*)");
@@ -93,7 +95,7 @@ class ManualCommandsTest {
 
   /// Its module is not among those of this one, but a golden test keeps its help in this file true.
   private static String complaintOfBench(String[] words) throws IOException {
-    String reference = Files.readString(ROOT.resolve("cli/src/build/help.md"));
+    String reference = Files.readString(ROOT.resolve("scripts/help.md"));
     int start = reference.indexOf("Usage: dcore bench");
     String help = reference.substring(start, reference.indexOf("```", start));
     List<String> options = OPTION.matcher(help).results().map(MatchResult::group).toList();

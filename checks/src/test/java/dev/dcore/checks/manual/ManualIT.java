@@ -1,7 +1,6 @@
 package dev.dcore.checks.manual;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,21 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
@@ -38,107 +30,86 @@ import org.opentest4j.TestAbortedException;
 /// The examples of the manual run, and print what their pages show. [ManualPage] says how a page
 /// marks them, and [ShownOutput] how outputs are compared.
 ///
-/// `check` runs all programs, the commands of the README, and those of one page in `docs`, which
-/// changes with the commit. `soak` runs all commands, also the long ones.
-/// `-Ddcore.pages='store|log'` runs these pages only, and with `-Ddcore.soak=true` their long
-/// commands too.
-@Tag("slow")
+/// `check` runs all programs, and the commands of a few pages. `soak` runs all commands, also the
+/// long ones. `-Ddcore.pages='store|log'` runs these pages only, and with `-Ddcore.soak=true` their
+/// long commands too.
+@Tag("real-time")
 @Tag("soak")
-@Order(1)
 class ManualIT {
   private static final String CHOSEN = System.getProperty("dcore.pages");
 
-  /// A node logs this when it has not been scheduled for a second or more.
-  private static final String STALL = "woke-late";
+  /// The pages whose commands `check` runs. Add a page that has failed in `soak`.
+  private static final List<String> IN_CHECK = List.of("README", "store");
 
-  private static final int ATTEMPTS_MAX = 3;
-
-  /// Each program runs a cluster in this JVM; more of them at once would starve each other.
-  private static final ExecutorService programThreads = Executors.newFixedThreadPool(2);
-
-  private static final ExecutorService shellThreads = Executors.newFixedThreadPool(Soak.ON ? 3 : 2);
-
-  /// Applications take the next free ports, so those of two pages would get each other's.
-  private static final ExecutorService applicationThread = Executors.newSingleThreadExecutor();
-
-  private static final List<DynamicTest> examples = new ArrayList<>();
+  private static List<ManualPage> pages;
   private static PagePrograms programs;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path scratch;
 
-  private interface Example {
-    void run(Path directory) throws Exception;
-  }
-
   @BeforeAll
-  static void startAll() throws IOException {
-    // The first simulation patches the JVM, which would pause the programs' real clusters.
+  static void compileThePrograms() throws IOException {
+    // The first simulation patches the JVM, which would pause a program's real cluster.
     Simulated.run(1, () -> {});
-    List<ManualPage> pages =
+    pages =
         ManualPage.all().stream()
             .filter(page -> CHOSEN == null || page.name().matches(CHOSEN))
             .toList();
     List<Block> java = pages.stream().flatMap(page -> page.blocks(Kind.JAVA).stream()).toList();
     programs = new PagePrograms(java, Files.createDirectory(scratch.resolve("classes")));
-    for (ManualPage page : withCommandsToRun(pages)) {
-      ExecutorService threads = servesApplications(page) ? applicationThread : shellThreads;
-      start(threads, page.name(), "the commands", directory -> runCommands(page, directory));
-    }
-    for (ManualPage page : pages) {
-      for (Block program : page.blocks(Kind.JAVA)) {
-        if (!PagePrograms.needsAgents(program)
-            && (PagePrograms.isTest(program)
-                || PagePrograms.simulatedAs(program, page).isEmpty())) {
-          String what = "the program at line " + program.line();
-          Example example = directory -> programs.run(program, directory);
-          start(programThreads, page.name(), what, repeatedAfterStall(example));
-        }
-      }
-    }
   }
 
   @AfterAll
-  static void endAll() throws IOException {
-    programThreads.close();
-    shellThreads.close();
-    applicationThread.close();
+  static void unloadThePrograms() throws IOException {
     if (programs != null) {
       programs.close();
     }
   }
 
-  private static List<ManualPage> withCommandsToRun(List<ManualPage> pages) {
-    List<ManualPage> all =
-        pages.stream().filter(page -> page.blocks().stream().anyMatch(ManualIT::runs)).toList();
-    if (Soak.ON || CHOSEN != null) {
-      return all;
+  @TestFactory
+  List<DynamicTest> examplesPrintWhatTheirPagesShow() {
+    List<DynamicTest> examples = new ArrayList<>();
+    for (ManualPage page : pages) {
+      if (commandsRun(page)) {
+        examples.add(example(page, "the commands", directory -> runCommands(page, directory)));
+      }
+      for (Block program : page.blocks(Kind.JAVA)) {
+        if (!PagePrograms.needsAgents(program)
+            && (PagePrograms.isTest(program)
+                || PagePrograms.simulatedAs(program, page).isEmpty())) {
+          String what = "the program at line " + program.line();
+          examples.add(example(page, what, directory -> programs.run(program, directory)));
+        }
+      }
     }
-    // The tests of the examples have their ports meanwhile.
-    List<ManualPage> others =
-        all.stream().skip(1).filter(page -> !page.name().startsWith("examples/")).toList();
-    int turn = Math.floorMod(Soak.FRESH_SEED, others.size());
-    return List.of(all.getFirst(), others.get(turn));
+    assertFalse(examples.isEmpty(), "no page with an example matches " + CHOSEN);
+    return examples;
+  }
+
+  @Test
+  void thePagesOfCheckHaveCommands() throws IOException {
+    List<String> withCommands =
+        ManualPage.all().stream().filter(ManualIT::hasCommands).map(ManualPage::name).toList();
+
+    assertTrue(withCommands.containsAll(IN_CHECK), withCommands::toString);
+  }
+
+  private static boolean commandsRun(ManualPage page) {
+    return hasCommands(page) && (Soak.ON || CHOSEN != null || IN_CHECK.contains(page.name()));
+  }
+
+  private static boolean hasCommands(ManualPage page) {
+    return page.blocks().stream().anyMatch(ManualIT::runs);
   }
 
   private static boolean runs(Block block) {
     return PageShell.runs(block) && (Soak.ON || block.kind() != Kind.LONG);
   }
 
-  private static boolean servesApplications(ManualPage page) {
-    return page.blocks().stream()
-        .anyMatch(block -> block.kind() == Kind.BACKGROUND || block.code().contains(" --app "));
-  }
-
   private static void runCommands(ManualPage page, Path directory) throws Exception {
     List<Executable> comparisons = new ArrayList<>();
-    for (Block program : page.blocks(Kind.JAVA)) {
-      Optional<String> file = PagePrograms.simulatedAs(program, page);
-      if (file.isPresent()) {
-        Files.writeString(directory.resolve(file.get()), program.code());
-      }
-    }
-    try (PageShell shell = new PageShell(page, directory)) {
+    PagePrograms.saveSimulated(page, directory);
+    try (PageShell shell = PageShell.inEmptyDirectory(page, directory)) {
       for (Block block : page.blocks()) {
         if (runs(block)) {
           String printed = shell.run(block);
@@ -151,73 +122,23 @@ class ManualIT {
     assertAll(comparisons);
   }
 
-  /// The examples use the product's default timeouts, which a stalled machine can exceed. So an
-  /// example that throws is repeated, but only if one of its nodes has logged a stall.
-  private static Example repeatedAfterStall(Example example) {
-    return directory -> {
-      for (int attempt = 1; ; attempt++) {
-        try {
-          example.run(Files.createDirectory(directory.resolve("attempt-" + attempt)));
-          return;
-        } catch (AssertionError e) {
-          if (attempt == ATTEMPTS_MAX || !String.valueOf(e.getMessage()).contains(STALL)) {
-            throw e;
+  /// @param example gets an empty directory
+  private static DynamicTest example(ManualPage page, String what, ThrowingConsumer<Path> example) {
+    return dynamicTest(
+        page.name() + ": " + what,
+        () -> {
+          try {
+            example.accept(Files.createTempDirectory(scratch, page.name().replace('/', '-')));
+          } catch (TestAbortedException missingProgram) {
+            throw missingProgram;
+          } catch (Exception | AssertionError e) {
+            String again = "-Ddcore.pages=" + page.name() + (Soak.ON ? " -Ddcore.soak=true" : "");
+            throw new AssertionError(
+                "%s: %s failed; run ManualIT again with %s%n%s"
+                    .formatted(page.name(), what, again, e.getMessage()),
+                e);
           }
-        }
-      }
-    };
-  }
-
-  private static void start(ExecutorService threads, String page, String what, Example example)
-      throws IOException {
-    Path directory = Files.createTempDirectory(scratch, page.replace('/', '-'));
-    Future<?> outcome =
-        threads.submit(
-            () -> {
-              example.run(directory);
-              return null;
-            });
-    examples.add(dynamicTest(page + ": " + what, () -> await(outcome, page, what)));
-  }
-
-  private static void await(Future<?> outcome, String page, String what) throws Throwable {
-    try {
-      // JUnit's time limit does not apply to dynamic tests.
-      outcome.get(Soak.ON ? 20 : 10, TimeUnit.MINUTES);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof TestAbortedException missingProgram) {
-        throw missingProgram;
-      }
-      String again = "-Ddcore.pages=" + page + (Soak.ON ? " -Ddcore.soak=true" : "");
-      throw new AssertionError(
-          "%s: %s failed; run ManualIT again with %s%n%s"
-              .formatted(page, what, again, e.getCause().getMessage()),
-          e.getCause());
-    }
-  }
-
-  @TestFactory
-  Stream<DynamicTest> examplesPrintWhatTheirPagesShow() {
-    assertFalse(examples.isEmpty(), "no page with an example matches " + CHOSEN);
-    return examples.stream();
-  }
-
-  @Test
-  void onlyAStallRepeatsAProgramAndItMustPassInTheEnd(@TempDir Path directory) throws IOException {
-    assertEquals(1, attemptsUntilFailure("WARN  suspect", directory.resolve("broken")));
-    assertEquals(3, attemptsUntilFailure("WARN  woke-late", directory.resolve("stalled")));
-  }
-
-  private static int attemptsUntilFailure(String log, Path directory) throws IOException {
-    Files.createDirectory(directory);
-    List<Path> attempts = new ArrayList<>();
-    Example failing =
-        own -> {
-          attempts.add(own);
-          throw new AssertionError(log);
-        };
-    assertThrows(AssertionError.class, () -> repeatedAfterStall(failing).run(directory));
-    return attempts.size();
+        });
   }
 
   @Test

@@ -97,6 +97,11 @@ record ManualPage(String name, String text, List<Block> blocks) {
     return parse("README", Files.readString(ROOT.resolve("README.md")));
   }
 
+  /// A page in `docs`.
+  static ManualPage named(String name) throws IOException {
+    return parse(name, Files.readString(ROOT.resolve("docs/" + name + ".md")));
+  }
+
   static ManualPage parse(String name, String text) {
     List<Block> blocks = new ArrayList<>();
     int endOfExample = -1;
@@ -128,6 +133,16 @@ record ManualPage(String name, String text, List<Block> blocks) {
         .results()
         .map(comment -> comment.group(1))
         .collect(Collectors.joining("\n"));
+  }
+
+  /// The first group of the first match in the page's text.
+  String find(String regex) {
+    return Pattern.compile(regex)
+        .matcher(text)
+        .results()
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(name + " has no match for " + regex))
+        .group(1);
   }
 
   List<Block> blocks(Kind kind) {

@@ -9,9 +9,11 @@ import dev.dcore.checks.manual.ManualPage.Block;
 import dev.dcore.checks.manual.ManualPage.Kind;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How pages mark examples and their outputs.
+@Tag("static")
 class ManualPageTest {
   private static boolean matches(String shown, String printed) {
     return new ShownOutput(shown).matches(printed);

@@ -1,6 +1,7 @@
 package dev.dcore.checks.manual;
 
 import static dev.dcore.checks.manual.ManualPage.ROOT;
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.checks.manual.ManualPage.Kind;
 import dev.dcore.checks.released.ModulePath;
 import dev.dcore.testbed.maven.ManualSection;
+import dev.dcore.testbed.maven.OutsideProject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -24,12 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The libraries and the archive serve in an empty directory outside the checkout, by what the
 /// manual says and nothing else.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-8")
 class OutsideIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
-
   /// A Maven repository of the test's own, with what the user's has: nothing of it stays there.
   @TempDir private static Path repository;
 
@@ -90,7 +88,7 @@ class OutsideIT {
   @Test
   void theManualsJavaLockRunsOnTheJarsOfTheArchive() throws Exception {
     runOnTheJars(
-        page("coordination").blocks(Kind.JAVA).stream()
+        ManualPage.named("coordination").blocks(Kind.JAVA).stream()
             .filter(block -> block.code().contains("asJavaLock()"))
             .findFirst()
             .orElseThrow());
@@ -123,13 +121,7 @@ class OutsideIT {
   class WithMaven {
     @BeforeAll
     static void installTheLibraries() throws Exception {
-      Path users = Path.of(System.getProperty("user.home"), ".m2", "repository");
-      if (Files.isDirectory(users)) {
-        // Links instead of copies where both are on one disk.
-        run("cp -al " + users + "/. . 2>/dev/null || cp -R " + users + "/. .", repository);
-        // What is installed here would be written through a link to the user's own.
-        run("rm -rf dev/dcore", repository);
-      }
+      OutsideProject.linkUsersRepository(repository);
       // Documentation takes longer than all else here, and nothing below needs it.
       String printed = run("./dcore install -Dmaven.javadoc.skip=true", ROOT);
 
@@ -138,7 +130,7 @@ class OutsideIT {
 
     @Test
     void aReleaseHasTheFilesThatMavenCentralRequires() throws Exception {
-      String deploy = "mvn -B -q deploy -Pbuilt,release -DskipTests -Dspotless.check.skip";
+      String deploy = "mvn -B -q deploy -Pbuilt,release -DskipTests";
       run(deploy + " -DaltDeploymentRepository=staging::" + directory.toUri(), ROOT);
 
       String bom = Files.readString(ROOT.resolve("bom/pom.xml"));
@@ -165,7 +157,7 @@ class OutsideIT {
     void theTutorialsProjectRuns() throws Exception {
       Files.writeString(layProject().resolve("Hello.java"), hello().code());
 
-      String said = run(command("mvn .*exec:java.*"), directory);
+      String said = run(tutorial().find("(?m)^(mvn .*exec:java.*)$"), directory);
 
       // Maven ends with a code for the terminal.
       hello().compare(said.lines().findFirst().orElse(""));
@@ -174,7 +166,7 @@ class OutsideIT {
     /// `LightClientIT` has the short form.
     @Test
     void aClientProjectHasALightTreeAndTestsWithMembers() throws Exception {
-      layPom(page("simulated-programs"));
+      layPom(ManualPage.named("simulated-programs"));
       String client = ManualSection.of("embedding", "Dependency").blocks("xml").getLast();
       Path pom = directory.resolve("pom.xml");
       Files.writeString(
@@ -201,7 +193,7 @@ class OutsideIT {
 
     @Test
     void theManualsSimulatedTestRuns() throws Exception {
-      ManualPage page = page("simulated-programs");
+      ManualPage page = ManualPage.named("simulated-programs");
       layPom(page);
       Path sources = Files.createDirectories(directory.resolve("src/test/java"));
       Files.writeString(
@@ -232,9 +224,7 @@ class OutsideIT {
   }
 
   private void layPom(ManualPage page) throws IOException {
-    Matcher pom = Pattern.compile("```xml\n(.*?)```", Pattern.DOTALL).matcher(page.text());
-    assertTrue(pom.find(), page.name() + " has a pom.xml");
-    Files.writeString(directory.resolve("pom.xml"), pom.group(1));
+    Files.writeString(directory.resolve("pom.xml"), page.find("(?s)```xml\n(.*?)```"));
   }
 
   /// That project as a module, which needs its classes in a package.
@@ -256,11 +246,7 @@ class OutsideIT {
   }
 
   private static ManualPage tutorial() throws IOException {
-    return page("tutorial");
-  }
-
-  private static ManualPage page(String name) throws IOException {
-    return ManualPage.parse(name, Files.readString(ROOT.resolve("docs/" + name + ".md")));
+    return ManualPage.named("tutorial");
   }
 
   /// The snippet to paste, as both the command and the tutorial show it.
@@ -269,13 +255,6 @@ class OutsideIT {
         Pattern.compile("<artifactId>dcore-node</artifactId>\\s*<version>.*?<").matcher(text);
     assertTrue(version.find(), text);
     return version.group().replaceAll("\n *", "\n      ");
-  }
-
-  private static String command(String pattern) throws IOException {
-    Matcher command =
-        Pattern.compile("^" + pattern + "$", Pattern.MULTILINE).matcher(tutorial().text());
-    assertTrue(command.find(), "the tutorial has the command " + pattern);
-    return command.group();
   }
 
   /// Runs it as a shell does.
@@ -293,7 +272,7 @@ class OutsideIT {
     builder.environment().put("MAVEN_OPTS", "-Dmaven.repo.local=" + repository);
     builder.environment().put("DCORE_NO_BUILD", "1");
     Process process = builder.start();
-    if (!process.waitFor(PATIENCE)) {
+    if (!process.waitFor(BUILD_PATIENCE)) {
       process.destroyForcibly().waitFor();
     }
     String said = Files.readString(err) + Files.readString(out);

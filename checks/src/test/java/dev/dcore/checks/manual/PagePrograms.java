@@ -30,7 +30,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/// Compiles `java` blocks, and runs them in this JVM, also concurrently.
+/// Compiles `java` blocks, and runs them in this JVM.
 ///
 /// They run as shown, but for two things: their files are in a directory of the test, and a test
 /// has a tenth of its seeds, which `soak` multiplies by ten.
@@ -96,6 +96,16 @@ public final class PagePrograms implements AutoCloseable {
   static Optional<String> simulatedAs(Block program, ManualPage page) {
     String file = className(program) + ".java";
     return Optional.of(file).filter(_ -> page.text().contains("./dcore sim run " + file));
+  }
+
+  /// Saves the programs that the page's commands run in the simulator, as its reader would.
+  static void saveSimulated(ManualPage page, Path directory) throws IOException {
+    for (Block program : page.blocks(ManualPage.Kind.JAVA)) {
+      Optional<String> file = simulatedAs(program, page);
+      if (file.isPresent()) {
+        Files.writeString(directory.resolve(file.get()), program.code());
+      }
+    }
   }
 
   private static String source(Block program) {

@@ -1,5 +1,7 @@
 package dev.dcore.checks.manual;
 
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,16 +26,19 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Types the commands of a page into one shell, as its reader would in an empty directory. Closing
-/// it ends all that they started.
+/// Types the commands of a page into one shell, as its reader would. Closing it ends all that they
+/// started.
 final class PageShell implements AutoCloseable {
-  /// For one block, also beside other work.
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  /// The tests themselves, and benchmarks.
+  private static final String NEVER_RUN = "check|test|soak|bench";
 
-  /// The gate itself, benchmarks, and what writes to the user's Maven repository. `OutsideIT`
-  /// installs into a repository of its own.
-  private static final Pattern NEVER_RUN =
-      Pattern.compile("\\./dcore (check|test|soak|bench|install)\\b.*");
+  /// It would write to the user's Maven repository. A [Clone] has one of its own.
+  private static final String ONLY_IN_A_CLONE = "install";
+
+  /// Prepares a process in the shell's directory.
+  private interface Launcher {
+    ProcessBuilder process(List<String> command) throws IOException;
+  }
 
   private static final Pattern PROGRAM =
       Pattern.compile("(?m)\\b(curl|dig|^etcd|etcdctl|redis-cli) ");
@@ -66,7 +70,8 @@ final class PageShell implements AutoCloseable {
       trap '[[ -z $(tail -c 1 "$transcript") ]] || echo >>"$transcript"' DEBUG
       """;
 
-  private final Path directory;
+  private final Launcher launcher;
+  private final String skipped;
   private final Path transcripts;
   private final Process shell;
   private final List<Process> endless = new ArrayList<>();
@@ -75,18 +80,17 @@ final class PageShell implements AutoCloseable {
   private final HttpServer readersServer;
 
   /// The test is skipped if a program that the page needs is missing.
-  PageShell(ManualPage page, Path directory) throws IOException {
+  private PageShell(ManualPage page, Path directory, Launcher launcher, String skipped)
+      throws IOException {
     for (Block block : page.blocks()) {
       if (block.kind() != Kind.JAVA && block.kind() != Kind.HOSTS) {
         PROGRAM.matcher(block.code()).results().forEach(name -> Programs.path(name.group(1)));
         requireFreePorts(block);
       }
     }
-    this.directory = directory;
-    transcripts = Files.createDirectory(directory.resolve(".transcripts"));
-    for (String entry : List.of("dcore", "examples")) {
-      Files.createSymbolicLink(directory.resolve(entry), ManualPage.ROOT.resolve(entry));
-    }
+    this.launcher = launcher;
+    this.skipped = skipped;
+    transcripts = Files.createTempDirectory(directory, ".transcripts");
     readersServer =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     readersServer.createContext(
@@ -102,16 +106,32 @@ final class PageShell implements AutoCloseable {
     type(PREAMBLE);
   }
 
-  /// Whether the block has a command that [#run] would run.
-  static boolean runs(Block block) {
-    return block.kind() != Kind.JAVA && block.kind() != Kind.HOSTS && !commands(block).isBlank();
+  /// A shell whose `./dcore` runs what this build has packaged.
+  static PageShell inEmptyDirectory(ManualPage page, Path directory) throws IOException {
+    for (String entry : List.of("dcore", "examples")) {
+      Files.createSymbolicLink(directory.resolve(entry), ManualPage.ROOT.resolve(entry));
+    }
+    Dcore dcore = new Dcore(directory, Map.of("no_proxy", "*"));
+    return new PageShell(page, directory, dcore::process, NEVER_RUN + "|" + ONLY_IN_A_CLONE);
   }
 
-  private static String commands(Block block) {
+  /// A shell whose `./dcore` builds the clone.
+  static PageShell in(Clone clone, ManualPage page) throws IOException {
+    return new PageShell(page, clone.root(), clone::process, NEVER_RUN);
+  }
+
+  /// Whether the block has a command that runs in an empty directory.
+  static boolean runs(Block block) {
+    return block.kind() != Kind.JAVA
+        && block.kind() != Kind.HOSTS
+        && !commands(block, NEVER_RUN + "|" + ONLY_IN_A_CLONE).isBlank();
+  }
+
+  private static String commands(Block block, String skipped) {
     return block
         .code()
         .lines()
-        .filter(line -> !NEVER_RUN.matcher(line).matches())
+        .filter(line -> !line.matches("\\./dcore (" + skipped + ")\\b.*"))
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
@@ -132,7 +152,7 @@ final class PageShell implements AutoCloseable {
   /// @throws AssertionError if a command fails
   String run(Block block) throws Exception {
     String port = String.valueOf(readersServer.getAddress().getPort());
-    String commands = READERS_PORT.matcher(commands(block)).replaceAll(port);
+    String commands = READERS_PORT.matcher(commands(block, skipped)).replaceAll(port);
     Path output = Files.createFile(transcripts.resolve(block.line() + ".out"));
     if (block.kind() == Kind.ENDLESS || block.kind() == Kind.BACKGROUND) {
       return runEndless(block, commands, output);
@@ -173,7 +193,7 @@ final class PageShell implements AutoCloseable {
 
   private static void await(Block block, Process process, Path output, Callable<Boolean> condition)
       throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + BUILD_PATIENCE.toNanos();
     while (!condition.call()) {
       if (process.waitFor(20, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
         String how = process.isAlive() ? " takes too long" : " ended with " + process.exitValue();
@@ -189,7 +209,7 @@ final class PageShell implements AutoCloseable {
   }
 
   private static boolean ends(Process process) throws InterruptedException {
-    if (process.waitFor(Duration.ofMinutes(1))) {
+    if (process.waitFor(PATIENCE)) {
       return true;
     }
     process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -198,7 +218,7 @@ final class PageShell implements AutoCloseable {
   }
 
   private Process start(Path output, String... command) throws IOException {
-    return new Dcore(directory, Map.of("no_proxy", "*"))
+    return launcher
         .process(List.of(command))
         .redirectOutput(output.toFile())
         .redirectError(errors(output).toFile())

@@ -1,6 +1,7 @@
 package dev.dcore.checks.manual;
 
 import static dev.dcore.checks.manual.ManualPage.ROOT;
+import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +13,6 @@ import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -26,11 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// [ProcedureLoad]. The procedures follow each other on one cluster, as they do in its life. The
 /// short forms are `SeveralMachinesIT`, `ProtectedClusterIT`, `StoreRecoveryIT` and
 /// `RollingUpgradeIT`.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
 class ProceduresIT {
-  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir private Path directory;
   private final TreeSet<Integer> unrun = new TreeSet<>();
@@ -161,7 +160,7 @@ class ProceduresIT {
 
   private String ask(String question) throws Exception {
     try {
-      return load.ask(question, ANSWER_TIMEOUT);
+      return load.ask(question, BUILD_PATIENCE);
     } catch (TestbedFailed e) {
       throw new AssertionError(e.getMessage() + "\n" + machines.logs(), e);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A member on the jars of a release runs beside one on today's jars. Members of 0.2 and 0.3 wait
 /// for a lock in a different way, and do not batch their requests.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @Needs("git")
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // It first builds the release.

@@ -27,14 +27,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Programs written for a release find its routes, and the fields of its `--json` outputs and HTTP
 /// answers. A scenario calls every command and route, also those that are not released yet.
-@Order(1)
+@Tag("real-time")
 class ReleasedAnswersIT {
   private static final String FILE = "answers.txt";
 

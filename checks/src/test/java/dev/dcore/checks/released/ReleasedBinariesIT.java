@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Programs that were compiled against the jars of a release run on today's jars without being
 /// compiled again. The short form is [ReleasedApiTest].
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 @Needs("git")
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // It first builds the release.

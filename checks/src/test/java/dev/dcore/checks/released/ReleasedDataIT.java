@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// [RecordRelease] describes the recordings from 0.2 on. Those of 0.1 have keys and leases; their
 /// `NAME.json` is what `kv list --limit 1000 --json` printed.
-@Tag("slow")
+@Tag("real-time")
 class ReleasedDataIT {
   @TempDir private Path directory;
 

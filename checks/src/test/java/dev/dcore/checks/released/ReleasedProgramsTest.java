@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Programs that a researcher wrote against the released commit compile and run unchanged.
-@Tag("slow")
+@Tag("real-time")
 class ReleasedProgramsTest {
   private static final Path SOURCES = Path.of("src/test/resources/released/programs");
 

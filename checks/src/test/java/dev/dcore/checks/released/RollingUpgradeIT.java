@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Agents are replaced one by one with this build, by the steps in `docs/deploy.md`, while clients
 /// use them. No call fails, and nothing is lost.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 class RollingUpgradeIT {
   /// The manual's wait between `drain` and `leave`.

@@ -17,9 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-7")
 class ClusterStartIT {
   @TempDir private Path data;
 

@@ -18,9 +18,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-time")
 class DownCommandTest {
   /// On Linux this JVM counts as the agent's process while it has a file of the agent open. The JDK
   /// refuses to signal it.

@@ -19,10 +19,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `doctor` and the rules of Prometheus judge the same samples alike.
+@Tag("slow")
 class AlertChecksTest {
   private static final Pattern CONDITION = Pattern.compile("(\\S+)(?: / (\\w+))? ([<>]) (\\S+)");
 

@@ -1,5 +1,6 @@
 package dev.dcore.cli.doctor;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,9 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-time")
 class DoctorTest {
   @TempDir private Path directory;
 
@@ -198,7 +201,7 @@ class DoctorTest {
             Node.builder().name("a").expect(3),
             directory,
             NodeBuilder.listenAddress("127.0.0.1:0"))) {
-      agent.node().awaitUp(Duration.ofMinutes(1));
+      agent.node().awaitUp(PATIENCE);
       new Dcore(directory)
           .look(
               doctor ->

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// One script file, in the simulator and on real sockets and files: what it awaits comes in both.
-@Tag("slow")
+@Tag("real-time")
 final class BothWorldsIT {
   @ParameterizedTest
   @ValueSource(

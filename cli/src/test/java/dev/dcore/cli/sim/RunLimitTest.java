@@ -14,9 +14,11 @@ import dev.dcore.sim.service.Trial;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-time")
 class RunLimitTest {
   @Test
   void anEndlessLoopOfAProgramIsStoppedAtItsLine(@TempDir Path directory) throws Exception {

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The protocols of `sim new` are correct, and their properties catch mistakes.
+@Tag("slow")
 @Tag("soak")
 final class StartersTest {
   private static final int SHORT_DEPTH = 4;
@@ -42,7 +43,7 @@ final class StartersTest {
     }
   }
 
-  /// Those that are easy to reach. The short form takes one, which changes with the commit.
+  /// Those that are easy to reach. The short form takes one.
   static List<Mistake> mistakes() {
     List<Mistake> all =
         List.of(
@@ -52,7 +53,7 @@ final class StartersTest {
             Mistake.HEAD_ANSWERS,
             Mistake.DELIVERS_AT_ONCE,
             Mistake.SUSPECTS_FOREVER);
-    return Soak.ON ? all : List.of(all.get(Math.floorMod(Soak.FRESH_SEED, all.size())));
+    return Soak.ON ? all : List.of(Mistake.IGNORES_ACCEPTED);
   }
 
   @ParameterizedTest

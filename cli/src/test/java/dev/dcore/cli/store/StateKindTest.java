@@ -22,10 +22,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node opens its directory whole with whichever kind of state it is started.
+@Tag("real-time")
 @Needs("linux")
 class StateKindTest {
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Values of random record types come back equal or are refused, with both codecs. What the manual
 /// lists as supported is never refused, and each codec reads it from the other. Values of other
 /// types, such as `Object`, need only be equal as JSON.
+@Tag("slow")
 @Tag("soak")
 class RandomValuesTest {
   private static final int TYPES = Soak.size("dcore.codecs.types", 120, 5_000);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.springframework.scheduling.support.CronExpression;
 
 /// What the leaders of a scheduled method leave to each other, across restarts, applications and
 /// releases. Each test has its own bean name, and runs all of the scheduler's tasks itself.
+@Tag("real-time")
 class DeploymentsTest {
   private static final String HOURLY = "cron=0 0 * * * *";
 

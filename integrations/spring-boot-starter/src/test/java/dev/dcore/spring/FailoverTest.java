@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationContext;
 
 /// The short form of [OutsideProjectIT]'s faults: three contexts in one JVM, with a short lease.
-@Tag("slow")
+@Tag("real-time")
 class FailoverTest {
   @RegisterExtension final Apps apps = new Apps();
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ import org.springframework.transaction.support.SimpleTransactionStatus;
 
 /// Scheduled methods without faults. [FailoverTest] has those, and [DeploymentsTest] has what one
 /// leader leaves to the next.
+@Tag("real-time")
 class OnOneInstanceTest {
   private static LocalCluster cluster;
 

@@ -33,9 +33,8 @@ import org.springframework.boot.SpringBootVersion;
 /// none of these. [FailoverTest] is the short form.
 ///
 /// `-Dspring.boot=VERSION` tries another version of Spring Boot.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-5")
 class OutsideProjectIT {
   private static final String BOOT =
       System.getProperty("spring.boot", SpringBootVersion.getVersion());

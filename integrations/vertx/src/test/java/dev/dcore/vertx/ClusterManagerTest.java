@@ -46,7 +46,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members, consumers and locks, with all instances on one node.
-@Tag("slow")
+@Tag("real-time")
 class ClusterManagerTest {
   private static LocalCluster nodes;
   private static Node node;

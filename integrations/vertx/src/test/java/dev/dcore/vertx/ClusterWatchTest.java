@@ -18,10 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /// A watch that breaks while the cluster changes. Each member has one consumer, at its own name.
+@Tag("real-time")
 @DcoreCluster(nodes = 1)
 class ClusterWatchTest {
   private final Map<String, Integer> consumers = new ConcurrentHashMap<>();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A program that has only the jar and its properties.
-@Tag("slow")
+@Tag("real-time")
 class DiscoveryTest {
   @TempDir Path directory;
 

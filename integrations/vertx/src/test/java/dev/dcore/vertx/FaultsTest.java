@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Vert.x instances whose nodes are killed or cut off. The victim is a follower's instance with a
 /// short lease, and the others' leases outlast any test.
-@Tag("slow")
+@Tag("real-time")
 @DcoreCluster(nodes = 3)
 class FaultsTest {
   private static final Duration SHORT = Duration.ofSeconds(4);

@@ -27,7 +27,7 @@ import org.junit.runner.Result;
 
 /// Runs the [Inherited] suites: all of their tests in `soak`, and a sample in `check`.
 /// `-Ddcore.vertx.tests=REGEX` runs those whose `Suite.test` matches.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 class InheritedSuitesTest {
   /// @param sample how many of its tests run in `check`

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What Vert.x's own tests of maps leave open.
-@Tag("slow")
+@Tag("real-time")
 @DcoreCluster(nodes = 1)
 class MapsTest {
   private static final long HOUR = 3_600_000;

@@ -1,5 +1,6 @@
 package dev.dcore.vertx;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +9,6 @@ import dev.dcore.testbed.maven.OutsideProject;
 import dev.dcore.testbed.process.Child;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -19,9 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Builds and runs the manual's example under Vert.x's BOM, which overrides our versions of Netty
 /// and Jackson. For another release, pass `-Ddcore.vertx.versions=VERTX,NETTY,JACKSON`.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
-@Tag("turn-5")
 class OutsideProjectIT {
   /// Vert.x, and the Netty and Jackson of its BOM.
   private static final String VERSIONS = "5.2.3,4.2.20.Final,2.21.8";
@@ -97,7 +96,7 @@ class OutsideProjectIT {
             .redirectError(errors.toFile())
             .start();
     try {
-      boolean ended = process.waitFor(Duration.ofMinutes(2));
+      boolean ended = process.waitFor(PATIENCE);
       assertTrue(ended && process.exitValue() == 0, Files.readString(errors));
       return Files.readAllLines(out);
     } finally {

@@ -33,11 +33,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Many callers of one lock or counter in one program, and what they cost the store.
+@Tag("real-time")
 class CrowdTest {
   private static final int CROWD = 200;
   private static final Duration LONG_LEASE = Duration.ofMinutes(2);

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Which thread runs a step, and when.
+@Tag("real-time")
 class SessionLoopTest {
   private final MemoryStore store = new MemoryStore();
   private final SessionLoop loop = new SessionLoop(store, Duration.ofMinutes(2));

@@ -36,11 +36,13 @@ import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A zone with a few names, asked by the JDK's own DNS client and by hand.
+@Tag("real-time")
 class DnsPortTest {
   private static final int MANY = 200;
   private static final long FUZZ_NANOS = 1_000_000_000L;

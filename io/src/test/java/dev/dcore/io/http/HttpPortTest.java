@@ -23,11 +23,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A small server with clients of every kind.
+@Tag("real-time")
 class HttpPortTest {
   private static final int BODY_BYTES_MAX = 64 << 10;
   private static final Duration SHORT = Duration.ofMillis(300);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Logs of real processes that end as they should not.
-@Tag("slow")
+@Tag("real-time")
 @Tag("soak")
 final class LogProcessesTest {
   private static final int KILLS = Soak.size("dcore.log.kills", 10, 100);

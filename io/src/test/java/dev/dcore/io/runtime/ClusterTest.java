@@ -25,12 +25,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Nodes of one process see each other come and go.
+@Tag("real-time")
 final class ClusterTest {
   private static final Set<Object> FORGIVEN =
       Set.of(MemberEvent.Kind.SUSPECTED, MemberEvent.Kind.REFUTED, MemberEvent.Kind.UPDATED);

@@ -6,9 +6,11 @@ import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /// Slow links whose delays vary still do what every network does: no frame of a stream overtakes
 /// another.
+@Tag("real-time")
 final class FaultyTransportTest extends TransportContract {
   @Override
   protected TransportHarness harness() {

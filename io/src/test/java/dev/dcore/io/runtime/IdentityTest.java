@@ -12,14 +12,14 @@ import dev.dcore.kernel.runtime.RuntimeTrace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Who a node is survives its restarts, and damage to one of two slots.
-@Isolated("it counts threads by their names")
+@Tag("real-time")
 final class IdentityTest {
   private static final int SLOT_BYTES = SlotPair.HEADER_BYTES + NodeIdentity.BYTES + Long.BYTES;
 

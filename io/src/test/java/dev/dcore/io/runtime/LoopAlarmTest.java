@@ -8,8 +8,10 @@ import dev.dcore.kernel.runtime.Alarm;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 
 /// The loop's timer does what every alarm does.
+@Tag("real-time")
 final class LoopAlarmTest extends AlarmContract {
   @Override
   protected AlarmHarness harness() {

@@ -19,12 +19,12 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /// How a node ends: when it is closed, when it leaves, and when it finds a bug in itself.
-@Isolated("it counts threads by their names")
+@Tag("real-time")
 final class NodeLoopTest {
   @TempDir private Path directory;
 

@@ -32,10 +32,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes with certificates are a cluster, whatever else reaches their ports.
+@Tag("real-time")
 final class ProtectedClusterTest {
   @TempDir private Path directory;
 

@@ -17,11 +17,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("it counts threads by their names")
+@Tag("real-time")
 final class SeedWatchTest {
   private static final SeedWatch.Names NAMES =
       host -> {

@@ -14,12 +14,12 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /// A node that cannot start says why in one sentence, and leaves nothing behind.
-@Isolated("it counts threads by their names")
+@Tag("real-time")
 final class StartFailedTest {
   @TempDir private Path directory;
 

@@ -2,8 +2,10 @@ package dev.dcore.io.transport;
 
 import dev.dcore.kernel.contracts.BackPressureContract;
 import dev.dcore.kernel.contracts.TransportHarness;
+import org.junit.jupiter.api.Tag;
 
 /// A stalled consumer slows its sender through encryption too.
+@Tag("real-time")
 final class EncryptedBackPressureTest extends BackPressureContract {
   @Override
   protected TransportHarness harness() {

@@ -2,8 +2,10 @@ package dev.dcore.io.transport;
 
 import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
+import org.junit.jupiter.api.Tag;
 
 /// Encrypted streams do what plain ones do.
+@Tag("real-time")
 final class EncryptedTransportTest extends TransportContract {
   @Override
   protected TransportHarness harness() {

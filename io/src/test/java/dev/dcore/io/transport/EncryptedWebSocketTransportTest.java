@@ -2,8 +2,10 @@ package dev.dcore.io.transport;
 
 import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
+import org.junit.jupiter.api.Tag;
 
 /// Encrypted WebSockets do what plain ones do.
+@Tag("real-time")
 final class EncryptedWebSocketTransportTest extends TransportContract {
   @Override
   protected TransportHarness harness() {

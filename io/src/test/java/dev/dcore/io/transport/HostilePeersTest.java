@@ -26,13 +26,13 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whatever a stranger sends, it costs the stranger's connection and nothing else.
-@Isolated("it counts the native memory of all transports")
+@Tag("real-time")
 final class HostilePeersTest {
   private final RealNetwork net = new RealNetwork(NettyTransport::bind);
   private TransportEndpoint victim;

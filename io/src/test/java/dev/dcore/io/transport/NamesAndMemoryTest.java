@@ -19,13 +19,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What only the real network has: names to look up, and native memory.
-@Isolated("it counts the native memory of all transports")
+@Tag("real-time")
 final class NamesAndMemoryTest {
   private final RealNetwork net = new RealNetwork(NettyTransport::bind);
 

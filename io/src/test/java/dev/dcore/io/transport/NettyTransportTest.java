@@ -2,8 +2,10 @@ package dev.dcore.io.transport;
 
 import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
+import org.junit.jupiter.api.Tag;
 
 /// The real network does what every network does.
+@Tag("real-time")
 final class NettyTransportTest extends TransportContract {
   @Override
   protected TransportHarness harness() {

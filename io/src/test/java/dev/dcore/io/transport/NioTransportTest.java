@@ -18,10 +18,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The real network does what every network does, also without epoll.
+@Tag("real-time")
 @ExtendWith(OnNio.class)
 final class NioTransportTest extends TransportContract {
   @Override

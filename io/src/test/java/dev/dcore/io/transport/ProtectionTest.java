@@ -13,9 +13,11 @@ import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.kernel.transport.TransportEvent.StreamReceived;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes begin to encrypt while they talk.
+@Tag("real-time")
 final class ProtectionTest {
   private static final int FRAMES = 200;
 

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A peer that the node does not trust costs it a little memory for a moment, and no other member
 /// anything.
+@Tag("real-time")
 final class UntrustedPeersTest {
   private static final TestAuthority AUTHORITY = new TestAuthority();
   private static final Credentials OWN = AUTHORITY.credentials("victim");

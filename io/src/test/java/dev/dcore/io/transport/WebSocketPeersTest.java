@@ -17,11 +17,13 @@ import java.net.Socket;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes with WebSockets meet others than their like.
+@Tag("real-time")
 final class WebSocketPeersTest {
   private static final String UPGRADE =
       """

@@ -5,8 +5,8 @@ public final class Soak {
   /// Whether this is the long form.
   public static final boolean ON = Boolean.getBoolean("dcore.soak");
 
-  /// A positive number that changes with the commit, and in `soak` with the day. Tests draw seeds
-  /// and shares from it; `-Ddcore.seeds.fresh=N` replays a run.
+  /// A positive number that is 1 in `check`, and changes with the commit and the day in `soak`.
+  /// Tests draw seeds from it; `-Ddcore.seeds.fresh=N` replays a run.
   public static final long FRESH_SEED = Long.getLong("dcore.seeds.fresh", 1);
 
   private Soak() {}

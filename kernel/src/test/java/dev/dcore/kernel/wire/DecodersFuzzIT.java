@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The search is not repeatable, so only `soak` runs it. It has a JVM of its own, since Jazzer
 /// rewrites classes. It writes what it finds to `DecodersFuzzITInputs` among the test resources:
 /// commit that with the fix, and [HostileBytesTest] replays it in every `check`.
+@Tag("slow")
 @Tag("soak")
 @Tag("soak-only")
 class DecodersFuzzIT {

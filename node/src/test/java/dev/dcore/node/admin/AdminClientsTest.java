@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that go, stop reading, or bring much: the agent answers the others.
+@Tag("real-time")
 class AdminClientsTest {
   /// Several times the streams that an agent serves at once.
   private static final int ABANDONED = Soak.size("dcore.abandoned", 2_000, 10_000);

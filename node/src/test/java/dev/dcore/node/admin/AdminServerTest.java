@@ -25,16 +25,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-time")
 class AdminServerTest {
   private record Answer(int status, String body) {}
 
@@ -100,7 +101,7 @@ class AdminServerTest {
     assertEquals("n1", genuine.get("/v1/status").text("name"));
     try (Impostor impostor = new Impostor(genuine)) {
       AdminClient misled = AdminClient.of(impostor.facts(agent.facts().pid()), directory);
-      impostor.assertGetsNoToken(misled.within(Duration.ofMinutes(1)).over(null));
+      impostor.assertGetsNoToken(misled.within(PATIENCE).over(null));
       Files.delete(directory.resolve(AgentFacts.FILE));
       impostor.assertGetsNoToken(misled);
     }

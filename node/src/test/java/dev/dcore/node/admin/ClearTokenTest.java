@@ -16,9 +16,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a client without an authority does before it sends its token to another machine.
+@Tag("real-time")
 final class ClearTokenTest {
   private final List<String> received = new CopyOnWriteArrayList<>();
 

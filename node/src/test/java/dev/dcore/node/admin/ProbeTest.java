@@ -23,11 +23,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The health checks of an agent whose seed never answers. Its admin API has an address of this
 /// machine other than loopback, so the test's requests count as those of another machine.
+@Tag("real-time")
 final class ProbeTest {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 

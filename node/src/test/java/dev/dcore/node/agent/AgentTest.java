@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An agent that did not start keeps nothing: the same process can start it again.
+@Tag("real-time")
 class AgentTest {
   @TempDir private Path directory;
   private final InetSocketAddress admin =

@@ -9,8 +9,10 @@ import dev.dcore.node.LocalCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class ClusterZoneTest {
   @Test
   void aServiceHasItsStandardNamesAndTheirParentsExist() throws Exception {

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a client does when the key of its registration is gone.
+@Tag("real-time")
 class EphemeralRegistrationsTest {
   private static final Registration WEB = registration("client");
 

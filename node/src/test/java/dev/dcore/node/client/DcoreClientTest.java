@@ -24,9 +24,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-time")
 @SuppressWarnings("deprecation") // The released calls keep working; DcoreContract has the others.
 class DcoreClientTest {
   private static final InetSocketAddress ANY =

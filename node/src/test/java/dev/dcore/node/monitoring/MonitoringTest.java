@@ -36,11 +36,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two agents with a store of their own, one of which leaves in the end.
+@Tag("real-time")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MonitoringTest {
   private static final Path PAGE = Path.of("../docs/monitoring.md");

@@ -7,8 +7,10 @@ import dev.dcore.node.LocalCluster;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class NodeMetricsTest {
   @Test
   void theMetersShowThatTheNodeHasStoppedUntilTheyAreRemoved() throws Exception {

@@ -10,9 +10,11 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The guard of Windows, which runs on any system. The commands are JVMs, which any system has too.
+@Tag("real-time")
 class JvmGuardTest {
   /// With an argument it starts a child that sleeps, prints the child's id, and exits with 7 when
   /// its input ends.

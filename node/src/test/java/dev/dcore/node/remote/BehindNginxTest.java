@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// An agent behind a real nginx.
-@Tag("slow")
+@Tag("real-time")
 @Needs("nginx")
 class BehindNginxTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");

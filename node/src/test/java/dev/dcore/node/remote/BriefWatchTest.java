@@ -25,9 +25,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Both ends of a brief watch, on a store in memory.
+@Tag("real-time")
 class BriefWatchTest {
   private static final byte[] KEY = Bytes.utf8("k");
 

@@ -49,10 +49,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An agent whose keys are at a coordinator that the test controls.
+@Tag("real-time")
 class CallStreamTest {
   /// The coordinator closes while it writes this key.
   private static final byte[] CLOSING = Bytes.utf8("closing");

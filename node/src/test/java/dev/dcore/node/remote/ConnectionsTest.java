@@ -1,5 +1,6 @@
 package dev.dcore.node.remote;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,7 +39,7 @@ class ConnectionsTest {
   void listen() throws IOException {
     agent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     Address address = new Address(agent.getInetAddress().getHostAddress(), agent.getLocalPort());
-    client = new AdminClient("n1", address, "token").within(Duration.ofMinutes(1));
+    client = new AdminClient("n1", address, "token").within(PATIENCE);
   }
 
   @AfterEach

@@ -43,12 +43,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client of an agent that answers as those of release 0.2 do, and holds all commands at first.
+@Tag("real-time")
 @Timeout(PATIENCE_SECONDS)
 class LegacyCallsTest {
   private static final long REFUSED_LEASE = 2;

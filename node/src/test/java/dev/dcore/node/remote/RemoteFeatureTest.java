@@ -45,10 +45,12 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The ports of a client at real agents.
+@Tag("real-time")
 class RemoteFeatureTest {
   @TempDir private static Path directory;
   private static String voterId;

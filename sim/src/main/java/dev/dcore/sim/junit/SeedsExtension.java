@@ -90,8 +90,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       Method property = method.getExecutable();
       property.setAccessible(true);
       Object test = context.getRequiredTestInstance();
-      boolean slow = context.getTags().contains("slow");
-      String command = replay.isEmpty() ? command(property, slow) : replay + " ";
+      String command = replay.isEmpty() ? command(property) : replay + " ";
       ParallelSeeds.check(seeds, seed -> command + seed, seed -> run(property, test, seed));
     }
 
@@ -104,7 +103,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     }
 
     /// The command that runs one seed of this test, up to the seed.
-    private static String command(Method property, boolean slow) {
+    private static String command(Method property) {
       Class<?> test = property.getDeclaringClass();
       boolean ours = test.getPackageName().startsWith("dev.dcore.");
       return (ours ? "./dcore test" : "mvn test")
@@ -112,7 +111,6 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
           + test.getSimpleName()
           + "#"
           + property.getName()
-          + (ours && slow ? " -Ddcore.test.excludedTags=" : "")
           + " -D"
           + Seeds.SEED_PROPERTY
           + "=";

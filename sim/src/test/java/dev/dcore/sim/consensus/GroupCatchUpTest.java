@@ -16,10 +16,12 @@ import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A replica that was away comes back while others write so much that the leader's memory keeps the
 /// entries for less time than a state takes on its way.
+@Tag("slow")
 final class GroupCatchUpTest {
   private static final int KEPT_BYTES = 64 << 10;
   private static final int CHECKPOINT_BYTES = 1 << 20;

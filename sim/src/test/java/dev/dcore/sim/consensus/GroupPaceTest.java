@@ -14,9 +14,11 @@ import dev.dcore.kernel.store.WatchLimits;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A store that is written to faster than it makes checkpoints.
+@Tag("slow")
 final class GroupPaceTest {
   private static final int CHECKPOINT_BYTES = 300_000;
 

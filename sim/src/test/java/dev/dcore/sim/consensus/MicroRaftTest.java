@@ -28,7 +28,6 @@ final class MicroRaftTest {
 
   @Test
   @Tag("soak")
-  @Tag("turn-8")
   void threeNodesHoldTheGuaranteesUnderFaults() {
     new Campaign()
         .run(SEEDS, Campaign.replayOf(getClass()), MicroRaftTest::check)

@@ -18,10 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// All voters lose their power at once, and one of them never comes back: the other two go on, with
 /// all that was acknowledged.
+@Tag("slow")
 final class PowerLossOfAllTest {
   private static final int SEEDS = 40;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Programs that contend for locks of one store.
+@Tag("slow")
 class ContentionTest {
   /// To enter, look, watch, look again and leave; and some of those that still wait at the end.
   private static final long REQUESTS_MAX = 9;

@@ -14,9 +14,11 @@ import dev.dcore.node.Codec;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntBinaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The built-in types obey the laws, and the kit names the law that a wrong type violates.
+@Tag("slow")
 class CrdtLawsTest {
   /// A user's type that is made of all built-in ones.
   record All(

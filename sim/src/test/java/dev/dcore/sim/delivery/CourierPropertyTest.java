@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.sim.junit.Seeds;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class CourierPropertyTest {
   @Seeds(60)
   void eachMessageHasItsEffectOnceAndInOrder(long seed) {

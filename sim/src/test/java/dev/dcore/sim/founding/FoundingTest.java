@@ -28,9 +28,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes that know only how many they are to be begin one store, whatever happens meanwhile.
+@Tag("slow")
 final class FoundingTest {
   private static final int SEEDS = 20;
   private static final int EXPECTED = 3;

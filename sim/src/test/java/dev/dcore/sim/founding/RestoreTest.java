@@ -33,7 +33,7 @@ final class RestoreTest {
 
   @Test
   @Tag("soak")
-  @Tag("turn-7")
+  @Tag("slow")
   void differentBackupsAndDifferentMembersBeginNothing() {
     afterABackup(
         machines -> {
@@ -61,7 +61,7 @@ final class RestoreTest {
 
   @Test
   @Tag("soak")
-  @Tag("turn-7")
+  @Tag("slow")
   void aNamedMemberThatWasNotRestoredIsWaitedFor() {
     afterABackup(
         machines -> {
@@ -110,7 +110,7 @@ final class RestoreTest {
 
   @Test
   @Tag("soak")
-  @Tag("turn-7")
+  @Tag("slow")
   void overlappingAndDisjointSubsetsGiveOneStore() {
     afterABackup(
         machines -> {
@@ -125,7 +125,7 @@ final class RestoreTest {
   /// An empty list of voters makes a node the only one.
   @Test
   @Tag("soak")
-  @Tag("turn-7")
+  @Tag("slow")
   void programsThatFindNoVotersInTheirRestoredDirectoriesBeginNoStoresOfTheirOwn() {
     afterABackup(
         machines -> {
@@ -149,7 +149,7 @@ final class RestoreTest {
   /// Three empty nodes would be enough for an empty store.
   @Test
   @Tag("soak")
-  @Tag("turn-7")
+  @Tag("slow")
   void emptyNodesJoinTheStoreOfOneRestoredNode() {
     afterABackup(
         machines -> {
@@ -162,7 +162,7 @@ final class RestoreTest {
 
   @Test
   @Tag("soak")
-  @Tag("turn-7")
+  @Tag("slow")
   void oneOfThreeBeginsAloneOnlyIfItIsToldTo() {
     afterABackup(
         machines -> {
@@ -185,7 +185,7 @@ final class RestoreTest {
 
   @Test
   @Tag("soak")
-  @Tag("turn-7")
+  @Tag("slow")
   void nodesThatEachExpectOneShareAStore() {
     afterABackup(
         machines -> {
@@ -200,7 +200,7 @@ final class RestoreTest {
 
   @Test
   @Tag("soak")
-  @Tag("turn-7")
+  @Tag("slow")
   void aProgramRestoresEachMachineForAListOfVotersThatStandsBesideExpect() {
     afterABackup(
         machines -> {

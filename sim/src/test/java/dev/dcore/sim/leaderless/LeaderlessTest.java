@@ -42,9 +42,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One story for each rule of the protocol. The scenario `crdt` combines them at random.
+@Tag("slow")
 class LeaderlessTest {
   private static final LeaderlessConfig DEFAULT = LeaderlessConfig.DEFAULT;
   private static final byte[] START = {};

@@ -9,9 +9,11 @@ import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What is measured, on a cluster so small that it can be told by hand.
+@Tag("slow")
 final class MeasuredClusterTest {
   private static final int NODES = 8;
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();

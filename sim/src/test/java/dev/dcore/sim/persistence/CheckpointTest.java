@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checkpoints on the disk that lies.
+@Tag("slow")
 class CheckpointTest {
   private static final int PARTS = 11;
 

@@ -13,10 +13,12 @@ import dev.dcore.kernel.persistence.compaction.WholePlanner;
 import dev.dcore.kernel.persistence.keyed.KeyedLogEffect;
 import dev.dcore.kernel.persistence.keyed.KeyedLogInput;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A crash after every single operation of a history that writes, deletes, patches and compacts;
 /// and during the recovery from it.
+@Tag("slow")
 final class KeyedLogCrashTest {
   private static final CompactionPlanner TIERED = new SizeTieredPlanner(2, 100, Long.MAX_VALUE);
   private static final CompactionPlanner LEVELED = new LeveledPlanner(1, 300, 2, 2_000);

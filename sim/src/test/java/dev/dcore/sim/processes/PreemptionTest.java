@@ -35,12 +35,14 @@ import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Where the threads of a process are preempted, and what preemption leaves as it is.
+@Tag("slow")
 final class PreemptionTest {
   private static final int SEEDS = 60;
   private static final FaultChoice CALM = new FaultChoice(List.of(), FaultChoice.Strength.NONE);

@@ -49,11 +49,13 @@ import javax.management.ObjectName;
 import javax.management.timer.Timer;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.FlightRecorderListener;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /// How a process starts and ends, and what it has for itself.
+@Tag("slow")
 final class ProcessesTest {
   static final class Counts {
     static int starts;

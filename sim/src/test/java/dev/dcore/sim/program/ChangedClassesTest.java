@@ -20,7 +20,6 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;
-import dev.dcore.sim.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two versions of a program share values, as during a deployment.
 @ExtendWith(InSimulator.class)
@@ -76,17 +75,12 @@ final class ChangedClassesTest {
     }
   }
 
-  /// `check` runs the old version as a member, and `soak` also as a client.
-  static List<Boolean> asClient() {
-    return Sample.of(List.of(false, true), 2);
-  }
-
   private static Crdts crdts(Node node, boolean asClient) throws Exception {
     return asClient ? DcoreClient.connect(node.dataDirectory()).crdts() : node.crdts();
   }
 
   @ParameterizedTest
-  @MethodSource("asClient")
+  @ValueSource(booleans = {false, true})
   void bothVersionsUpdateACustomTypeOnBothSidesOfAPartition(boolean asClient) throws Exception {
     LocalCluster cluster = LocalCluster.start(2, NodeBuilder::admin);
     var old = crdts(cluster.node(1), asClient).custom("shop", OldShop.class, OldShop.NONE);
@@ -179,7 +173,7 @@ final class ChangedClassesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("asClient")
+  @ValueSource(booleans = {false, true})
   void anUnreadableEntryNamesItsKeyAndHidesNoOther(boolean asClient) throws Exception {
     Crdts crdts = crdts(LocalCluster.start(1, NodeBuilder::admin).node(1), asClient);
     var carts = crdts.map("c", OldCart.class);

@@ -37,9 +37,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that are no members, HTTP ports and health checks, on simulated TCP.
+@Tag("slow")
 final class ClientsTest {
   private static final Duration PAUSE = Duration.ofMillis(300);
 

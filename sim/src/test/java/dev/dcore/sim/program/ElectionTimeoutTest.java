@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A long election timeout keeps the leader through faults to which the default reacts.
+@Tag("slow")
 @ExtendWith(InSimulator.class)
 final class ElectionTimeoutTest {
   private static final Duration LONG = Duration.ofSeconds(5);

@@ -49,10 +49,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// etcd's keys, leases and status on whole nodes.
+@Tag("slow")
 @ExtendWith(InSimulator.class)
 class EtcdServiceTest {
   private static final byte[] KEY = utf8("key");

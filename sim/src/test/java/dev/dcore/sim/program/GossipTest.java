@@ -27,11 +27,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 /// Keys, settings and services under the coordinator `gossip`.
+@Tag("slow")
 class GossipTest {
   private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 
 /// A client and two threads of each member share an account under the JDK's locks, while all faults
 /// strike.
+@Tag("slow")
 class JavaLocksUnderFaultsTest {
   private static final Duration WORK = Duration.ofMillis(400);
   private static final Duration RECOVERY = Duration.ofSeconds(60);

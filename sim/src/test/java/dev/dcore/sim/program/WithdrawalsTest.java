@@ -16,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /// The invariants of [Withdrawals].
+@Tag("slow")
 class WithdrawalsTest {
   @Seeds(2)
   void aWithdrawnTokenIsRefusedUnderFaults(long seed) {

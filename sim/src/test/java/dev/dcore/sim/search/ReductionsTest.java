@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the reduced search with the plain one, on protocols that nobody designed.
+@Tag("slow")
 class ReductionsTest {
   private static final Effort REDUCED = Effort.DEFAULT;
   private static final Effort PLAIN = REDUCED.withSymmetry(false).withIndependence(false);

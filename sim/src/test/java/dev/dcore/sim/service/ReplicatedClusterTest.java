@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ReplicatedClusterTest {
   private static final byte[] SOLD = {1};
   private static final byte[] BUY = {2};

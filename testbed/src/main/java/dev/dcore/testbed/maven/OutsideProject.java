@@ -38,11 +38,16 @@ public final class OutsideProject {
   public static OutsideProject in(Path scratch) throws IOException {
     OutsideProject project = new OutsideProject(scratch.toAbsolutePath());
     Files.createDirectories(project.directory());
-    Path users = usersRepository();
-    link(users, project.repository(), "dev");
-    link(users.resolve("dev"), project.repository().resolve("dev"), "dcore");
+    linkUsersRepository(project.repository());
     project.install(checkout());
     return project;
+  }
+
+  /// Makes a directory a Maven repository that links to all of the user's, but for our libraries.
+  public static void linkUsersRepository(Path repository) throws IOException {
+    Path users = usersRepository();
+    link(users, repository, "dev");
+    link(users.resolve("dev"), repository.resolve("dev"), "dcore");
   }
 
   /// Returns the root of the checkout that contains the working directory.

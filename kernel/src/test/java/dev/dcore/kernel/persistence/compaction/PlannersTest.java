@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What holds of every planner, seen on logs with real records: a plan that merges the wrong
 /// segments, or too few, shows in what a reader finds.
+@Tag("slow")
 class PlannersTest {
   private static final int SEEDS = 20;
   private static final int STEPS = 240;
