@@ -6,7 +6,7 @@
 
   <groupId>dev.dcore</groupId>
   <artifactId>dcore-parent</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>distributed-core</name>
   <description>A library, server and simulator for distributed systems.</description>
@@ -30,7 +30,6 @@
     <module>integrations/jackson</module>
     <module>integrations/spring-boot-starter</module>
     <module>integrations/vertx</module>
-    <module>bench</module>
     <module>examples</module>
     <module>bom</module>
     <module>checks</module>
@@ -41,8 +40,10 @@
     <!-- Entries of our jars carry this time, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- The profile `lint` shows them. -->
+    <maven.compiler.showWarnings>false</maven.compiler.showWarnings>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <!-- Whatever skips the unit tests also skips the integration tests, and their start-up caches. -->
+    <!-- Whatever skips the unit tests also skips the integration tests. -->
     <skipITs>${skipTests}</skipITs>
     <skipTests>${maven.test.skip}</skipTests>
 
@@ -86,27 +87,17 @@
     <snappy.version>1.1.10.7</snappy.version>
     <surefire.version>3.6.1</surefire.version>
 
-    <!-- The most expensive scenarios are in the turns; `./dcore check` and `soak` add them. -->
-    <dcore.test.excludedTags>soak-only,all-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8</dcore.test.excludedTags>
-    <!-- Warnings are errors, so a check that asks for tautologies is off: MissingSummary wants a
-         sentence before every `@return`. -->
-    <!-- ArrayRecordComponent: messages carry bytes that are moved and never compared. -->
-    <!-- InvalidBlockTag: it rejects the standard tag @hidden on members. -->
-    <dcore.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*[/\\]generated-(test-)?sources[/\\].* -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:InvalidBlockTag:OFF</dcore.errorprone>
-    <dcore.lint.main>${dcore.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.dcore -XepOpt:NullAway:JSpecifyMode=true</dcore.lint.main>
-    <dcore.lint.test>${dcore.errorprone} -Xep:NullAway:OFF</dcore.lint.test>
-    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-    <!-- Whether a module's test classes run beside each other, a thread for each core. -->
+    <!-- The tests that run, as an expression of JUnit's tags. `./dcore check` runs the others. -->
+    <groups>!(static | slow | real-time | soak-only)</groups>
+    <!-- Whether a module's tests may run concurrently, with a thread for each core. -->
     <dcore.test.parallel>false</dcore.test.parallel>
+    <!-- With `same_thread`, such a module still runs one class at a time, as real clocks require. -->
+    <dcore.test.classes>concurrent</dcore.test.classes>
     <!-- Tests on a real clock need short pauses. -->
     <dcore.test.collector>-XX:+UseG1GC</dcore.test.collector>
     <!-- The time limit of each test. A test that ignores the interrupt is ended with its JVM. -->
     <dcore.test.limit>10m</dcore.test.limit>
     <dcore.test.jvmLimitSeconds>4800</dcore.test.jvmLimitSeconds>
-    <!-- Keeps the files of Maven runs apart that test at the same time. -->
-    <dcore.test.part>all</dcore.test.part>
-    <!-- So many classes of integration tests run beside each other. -->
-    <dcore.it.parallel>3</dcore.it.parallel>
     <!-- JDK 25 warns about native access and Unsafe, which Netty uses; tests stay silent. -->
     <dcore.test.jvmFlags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Xshare:auto -Xmx2g</dcore.test.jvmFlags>
   </properties>
@@ -319,44 +310,12 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs>
-                  <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-classfile,-missing-explicit-ctor</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>${dcore.lint.main}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
             <execution>
               <id>default-testCompile</id>
               <configuration>
                 <useModulePath>false</useModulePath>
-                <compilerArgs>
-                  <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-classfile,-missing-explicit-ctor</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>${dcore.lint.test}</arg>
-                </compilerArgs>
               </configuration>
             </execution>
           </executions>
@@ -382,21 +341,19 @@
             <useModulePath>false</useModulePath>
             <!-- With less inlining C2 is done before the tests are. -->
             <argLine>${dcore.test.jvmFlags} ${dcore.test.collector} -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</argLine>
-            <excludedGroups>${dcore.test.excludedTags}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <DCORE_NO_BUILD>1</DCORE_NO_BUILD>
             </environmentVariables>
-            <tempDir>surefire-${dcore.test.part}</tempDir>
             <forkedProcessTimeoutInSeconds>${dcore.test.jvmLimitSeconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default=${dcore.test.limit}
                 junit.jupiter.execution.timeout.mode=disabled_on_debug
                 junit.jupiter.execution.parallel.enabled=${dcore.test.parallel}
-                junit.jupiter.execution.parallel.mode.classes.default=concurrent
+                junit.jupiter.execution.parallel.mode.classes.default=${dcore.test.classes}
               </configurationParameters>
             </properties>
           </configuration>
@@ -408,29 +365,18 @@
             <useModulePath>false</useModulePath>
             <!-- It waits for servers and agents most of the time: what C2 compiles does not pay off. -->
             <argLine>${dcore.test.jvmFlags} -XX:TieredStopAtLevel=1</argLine>
-            <excludedGroups>${dcore.test.excludedTags}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <DCORE_NO_BUILD>1</DCORE_NO_BUILD>
             </environmentVariables>
-            <tempDir>surefire-${dcore.test.part}</tempDir>
             <forkedProcessTimeoutInSeconds>${dcore.test.jvmLimitSeconds}</forkedProcessTimeoutInSeconds>
-            <summaryFile>${project.build.directory}/failsafe-reports/summary-${dcore.test.part}.xml</summaryFile>
-            <!-- Each class has processes, ports and directories of its own. A pool of plain threads has
-                 no more than these at once, also when they wait. The longest classes begin, by their
-                 @Order. -->
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default=${dcore.test.limit}
                 junit.jupiter.execution.timeout.mode=disabled_on_debug
-                junit.jupiter.execution.parallel.enabled=true
-                junit.jupiter.execution.parallel.mode.classes.default=concurrent
-                junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
-                junit.jupiter.execution.parallel.config.strategy=fixed
-                junit.jupiter.execution.parallel.config.fixed.parallelism=${dcore.it.parallel}
-                junit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$OrderAnnotation
+                junit.jupiter.execution.parallel.enabled=${dcore.test.parallel}
               </configurationParameters>
             </properties>
           </configuration>
@@ -494,22 +440,12 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- `-Dquick` builds only what runs, without tests and linters. It has a directory of its own, or
-         the next full build would take its classes for checked ones. -->
+    <!-- `-Dquick` builds only what runs, without the tests. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -518,43 +454,104 @@
         </property>
       </activation>
       <properties>
-        <dcore.lint.main>-Xlint:none</dcore.lint.main>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <!-- Adds the benchmarks, which download the systems that they are compared with. -->
+    <profile>
+      <id>bench</id>
+      <modules>
+        <module>bench</module>
+      </modules>
+    </profile>
+    <!-- `mvn test-compile -Plint` compiles with Error Prone, NullAway and all warnings as errors. It has
+         a directory of its own, or Maven would skip the classes that a plain build has compiled. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <!-- MissingSummary: it wants a sentence before every `@return`, which would be a tautology. -->
+        <!-- ArrayRecordComponent: messages carry bytes that are moved and never compared. -->
+        <!-- InvalidBlockTag: it rejects the standard tag @hidden on members. -->
+        <dcore.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*[/\\]generated-(test-)?sources[/\\].* -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:InvalidBlockTag:OFF</dcore.errorprone>
+        <dcore.warnings>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-classfile,-missing-explicit-ctor</dcore.warnings>
+        <maven.compiler.showWarnings>true</maven.compiler.showWarnings>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
       </properties>
       <build>
-        <directory>${project.basedir}/target/quick</directory>
+        <directory>${project.basedir}/target/lint</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs>
+                      <arg>${dcore.warnings}</arg>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                      <arg>${dcore.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.dcore -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs>
+                      <arg>${dcore.warnings}</arg>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                      <arg>${dcore.errorprone} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
-    <!-- IntelliJ IDEA copies the compiler's options, but runs it without .mvn/jvm.config, which Error
-         Prone needs. Only its importer sets this property. -->
+    <!-- A test that is asked for by name runs, whatever its tags. -->
     <profile>
-      <id>idea</id>
+      <id>named</id>
       <activation>
         <property>
-          <name>idea.maven.embedder.version</name>
+          <name>test</name>
         </property>
       </activation>
       <properties>
-        <dcore.lint.main>-Xlint:none</dcore.lint.main>
-        <dcore.lint.test>-Xlint:none</dcore.lint.test>
+        <groups/>
       </properties>
     </profile>
-    <!-- An integration test that is asked for by name runs, whatever its turn. -->
     <profile>
-      <id>named</id>
+      <id>named-it</id>
       <activation>
         <property>
           <name>it.test</name>
         </property>
       </activation>
       <properties>
-        <dcore.test.excludedTags>soak-only</dcore.test.excludedTags>
+        <groups/>
       </properties>
     </profile>
-    <!-- The gate builds once, and then runs Maven several times at once. None of these runs may write
-         what another one tests. -->
+    <!-- Tests or installs the last build, and writes nothing that running tests or agents use. -->
     <profile>
       <id>built</id>
       <properties>
@@ -628,7 +625,6 @@
       </activation>
       <properties>
         <dcore.test.limit>20m</dcore.test.limit>
-        <dcore.it.parallel>1</dcore.it.parallel>
       </properties>
     </profile>
     <!-- Adds the jars of sources and Javadoc, which Maven Central requires. -->

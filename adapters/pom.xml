@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.dcore</groupId>
     <artifactId>dcore-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
 
   <artifactId>dcore-adapters</artifactId>
@@ -16,8 +16,6 @@
 
   <properties>
     <dcore.test.parallel>true</dcore.test.parallel>
-    <!-- They mostly wait for leases and elections. -->
-    <dcore.it.parallel>6</dcore.it.parallel>
   </properties>
 
   <dependencies>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.dcore</groupId>
     <artifactId>dcore-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
 
   <artifactId>dcore-bench</artifactId>
@@ -17,8 +17,6 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- They measure time, or run several things at once themselves. -->
-    <dcore.it.parallel>2</dcore.it.parallel>
   </properties>
 
   <dependencies>
@@ -266,7 +264,7 @@
         <executions>
           <execution>
             <id>copy-lib</id>
-            <phase>prepare-package</phase>
+            <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
@@ -277,7 +275,7 @@
           </execution>
           <execution>
             <id>copy-peers</id>
-            <phase>prepare-package</phase>
+            <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.dcore</groupId>
     <artifactId>dcore-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
 
   <artifactId>dcore-cli</artifactId>
@@ -56,6 +56,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-sim</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -74,8 +81,16 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- These tests run much code a few times: what C2 compiles does not pay off. -->
+          <argLine>${dcore.test.jvmFlags} -XX:TieredStopAtLevel=1</argLine>
+        </configuration>
+      </plugin>
       <!-- target/lib is what runs: our jar and all it needs. It is emptied first, so that no older
-           version of a library stays in it, and so that a running agent keeps the files it opened. -->
+           version of a library stays in it, and so that a running agent keeps the files it opened.
+           It is filled in a later phase, since a profile can reorder the plugins within one. -->
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
@@ -121,39 +136,13 @@
         <executions>
           <execution>
             <id>copy-lib</id>
-            <phase>prepare-package</phase>
+            <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.basedir}/target/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Tests start hundreds of agents: with their caches, as people do. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>start-up-caches</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${skipITs}</skip>
-              <executable>${java.home}/bin/java</executable>
-              <arguments>
-                <argument>-cp</argument>
-                <classpath/>
-                <argument>dev.dcore.cli.StartUpCaches</argument>
-                <argument>${project.basedir}/target/lib</argument>
-                <argument>${project.basedir}/target/caches</argument>
-                <argument>--wait</argument>
-              </arguments>
             </configuration>
           </execution>
         </executions>

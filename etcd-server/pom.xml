@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.dcore</groupId>
     <artifactId>dcore-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
 
   <artifactId>dcore-etcd</artifactId>
@@ -68,6 +68,11 @@
       <optional>true</optional>
     </dependency>
 
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-kernel</artifactId>
+      <type>test-jar</type>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>

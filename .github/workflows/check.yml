@@ -13,7 +13,7 @@ jobs:
   check:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 75
     steps:
       - uses: actions/checkout@v4
         with:
@@ -43,8 +43,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # As on a laptop, where a test is skipped if its program is missing.
-      - run: CI=false mvn -B verify --fail-at-end
+      # As on a laptop, where a test is skipped if its program is missing. Real sockets and files are
+      # what differs between systems, so their tests run too.
+      - run: CI=false mvn -B verify --fail-at-end '-Dgroups=!(static | slow | soak-only)' -Ddcore.test.classes=same_thread -DskipITs
       - run: mvn -B install -Prelease,dist -DskipTests -Ddcore.dist.runtime=true
       - name: Unpack the archive
         run: mkdir archive && tar -xzf target/dcore-*.tar.gz -C archive --strip-components 1

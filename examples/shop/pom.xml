@@ -13,7 +13,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <dcore.version>0.4.0</dcore.version>
+    <dcore.version>0.5.0</dcore.version>
     <!-- The simulator attaches an agent. A run is too short for the optimizing compiler. -->
     <argLine>-XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
   </properties>

@@ -3,7 +3,6 @@ package dev.dcore.checks.gate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,36 +11,36 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The verdicts of `./dcore check` and `soak`. The real scripts run on a project of two modules,
-/// whose Maven only records its arguments and leaves the reports that a test has prepared.
+/// When `./dcore` builds, and the verdicts of `test`, `check` and `soak`. The real scripts run on a
+/// project of two modules, whose Maven only records its arguments and leaves the reports that a
+/// test has prepared.
+@Tag("static")
 class GateTest {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final String PROGRAMS =
       "kernel/src/test/resources/dev/dcore/kernel/testing/programs.txt";
 
+  /// A step that tests leaves the prepared reports, and an empty one under its own name.
   private static final String MAVEN =
       """
       #!/bin/sh
       echo "$*" >>calls
-      part=$(echo "$*" | sed -n 's/.*-Ddcore.test.part=\\([a-z]*\\).*/\\1/p')
-      if [ -n "$part" ] && [ "$part" != "${EMPTY:-}" ]; then
+      step=$(echo "$*" | sed -n 's/.*reportNameSuffix=\\([a-z-]*\\).*/\\1/p; s/.*fail-at-end verify.*/quick/p')
+      if [ -n "$step" ] && [ "${step%-real-time}" != "${EMPTY:-}" ]; then
         cp -R prepared/. . 2>/dev/null
-        echo '<property name="dcore.test.part" value="'$part'"/>' >kernel/target/surefire-reports/TEST-$part.xml
+        : >kernel/target/surefire-reports/TEST-Any-$step.xml
       fi
       case "$*" in *"${FAILS:-no step}"*) echo '[ERROR] Failed to execute goal: it broke' ;; esac
       """;
-
-  /// Ends its parent, as Ctrl-C would, and reports whether it is then ended itself.
-  private static final String WAITS_FOR_ITS_END =
-      "trap 'echo ended; exit' TERM; sleep 1; kill $PPID; sleep 120; echo survived";
 
   private static final String PASSES = "<testcase name=\"holds\" classname=\"dev.dcore.%s\"/>";
 
@@ -58,7 +57,7 @@ class GateTest {
 
   @BeforeEach
   void makeProject() throws IOException {
-    for (String scripts : List.of("cli/src/build", "cli/src/dist/bin", "checks/src/gate")) {
+    for (String scripts : List.of("scripts", "cli/src/dist/bin")) {
       Path copy = Files.createDirectories(project.resolve(scripts));
       try (Stream<Path> files = Files.list(ROOT.resolve(scripts))) {
         for (Path file : files.toList()) {
@@ -67,50 +66,93 @@ class GateTest {
       }
     }
     Files.copy(ROOT.resolve("dcore"), project.resolve("dcore"), StandardCopyOption.COPY_ATTRIBUTES);
-    // There are no jars to train start-up caches on.
-    write(
-        "cli/src/build/build.sh",
-        read("cli/src/build/build.sh") + "[[ $1 != caches ]] || exit 0\n");
     write("pom.xml", "<module>kernel</module>\n<module>io</module>\n<module>bom</module>\n");
     write(PROGRAMS, "# name\nsh sh dash\n");
     write("bin/mvn", MAVEN);
     Files.createDirectories(project.resolve("io/src/test"));
-    Files.createDirectories(project.resolve("cli/target"));
     report("kernel.ATest", 1, PASSES);
   }
 
-  @Test
-  void aCommandCallsMavenOnlyAfterAnEditOrAnotherBuild() throws Exception {
-    write("bin/mvn", MAVEN + "mkdir -p cli/target/lib; touch cli/target/lib/dcore-cli.jar\n");
-    write(
-        "cli/src/build/build.sh",
-        read("cli/src/build/build.sh")
-            + """
-            mkdir -p .mvn {kernel,io,node,sim,adapters,etcd-server,cli}/src/main
-            touch {kernel,io,node,sim,adapters,etcd-server,cli}/pom.xml
-            ensure_built cli
-            ensure_built cli
-            echo edit >>calls
-            touch -t 209901010000 io/src/main/Edited.java
-            ensure_built cli
-            touch -t 200001010000 io/src/main/Edited.java
-            ensure_built cli
-            echo maven >>calls
-            touch -t 209901010000 cli/target/lib/dcore-cli.jar
-            ensure_built cli
-            exit
-            """);
-
-    dcore(Map.of(), "version").is(0);
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "touch -t 209901010000 io/src/main/Edited.java",
+        "touch -t 209901010000 cli/target/lib/dcore-cli.jar",
+        "rm cli/target/lib/library.jar",
+        "rm cli/target/lib/dcore-cli.jar",
+        "(export FAILS=1; build verify) || true",
+        "(export KILLED=1; build verify) || true",
+        // This build leaves the command out, so the command still lacks the edit.
+        "touch io/src/main/Edited.java; (export PARTIAL=1; build install)"
+      })
+  void aCommandCallsMavenOnlyAfterItsBuildHasBeenOutdatedOrDamaged(String event) throws Exception {
+    inLauncher(
+        """
+        ensure_built cli
+        ensure_built cli
+        echo event >>calls
+        age
+        %s
+        ensure_built cli
+        """
+            .formatted(event));
 
     assertEquals(
-        List.of("-Dquick", "edit", "-Dquick", "maven", "-Dquick"),
-        read("calls").lines().map(call -> call.replaceAll(".*(-Dquick).*", "$1")).toList());
+        List.of("package", "event", "package"),
+        read("calls")
+            .lines()
+            .map(call -> call.replaceAll(".*(package).*", "$1"))
+            .filter(call -> call.matches("package|event"))
+            .toList());
+  }
+
+  @Test
+  void theModulesThatAKilledBuildWroteToAreBuiltAgain() throws Exception {
+    inLauncher(
+        """
+        mkdir -p {kernel,io}/target/classes
+        touch kernel/target/classes/Whole.class io/target/classes/Old.class
+        age
+        (export KILLED=1; build verify) || true
+        touch -t 209901010000 io/target/dcore-io.jar
+        ensure_built cli
+        """);
+
+    assertTrue(Files.exists(project.resolve("kernel/target/classes/Whole.class")));
+    assertFalse(Files.exists(project.resolve("io/target/classes")));
+    assertFalse(Files.exists(project.resolve("io/target/dcore-io.jar")));
+  }
+
+  /// Runs functions of the launcher with a Maven that packages the command. `age` sets all files
+  /// back, so that the test does not depend on the resolution of their times.
+  private void inLauncher(String script) throws Exception {
+    write(
+        "bin/mvn",
+        """
+        #!/bin/sh
+        echo "$*" >>calls
+        [ -z "$PARTIAL" ] || exit 0
+        rm -rf cli/target/lib; mkdir -p cli/target/lib; touch cli/target/lib/dcore-cli.jar
+        [ -z "$FAILS" ] || exit 1
+        [ -z "$KILLED" ] || kill -KILL $$
+        touch cli/target/lib/library.jar
+        """);
+    write(
+        "scripts/build.sh",
+        read("scripts/build.sh")
+            + """
+            age() { find . -exec touch -t 200001010000 {} +; }
+            mkdir -p target .mvn {kernel,io,node,sim,adapters,etcd-server,cli}/src/main
+            touch {kernel,io,node,sim,adapters,etcd-server,cli}/pom.xml
+            """
+            + script
+            + "exit\n");
+    dcore(Map.of(), "version").is(0);
   }
 
   @Test
   void offLinuxTheGateNamesWhatToRunInstead() throws Exception {
-    dcore(Map.of("OSTYPE", "darwin24"), "check").is(1, "check needs Linux", "mvn verify");
+    dcore(Map.of("OSTYPE", "darwin24"), "check").is(1, "check needs Linux", "./dcore test");
   }
 
   @Test
@@ -124,37 +166,60 @@ class GateTest {
   }
 
   @Test
-  void whereLinuxSharesTheProcessorsBySessionEachPartHasItsOwn() throws Exception {
-    assumeAutogroups();
+  void thePhasesRunInTheirOrderAndNeverOverlap() throws Exception {
     report("io.BTest", 1, PASSES);
-    write("bin/mvn", MAVEN + "echo \"${part:-build} $(cat /proc/self/autogroup)\" >>sessions\n");
+    write("bin/mvn", MAVEN + "echo \"end $step\" >>calls\n");
 
-    dcore(Map.of(), "check").is(0);
+    dcore(Map.of(), "check", "--all").is(0);
 
-    List<String> lines = read("sessions").lines().distinct().toList();
-    assertEquals(7, lines.size(), lines::toString);
-    assertEquals(7, lines.stream().map(line -> line.split(" ", 3)[1]).distinct().count());
+    List<String> events =
+        read("calls")
+            .lines()
+            .map(call -> call.replaceFirst(".*reportNameSuffix=([a-z-]+).*", "$1"))
+            .map(call -> call.replaceFirst(".*fail-at-end verify.*", "quick"))
+            .map(call -> call.replaceFirst(".*(-Plint|spotless:check).*", "lint"))
+            .filter(event -> event.matches("(end )?[a-z-]+"))
+            .toList();
+    assertEquals(
+        "quick, end quick, lint, lint, static, end static, computing, end computing, real-time,"
+            + " end real-time",
+        String.join(", ", events));
   }
 
   @Test
-  void aPartEndsWithTheProcessThatWaitsForIt() throws Exception {
-    assumeAutogroups();
-    Process waiter =
-        new ProcessBuilder(
-                "bash",
-                "-c",
-                "bash checks/src/gate/session.sh sh -c \"$0\" | cat",
-                WAITS_FOR_ITS_END)
-            .directory(project.toFile())
-            .start();
+  void ciRunsTheReadmesCommandAndThenEveryOtherPhase() throws Exception {
+    report("io.BTest", 1, PASSES);
+    dcore(Map.of(), "check", "--all").is(0);
+    List<String> ofCheck = read("calls").lines().sorted().toList();
+    Files.delete(project.resolve("calls"));
+    write(".ci/run", Files.readString(ROOT.resolve(".ci/run")));
 
-    assertEquals("ended", waiter.inputReader().readLine());
-    waiter.waitFor();
+    run(Map.of(), ".ci/run").is(0, "test passed", "check passed");
+
+    assertEquals(ofCheck, read("calls").lines().sorted().toList());
+    assertTrue(Files.readString(ROOT.resolve("README.md")).contains("\n./dcore test "));
   }
 
-  private static void assumeAutogroups() throws IOException {
-    Path enabled = Path.of("/proc/sys/kernel/sched_autogroup_enabled");
-    assumeTrue(Files.exists(enabled) && Files.readAllLines(enabled).contains("1"), "no autogroups");
+  @Test
+  void onlySoakDrawsFreshSeeds() throws Exception {
+    report("io.BTest", 1, PASSES);
+
+    dcore(Map.of(), "check").is(0);
+    assertFalse(read("calls").contains("dcore.seeds"), read("calls"));
+
+    dcore(Map.of(), "soak", "mutants").is(0);
+    assertTrue(read("calls").contains("-Ddcore.seeds.fresh="), read("calls"));
+  }
+
+  @Test
+  void checkRunsOnlyThePhaseThatIsNamedAndRealClocksGetOneClassAtATime() throws Exception {
+    dcore(Map.of(), "check", "Real-Time").is(0, "phase real-time\n");
+
+    List<String> tests = read("calls").lines().filter(call -> call.contains("-Dgroups")).toList();
+    assertEquals(1, tests.size(), tests::toString);
+    assertTrue(tests.getFirst().contains("-Ddcore.test.classes=same_thread"), tests::toString);
+    assertFalse(tests.getFirst().contains("--threads"), tests::toString);
+    dcore(Map.of(), "check", "fast").is(2, "check has no phase 'fast'; its phases are quick, ");
   }
 
   @Test
@@ -189,70 +254,25 @@ class GateTest {
   }
 
   @Test
-  void oneTurnOfTheLongScenariosRuns() throws Exception {
+  void aPhaseThatFailsWithoutAReportFailsTheGateAndTheNextStillRuns() throws Exception {
     report("io.BTest", 1, PASSES);
 
-    Ended ended = dcore(Map.of(), "check");
-
-    ended.is(0, "the scenarios of turn-");
-    String turn = ended.said.replaceFirst("(?s).*the scenarios of (turn-.).*", "$1");
-    String others =
-        "soak-only,all-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8 "
-            .replace("," + turn, "");
-    assertTrue(read("calls").contains("-Ddcore.test.excludedTags=" + others), read("calls"));
+    dcore(Map.of("FAILS", "Suffix=computing"), "check").is(1, "it broke", "check FAILED");
+    assertTrue(read("calls").contains("Suffix=real-time"));
   }
 
   @Test
-  void allRunsEveryTurnAndSaysWhatStaysSampled() throws Exception {
+  void aPhaseWithoutTestsFailsTheGate() throws Exception {
     report("io.BTest", 1, PASSES);
 
-    dcore(Map.of(), "check", "--all").is(0, "of all turns", "samples mutants, seeds and pages");
-    assertTrue(read("calls").contains("-Ddcore.test.excludedTags=soak-only "), read("calls"));
-    assertFalse(read("calls").contains("--all "), read("calls"));
-    assertTrue(Files.readString(ROOT.resolve(".ci/run")).contains("./dcore check --all"));
+    dcore(Map.of("EMPTY", "computing"), "check").is(1, "computing has no test", "check FAILED");
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "a/consensus/Raft.java a/store/Kv.java a/etcd/Call.java, turn-5",
-    "a/consensus/Raft.java a/etcd/Call.java a/etcd/Port.java, turn-6",
-    "TaggedIT.java, turn-2"
-  })
-  void theTurnIsTheOneThatMostChangedFilesConcern(String files, String turn) throws Exception {
-    report("io.BTest", 1, PASSES);
-    write("TaggedIT.java", "@Tag(\"%s\")".formatted(turn));
-    write("bin/git", "#!/bin/sh\n[ \"$3\" != diff ] || printf '%s\\n' " + files + "\n");
-
-    dcore(Map.of(), "check").is(0, "the scenarios of " + turn, "only " + turn);
-  }
-
-  @Test
-  void aPartThatFailsWithoutAReportFailsTheGateAndTheOthersStillRun() throws Exception {
-    report("io.BTest", 1, PASSES);
-
-    dcore(Map.of("FAILS", "part=simulated"), "check").is(1, "it broke", "check FAILED");
-    assertTrue(read("calls").contains("part=product"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"kernel", "node"})
-  void aPartThatFailsDuringTheBuildFailsTheGateAndTheOthersStillRun(String part) throws Exception {
-    report("io.BTest", 1, PASSES);
-
-    dcore(Map.of("FAILS", "part=" + part), "check").is(1, "it broke", "check FAILED");
-    assertTrue(read("calls").contains("part=product"));
-  }
-
-  @Test
-  void noTestRunsWhenTheKernelDoesNotCompile() throws Exception {
-    dcore(Map.of("FAILS", "package"), "check").is(1, "it broke", "check FAILED");
-    assertFalse(read("calls").contains("test.part="));
-  }
-
-  @Test
-  void nothingElseRunsAfterAStaticCheckHasFailed() throws Exception {
-    dcore(Map.of("FAILS", "part=static"), "check").is(1, "check FAILED");
-    assertFalse(read("calls").contains("part=product"));
+  @ValueSource(strings = {"at-end verify", "package", "spotless:check", "-Plint", "Suffix=static"})
+  void theLongPhasesDoNotRunAfterABuildOrAQuickCheckHasFailed(String step) throws Exception {
+    dcore(Map.of("FAILS", step), "check").is(1, "it broke", "check FAILED");
+    assertFalse(read("calls").contains("Suffix=computing"));
   }
 
   @Test
@@ -329,7 +349,7 @@ class GateTest {
 
   @Test
   void aClassBelongsToTheFirstPartThatNamesIt() throws Exception {
-    write("checks/src/gate/parts.txt", "soak one a/b/ a/OneIT\ncheck other c/\nsoak rest /\n");
+    write("scripts/soak-parts.txt", "# a/ comment\none a/b/ a/OneIT\nrest /\n");
 
     dcore(Map.of(), "soak").is(0, "part one\n", "part rest\n");
 
@@ -343,26 +363,41 @@ class GateTest {
     }
   }
 
-  /// Any earlier phase would make Maven recompile all that the gate has built.
   @Test
-  void unitTestsRunOnPackagedModules() throws Exception {
-    dcore(Map.of(), "test", "-pl", "kernel").is(1, "test ran no test");
+  void testIsOneRunOfMavenWithoutLintersOrBenchmarks() throws Exception {
+    Ended ended = dcore(Map.of(), "test");
 
-    assertTrue(read("calls").contains(" package "), read("calls"));
+    assertEquals(1, read("calls").lines().count(), read("calls"));
+    assertFalse(read("calls").contains(" -P"), read("calls"));
+    ended.is(0, "test passed after");
+    assertTrue(ended.said.endsWith("\n1 passed, 0 failed, 0 skipped\n"), ended.said);
+  }
+
+  @Test
+  void aModuleThatIsNamedIsBuiltWithWhatItNeeds() throws Exception {
+    dcore(Map.of(), "test", "-pl", "bench").is(0);
+
+    assertTrue(read("calls").contains("--also-make -Pbench -pl bench"), read("calls"));
   }
 
   @Test
   void soakRunsOnlyThePartThatIsNamed() throws Exception {
     dcore(Map.of(), "soak", "Mutants", "-Ddcore.seed=7").is(0, "part mutants\n");
 
-    assertEquals(1, read("calls").lines().filter(call -> call.contains("test.part=")).count());
+    assertEquals(
+        List.of("mutants", "mutants-real-time"),
+        Pattern.compile("Suffix=(\\S+)")
+            .matcher(read("calls"))
+            .results()
+            .map(suffix -> suffix.group(1))
+            .toList());
     assertTrue(read("calls").contains("-Ddcore.seed=7"));
   }
 
   @Test
   void aPartWithoutTestsFailsAlsoBesideOneThatHasSome() throws Exception {
     dcore(Map.of("EMPTY", "history"), "soak", "mutants", "-o", "history")
-        .is(1, "the part history has no test", "1 passed, 0 failed");
+        .is(1, "history has no test", "1 passed, 0 failed");
   }
 
   @Test
@@ -374,7 +409,7 @@ class GateTest {
 
   @Test
   void theHelpOfSoakAndItsRefusalNameTheSameParts() throws Exception {
-    String page = Files.readString(ROOT.resolve("cli/src/build/help.md"));
+    String page = Files.readString(ROOT.resolve("scripts/help.md"));
     int from = page.indexOf("Parts:\n", page.indexOf("Usage: dcore soak"));
     List<String> parts =
         page.substring(from, page.indexOf("```", from))
@@ -406,7 +441,12 @@ class GateTest {
   }
 
   private Ended dcore(Map<String, String> environment, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("bash", "dcore"));
+    return run(environment, "dcore", arguments);
+  }
+
+  private Ended run(Map<String, String> environment, String script, String... arguments)
+      throws Exception {
+    List<String> command = new ArrayList<>(List.of("bash", script));
     command.addAll(List.of(arguments));
     Path said = project.resolve("said");
     ProcessBuilder builder =

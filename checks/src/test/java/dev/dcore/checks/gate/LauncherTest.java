@@ -8,17 +8,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The launcher and its functions, called from a shell. Most tests have a `java` that only prints.
+@Tag("real-time")
 class LauncherTest {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
   private static final String PRELUDE =
       """
       source "$1"
-      source "$2/cli/src/build/lock.sh"
+      source "$2/scripts/lock.sh"
       flag_files=$2/cli/src/main/resources/dev/dcore/cli
       """;
 
@@ -159,7 +161,7 @@ class LauncherTest {
     String said =
         run(
             """
-            source "$2/cli/src/build/examples.sh"
+            source "$2/scripts/examples.sh"
             root=$PWD
             printf '#!/bin/sh\\necho "$1" >>calls; [ "$1" = members ]\\n' >dcore
             chmod +x dcore
@@ -177,7 +179,7 @@ class LauncherTest {
     String said =
         run(
             """
-            source "$2/cli/src/build/examples.sh"
+            source "$2/scripts/examples.sh"
             root=$PWD
             mkdir -p examples/chat examples/target
             echo '# A chat' >examples/chat/README.md

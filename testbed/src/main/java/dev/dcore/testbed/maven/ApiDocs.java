@@ -54,7 +54,7 @@ public final class ApiDocs {
     options.addAll(List.of("-d", output.toString()));
     options.addAll(List.of("-classpath", System.getProperty("java.class.path")));
     if (modules.size() > 1) {
-      options.addAll(frontPage(modules.getFirst().resolveSibling("cli/src/build/overview.md")));
+      options.addAll(frontPage(modules.getFirst().resolveSibling("scripts/overview.md")));
     }
     sources.forEach(source -> options.add(source.toString()));
     return ToolProvider.findFirst("javadoc")

@@ -3,20 +3,20 @@
 # The modules with tests that have no report.
 modules_without_reports() {
   local module
-  for module in $(sed -n 's/.*<module>\(.*\)<.*/\1/p' "$root/pom.xml"); do
+  for module in $(all_modules); do
     [[ ! -d $root/$module/src/test ]] || compgen -G "$root/$module/target/*-reports/TEST-*.xml" >/dev/null \
       || printf ' %s' "$module"
   done
 }
 
-# Prints the slowest classes, and the skipped and failed tests with their reasons. The last line has
-# the counts.
+# summarize COUNT: prints so many of the slowest classes, and the skipped and failed tests with their
+# reasons. The last line has the counts.
 summarize() {
   local reports=(/dev/null) report
   for report in "$root"/{,integrations/}*/target/*-reports/TEST-*.xml; do
     [[ ! -f $report ]] || reports+=("$report")
   done
-  LC_ALL=C awk '
+  LC_ALL=C awk -v ranks="$1" '
     function attribute(name,    at, rest) {
       at = index($0, " " name "=\"")
       if (at == 0) return ""
@@ -31,6 +31,8 @@ summarize() {
     }
     function short(name) {
       sub(/^dev\.dcore\./, "", name)
+      # Surefire appends the phase or part.
+      sub(/\([a-z-]*\)$/, "", name)
       return name
     }
     # Skipped tests are counted by reason and class: a missing program skips hundreds.
@@ -45,11 +47,11 @@ summarize() {
       skips[why, class]++
     }
     function printSlowest(    rank, name, slowest) {
-      for (rank = 1; rank <= 10; rank++) {
+      for (rank = 1; rank <= ranks; rank++) {
         slowest = ""
         for (name in seconds) if (slowest == "" || seconds[name] > seconds[slowest]) slowest = name
         if (slowest == "") return
-        if (rank == 1) print "\nThe slowest classes, which ran beside others:"
+        if (rank == 1) print "\nThe slowest classes:"
         printf "  %4.0f s  %s\n", seconds[slowest], slowest
         delete seconds[slowest]
       }

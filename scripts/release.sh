@@ -2,15 +2,15 @@
 
 # Puts the libraries into the local Maven repository, with sources and documentation.
 release_install() {
-  local version install=(maven_or_fail installation install -Prelease --threads 2 -pl '!bench,!checks,!examples')
+  local version install=(install -Prelease --threads 2 -pl '!checks,!examples')
   version=$(project_version)
   find_jdk
   if [[ -n ${DCORE_NO_BUILD:-} ]]; then
-    "${install[@]}" -Pbuilt -DskipTests -Dspotless.check.skip=true "$@"
+    maven_or_fail installation run_maven "${install[@]}" -Pbuilt -DskipTests "$@"
   else
     lock
     printf 'installing dcore %s: this takes a few minutes\n' "$version" >&2
-    stamped cli "${install[@]}" -Dquick "$@"
+    maven_or_fail installation build "${install[@]}" -Dquick "$@"
   fi
   cat <<END
 dcore $version is in the local Maven repository. To use it, paste into a pom.xml:
@@ -44,10 +44,10 @@ release_javadoc() {
   modules=$(printf ',%s' "${libraries[@]}")
   with_maven
   printf 'building the Javadoc: this takes a few minutes\n' >&2
-  stamped cli maven_or_fail build package dependency:build-classpath -Dquick -pl ".,cli$modules" --also-make \
+  maven_or_fail build build package dependency:build-classpath -Dquick -pl ".,cli$modules" --also-make \
     -DincludeScope=compile -Dmdep.outputFile="$listed"
   for module in "${libraries[@]}"; do
-    paths+=:$root/$module/target/quick/classes:$(<"$root/$module/$listed")
+    paths+=:$root/$module/target/classes:$(<"$root/$module/$listed")
   done
   "$JAVA_HOME/bin/java" -cp "${paths#:}" "$root/testbed/src/main/java/dev/dcore/testbed/maven/ApiDocs.java" \
     "$logs/javadoc" "${libraries[@]/#/$root/}" || fail 'the Javadoc has errors'
@@ -67,7 +67,7 @@ release_dist() {
   find_jdk
   ensure_built cli
   [[ -n ${DCORE_NO_BUILD:-} ]] || lock
-  maven_or_fail packing package -P 'dist,!with-cli' -pl dist ${options[@]+"${options[@]}"}
+  maven_or_fail packing run_maven package -P 'dist,!with-cli' -pl dist ${options[@]+"${options[@]}"}
   sed -nE 's/.* Building (tar|zip): //p' "$logs/packing.log" | while IFS= read -r file; do
     printf 'made %s: unpack it anywhere, and run bin/dcore\n' "${file#"$PWD"/}"
   done
