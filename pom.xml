@@ -93,6 +93,8 @@
     <dcore.test.parallel>false</dcore.test.parallel>
     <!-- With `same_thread`, such a module still runs one class at a time, as real clocks require. -->
     <dcore.test.classes>concurrent</dcore.test.classes>
+    <!-- How many JVMs run the tests of `cli` and `checks`, whose classes cannot share one concurrently. -->
+    <dcore.test.forks>1</dcore.test.forks>
     <!-- Tests on a real clock need short pauses. -->
     <dcore.test.collector>-XX:+UseG1GC</dcore.test.collector>
     <!-- The time limit of each test. A test that ignores the interrupt is ended with its JVM. -->
@@ -528,7 +530,7 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- A test that is asked for by name runs, whatever its tags. -->
+    <!-- A test that is asked for by name runs, whatever its tags, and no other does. -->
     <profile>
       <id>named</id>
       <activation>
@@ -538,6 +540,8 @@
       </activation>
       <properties>
         <groups/>
+        <it.test>none</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <profile>
@@ -549,6 +553,8 @@
       </activation>
       <properties>
         <groups/>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <!-- Tests or installs the last build, and writes nothing that running tests or agents use. -->

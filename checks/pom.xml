@@ -15,6 +15,7 @@
   <description>Tests of the whole product: structure, manual, released promise, real clusters.</description>
 
   <properties>
+    <forkCount>${dcore.test.forks}</forkCount>
     <!-- It has tests only. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -14,6 +14,10 @@
   <name>cli</name>
   <description>The dcore command and the dashboard.</description>
 
+  <properties>
+    <forkCount>${dcore.test.forks}</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.dcore</groupId>

@@ -93,7 +93,9 @@ build() {
   ((status <= 1)) || return "$status"
   for module in cli bench; do
     target=$root/$module/target
-    if ((status == 0)) && [[ -f $target/lib/dcore-$module.jar && ! $target/lib -ot $logs/building ]]; then
+    # A resumed build takes the modules that it skips from Maven's repository.
+    if [[ $status == 0 && " $* " != *' -rf'* && " $* " != *' --resume-from'* ]] \
+      && [[ -f $target/lib/dcore-$module.jar && ! $target/lib -ot $logs/building ]]; then
       touch -r "$logs/building" "$target/build-began"
       touch "$target/build-ended"
     fi

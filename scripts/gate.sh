@@ -53,7 +53,7 @@ gate_pictures() {
 # read_maven_arguments ARGUMENT…: sets options to the arguments for Maven, and chosen if they choose
 # modules or tests.
 read_maven_arguments() {
-  local words=" $* "
+  local words=" $* " choice=' (-rf|--resume-from|-D ?(test|it\.test|groups)=)'
   chosen=''
   options=(-Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false)
   # A module's tests need the modules below it, which are nowhere but here.
@@ -61,13 +61,9 @@ read_maven_arguments() {
     chosen=yes
     options+=(--also-make)
   fi
-  [[ $words != *' -rf'* && $words != *' --resume-from'* ]] || chosen=yes
-  # Whoever names unit tests wants no integration tests, and the other way round. The last value wins.
-  if [[ $words == *' -Dtest='* || $words == *' -Dit.test='* ]]; then
-    chosen=yes
-    options+=(-Dtest=none -Dit.test=none)
-  fi
-  [[ $words != *[\ ,=:-]bench[\ ,]* ]] || options+=(-Pbench)
+  [[ ! $words =~ $choice ]] || chosen=yes
+  # Any module or test can be chosen, also a benchmark's or one that reads all modules' classes.
+  [[ -z $chosen ]] || options+=(-Pbench)
   options+=("$@")
 }
 
@@ -129,7 +125,14 @@ check_phases() {
 
 # The README's test command. pom.xml selects its tests.
 phase_quick() {
-  step quick build --threads 2 --fail-at-end verify
+  local silent tags=()
+  # In `check`, a test that is named runs only in its own phase.
+  [[ $name == test || -z $chosen ]] || tags=("-Dgroups=$(sed -n 's/.*<groups>\(.*\)<.*/\1/p' "$root/pom.xml")")
+  step quick build --threads 2 --fail-at-end verify ${tags[@]+"${tags[@]}"} || return
+  silent=$(modules_without_reports)
+  [[ -n $silent && -z $chosen && $OSTYPE == linux* ]] || return 0
+  printf 'modules whose tests did not run:%s\n' "$silent"
+  return 1
 }
 
 phase_static() {
@@ -138,7 +141,7 @@ phase_static() {
 }
 
 phase_computing() {
-  run_tests computing 'slow & !(static | real-time | soak-only)' --threads 2
+  run_tests computing 'slow & !(static | real-time | soak-only)' --threads 2 -Ddcore.test.forks=2
 }
 
 # One class at a time, since the product's own timeouts run on the same clock.
@@ -259,7 +262,7 @@ has_reports() {
 
 # gate NAME COMMAND…: lets the command run its steps, and ends with the summary.
 gate() {
-  local name=$1 log=$logs/$1.log steps=$logs/$1-steps status=0 summary silent='' slowest=10
+  local name=$1 log=$logs/$1.log steps=$logs/$1-steps status=0 summary slowest=10
   shift
   find_jdk
   need_maven
@@ -285,11 +288,6 @@ gate() {
     *', 0 failed,'*) ;;
     *) status=1 ;;
   esac
-  [[ $status != 0 || -n $chosen || $* != "check_phases $phases" ]] || silent=$(modules_without_reports)
-  if [[ -n $silent ]]; then
-    printf 'modules whose tests did not run:%s\n' "$silent"
-    status=1
-  fi
   [[ -z $missing_programs ]] || printf 'not installed:%s\n%s\n' "$missing_programs" "$(install_line)"
   printf '%s %s after %d min %d s; all output is in %s\n%s\n' "$name" \
     "$( ((status == 0)) && echo passed || echo FAILED)" $((SECONDS / 60)) $((SECONDS % 60)) \

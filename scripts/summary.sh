@@ -1,10 +1,10 @@
 # Sourced by gate.sh: sums up the XML reports of the tests.
 
-# The modules with tests that have no report.
+# The modules of a plain build that have tests, but no report.
 modules_without_reports() {
   local module
   for module in $(all_modules); do
-    [[ ! -d $root/$module/src/test ]] || compgen -G "$root/$module/target/*-reports/TEST-*.xml" >/dev/null \
+    [[ $module == bench || ! -d $root/$module/src/test ]] || compgen -G "$root/$module/target/*-reports/TEST-*.xml" >/dev/null \
       || printf ' %s' "$module"
   done
 }

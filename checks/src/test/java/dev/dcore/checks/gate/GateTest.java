@@ -82,6 +82,7 @@ class GateTest {
         "rm cli/target/lib/dcore-cli.jar",
         "(export FAILS=1; build verify) || true",
         "(export KILLED=1; build verify) || true",
+        "touch io/src/main/Edited.java; build verify -rf :dcore-cli",
         // This build leaves the command out, so the command still lacks the edit.
         "touch io/src/main/Edited.java; (export PARTIAL=1; build install)"
       })
@@ -224,6 +225,7 @@ class GateTest {
 
   @Test
   void aModuleWithoutReportsIsNamedAndFailsTheGate() throws Exception {
+    dcore(Map.of(), "test").is(1, "modules whose tests did not run: io\n");
     dcore(Map.of(), "check").is(1, "modules whose tests did not run: io\n");
   }
 
@@ -271,6 +273,8 @@ class GateTest {
   @ParameterizedTest
   @ValueSource(strings = {"at-end verify", "package", "spotless:check", "-Plint", "Suffix=static"})
   void theLongPhasesDoNotRunAfterABuildOrAQuickCheckHasFailed(String step) throws Exception {
+    report("io.BTest", 1, PASSES);
+
     dcore(Map.of("FAILS", step), "check").is(1, "it broke", "check FAILED");
     assertFalse(read("calls").contains("Suffix=computing"));
   }
@@ -365,12 +369,14 @@ class GateTest {
 
   @Test
   void testIsOneRunOfMavenWithoutLintersOrBenchmarks() throws Exception {
+    report("io.BTest", 1, PASSES);
+
     Ended ended = dcore(Map.of(), "test");
 
     assertEquals(1, read("calls").lines().count(), read("calls"));
     assertFalse(read("calls").contains(" -P"), read("calls"));
     ended.is(0, "test passed after");
-    assertTrue(ended.said.endsWith("\n1 passed, 0 failed, 0 skipped\n"), ended.said);
+    assertTrue(ended.said.endsWith("\n2 passed, 0 failed, 0 skipped\n"), ended.said);
   }
 
   @Test
