@@ -444,8 +444,11 @@ class ClusterIT {
   @Test
   @Order(10)
   void aFaultEndsByItself() throws Exception {
-    dcore.run("chaos", "partition", "n2", "--for", "3s").succeeded();
+    dcore.run("chaos", "partition", "n2", "--for", "5m").succeeded();
     assertFalse(faults("n2").isEmpty());
+    dcore.run("chaos", "heal").succeeded();
+
+    dcore.run("chaos", "partition", "n2", "--for", "2s").succeeded();
     for (String name : NAMES) {
       Dcore.await("the fault ends at " + name, PATIENCE, () -> faults(name).isEmpty());
     }

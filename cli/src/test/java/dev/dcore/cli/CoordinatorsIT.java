@@ -49,6 +49,7 @@ class CoordinatorsIT {
 
   @Test
   @Needs("zookeeper")
+  @Tag("soak-only")
   void aCommandIsStoppedWhenZooKeeperDiesAndUpRestartsIt() throws Exception {
     killServerUnderALock("ZooKeeper");
   }

@@ -23,11 +23,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A member chooses its tags, its reasons and what it says that it saw. Whatever these are, a
 /// command prints as many lines as for plain ones, and nothing that does something to a terminal.
+@Tag("real-time")
 class ForeignTextTest {
   private static final String PLAIN = "west";
 

@@ -48,11 +48,11 @@ class MemoryBudgetIT {
   }
 
   @Test
+  @Tag("soak-only")
   void theSmallestBudgetHoldsEverythingAtItsLimit() throws Exception {
     fillEverything(256, LARGE_BYTES, "memory");
   }
 
-  /// The short form is [#theSmallestBudgetHoldsEverythingAtItsLimit].
   @Tag("soak-only")
   @ParameterizedTest
   @CsvSource({

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 /// it misses a node that only a helper class starts.
 @Tag("static")
 class PhasesTest {
-  private static final Pattern REAL_NODE =
+  private static final Pattern REAL_CLOCK =
       Pattern.compile(
           "\\b(LocalCluster|Agent)\\.start\\(|@(Dcore|Etcd)Cluster\\b|Ports\\.free\\("
-              + "|Node\\.builder\\(\\)[^;]*\\.start\\(\\)");
+              + "|Node\\.builder\\(\\)[^;]*\\.start\\(\\)|\\bScheduler\\.SYSTEM[,)]");
 
   private static final Pattern SIMULATED = Pattern.compile("\\bSimulated\\.|@Seeds\\b|InSimulator");
   private static final Pattern PROGRAM = Pattern.compile("@Needs\\((?!\"(linux|posix)\"\\))");
@@ -81,8 +81,8 @@ class PhasesTest {
       return Optional.of("has a tag that the gate does not know");
     }
     boolean simulated = file.startsWith("sim/") || SIMULATED.matcher(source).find();
-    if (!simulated && REAL_NODE.matcher(source).find() && !source.contains("Tag(\"real-time\")")) {
-      return Optional.of("starts a real node: run it in the simulator, or tag it real-time");
+    if (!simulated && REAL_CLOCK.matcher(source).find() && !source.contains("Tag(\"real-time\")")) {
+      return Optional.of("uses a real clock: run it in the simulator, or tag it real-time");
     }
     boolean notQuick =
         file.startsWith("bench/")

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// demands the restricted pod security level.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 @Needs({"kube-apiserver", "etcd"})
 class ManifestsIT {
   private static final String NAMESPACE =

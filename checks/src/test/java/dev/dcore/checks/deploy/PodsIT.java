@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// manifests.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 @Needs({"kubectl", "curl", "unshare"})
 class PodsIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -79,9 +80,7 @@ class PodsIT {
     assertTrue(verified.out().contains("1 key"), verified::out);
   }
 
-  /// Its short form is the test above.
   @Test
-  @Tag("soak-only")
   void theJobRestoresEachVolume() throws Exception {
     dcore("dcore-0", "kv", "put", "greeting", "hello");
     String file = backUp().getFileName().toString();

@@ -224,6 +224,7 @@ class EtcdctlIT {
 
   /// etcdctl logs each call that fails, and repeats none of the puts of `check perf`.
   @Test
+  @Tag("soak-only")
   void aRollingRestartFailsNoCall() throws Exception {
     String endpoints =
         ports.stream().map(port -> "https://127.0.0.1:" + port).collect(joining(","));

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("real-time")
-@Needs("curl")
 @Tag("soak")
+@Tag("soak-only")
+@Needs("curl")
 class ApiIT {
   private static JsonObject curl(URI node, String... options) throws Exception {
     List<String> command = new ArrayList<>(List.of("curl", "-sS", "-m", "30"));

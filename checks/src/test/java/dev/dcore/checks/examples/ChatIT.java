@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-time")
-@Needs({"curl", "chromium"})
 @Tag("soak")
+@Tag("soak-only")
+@Needs({"curl", "chromium"})
 class ChatIT {
   private static final Duration GRACE = Duration.ofSeconds(10);
 

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The examples that are programs beside the agents, with `./dcore` as it is built.
 @Tag("real-time")
+@Tag("soak")
+@Tag("soak-only")
 class ScriptsIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
@@ -27,7 +29,6 @@ class ScriptsIT {
   }
 
   @Test
-  @Tag("soak")
   void workersAndAnAgentDieAndNoJobIsLost() throws Exception {
     Path said = directory.resolve("said");
     Process example = start(said, List.of(ROOT.resolve("examples/queue/run").toString(), "80"));
@@ -37,7 +38,6 @@ class ScriptsIT {
   }
 
   @Test
-  @Tag("soak")
   void theManagementAgentStartsADeadAgentAgain() throws Exception {
     ExampleCluster cluster = ExampleCluster.running();
     Path said = directory.resolve("said");

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Builds `examples/shop` as a user does, and runs it in the simulator and on real sockets.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ShopIT {
   /// In it a partition delays a charge until the shop has sent it again. The example's page and its
@@ -67,9 +68,7 @@ class ShopIT {
     project.maven("package", "-DskipTests");
   }
 
-  /// Its short form is [#theDoubleChargeIsFound], which runs the same test with the command.
   @Test
-  @Tag("soak-only")
   void theMendedShopPassesInJUnit() throws Exception {
     String said = project.maven("surefire:test", "-Ddcore.seed=" + SEED);
 
@@ -83,14 +82,12 @@ class ShopIT {
 
   /// The long form of [#theMendedShopPassesInJUnit].
   @Test
-  @Tag("soak-only")
   void theMendedShopPassesMoreSeeds() throws Exception {
     simulate(TEST, "--runs", "5").shows(0, "all 5 runs pass");
   }
 
   /// The long form of [#theDoubleChargeIsFound].
   @Test
-  @Tag("soak-only")
   void theDoubleChargeIsShrunkAndReported() throws Exception {
     simulate("target/ShopTest.java", "--seed", SEED, "--shrink", "--report", "run.html")
         .shows(1, "is charged twice", "surprises are left", "the shrunk run is in");

@@ -32,19 +32,6 @@ class FreshCloneIT {
       wait $! || truncate --size=1000 io/target/dcore-io.jar
       """;
 
-  /// The steps that the tutorial gives in prose. Maven ends with a code for the terminal.
-  private static final String OWN_PROJECT =
-      """
-      %s
-      cat >pom.xml <<'END'
-      %sEND
-      cat >src/main/java/Hello.java <<'END'
-      %sEND
-      %s >printed
-      head -n 1 printed
-      cd - >/dev/null
-      """;
-
   private Clone clone;
 
   @BeforeEach
@@ -113,13 +100,24 @@ class FreshCloneIT {
     }
   }
 
+  /// The steps that the tutorial gives in prose. Maven ends with a code for the terminal.
   private static Block asOwnProject(Block program, ManualPage page) {
     String commands =
-        OWN_PROJECT.formatted(
-            page.find("`(mkdir -p [^`]*)`"),
-            page.find("(?s)```xml\n(.*?)```"),
-            program.code(),
-            page.find("(?m)^(mvn .*exec:java.*)$"));
+        """
+        %s
+        cat >pom.xml <<'END'
+        %sEND
+        cat >src/main/java/Hello.java <<'END'
+        %sEND
+        %s >printed
+        head -n 1 printed
+        cd - >/dev/null
+        """
+            .formatted(
+                page.find("`(mkdir -p [^`]*)`"),
+                page.find("(?s)```xml\n(.*?)```"),
+                program.code(),
+                page.find("(?m)^(mvn .*exec:java.*)$"));
     return new Block(page.name(), program.line(), Kind.SHELL, commands, Optional.empty());
   }
 }

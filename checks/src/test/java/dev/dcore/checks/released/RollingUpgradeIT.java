@@ -56,6 +56,7 @@ class RollingUpgradeIT {
 
   /// These finish their requests when they leave, so they need no `drain`.
   @Test
+  @Tag("soak-only")
   void agentsOfThisBuildAreReplaced() throws Exception {
     dcore.run("up", "--detach").succeeded();
     replaceAll(this::leave, /* withCrdts= */ true);

@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// One script file, in the simulator and on real sockets and files: what it awaits comes in both.
 @Tag("real-time")
+@Tag("soak")
+@Tag("soak-only")
 final class BothWorldsIT {
   @ParameterizedTest
   @ValueSource(

@@ -35,6 +35,7 @@ import org.springframework.boot.SpringBootVersion;
 /// `-Dspring.boot=VERSION` tries another version of Spring Boot.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 class OutsideProjectIT {
   private static final String BOOT =
       System.getProperty("spring.boot", SpringBootVersion.getVersion());

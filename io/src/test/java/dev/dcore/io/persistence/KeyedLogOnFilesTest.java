@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The log that the simulator crashes, on real files.
+@Tag("real-time")
 final class KeyedLogOnFilesTest {
   private static final int BATCHES = 6;
   private static final int KEYS = 500;

@@ -19,9 +19,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-time")
 class AuditFilesTest {
   private static final Actor ALICE = new Actor("alice", null, null, Actor.Via.HTTP, "PUT", "/");
 

@@ -9,8 +9,10 @@ import dev.dcore.node.Watch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class FeedTest {
   private static final int COUNT_MAX = 4;
   private static final Duration NOW = Duration.ofMillis(1);

@@ -8,8 +8,10 @@ import dev.dcore.node.Codec;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class AnswerSourceTest {
   @Test
   void aStreamWhoseReaderIsGoneDoesNotSeemWhole() throws Exception {

@@ -15,9 +15,11 @@ import dev.dcore.node.context.Scheduler;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Senders, and a loop that has not come for their messages yet.
+@Tag("real-time")
 class SendQueueTest implements NodeContext.Loop {
   private final List<RuntimeInput.Consulted> calls = new ArrayList<>();
 

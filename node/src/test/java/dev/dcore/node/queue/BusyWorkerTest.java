@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The calls of a worker whose queue has two jobs. It is closed while it runs the second.
+@Tag("real-time")
 class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   private final List<String> calls = new ArrayList<>();
   private final Worker<RuntimeException> worker =

@@ -19,9 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One job, with a clock that the test moves and extensions that the test answers.
+@Tag("real-time")
 class WorkerTest implements JobPort, Worker.Runner<IOException> {
   private static final Duration TIME = Duration.ofMillis(600);
 

@@ -12,8 +12,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class RetryTest {
   private final List<String> said = new ArrayList<>();
   private final Retry endless = new Retry(Scheduler.SYSTEM, said::add, null);

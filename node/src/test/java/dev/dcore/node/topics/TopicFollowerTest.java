@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A reader whose store is out of reach, or has given the subscriber to another one.
+@Tag("real-time")
 class TopicFollowerTest {
   private static final Duration LEASE = Duration.ofMillis(150);
 
