@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// An independent model checker reaches the same verdicts on the same protocols, written in
 /// Promela. The short form is [StartersTest].
+@Tag("slow")
 @Needs({"spin", "gcc"})
 @Tag("soak")
 @Tag("soak-only")
