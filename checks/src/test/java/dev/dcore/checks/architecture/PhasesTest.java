@@ -20,6 +20,7 @@ class PhasesTest {
               + "|Node\\.builder\\(\\)[^;]*\\.start\\(\\)|\\bScheduler\\.SYSTEM[,)]");
 
   private static final Pattern SIMULATED = Pattern.compile("\\bSimulated\\.|@Seeds\\b|InSimulator");
+  private static final Pattern SEEDED = Pattern.compile("(?m)^ *@Seeds\\b");
   private static final Pattern PROGRAM = Pattern.compile("@Needs\\((?!\"(linux|posix)\"\\))");
   private static final Pattern PHASE = Pattern.compile("@Tag\\(\"(static|slow|real-time)\"\\)");
 
@@ -59,6 +60,7 @@ class PhasesTest {
         List.of(
             List.of("node/ATest.java", "@Tag(\"slow\") LocalCluster.start(3)"),
             List.of("io/ATest.java", "@Needs(\"etcd\")"),
+            List.of("sim/ATest.java", "@Seeds(5)"),
             List.of("cli/AnIT.java", ""),
             List.of("bench/ATest.java", ""),
             List.of("io/ATest.java", "@Tag(\"realtime\")"))) {
@@ -79,6 +81,12 @@ class PhasesTest {
   private static Optional<String> complaint(String file, String source) {
     if (UNKNOWN_TAG.matcher(source).find()) {
       return Optional.of("has a tag that the gate does not know");
+    }
+    if (SEEDED.matcher(source).find()
+        && file.startsWith("sim/")
+        && !file.endsWith("/SeedsTest.java") // It tests the annotation, and asserts the seeds.
+        && !source.contains("Tag(\"soak\")")) {
+      return Optional.of("would never get fresh seeds: tag it soak");
     }
     boolean simulated = file.startsWith("sim/") || SIMULATED.matcher(source).find();
     if (!simulated && REAL_CLOCK.matcher(source).find() && !source.contains("Tag(\"real-time\")")) {

@@ -18,10 +18,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /// Whole nodes find their places on a network that has some: three zones in a plane, from a
 /// twentieth of a second to three twentieths of a second apart there and back, and half a
 /// millisecond within. What seeds give to links otherwise is no space, and nothing to find.
+@Tag("soak")
 final class CoordinatesTest {
   private static final int NODES = 30;
   private static final int ZONES = 3;

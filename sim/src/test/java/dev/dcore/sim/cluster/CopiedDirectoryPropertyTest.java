@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /// A machine is cloned, so two nodes have one identity. If the original is up, the copy stops and
 /// says why; if not, the copy takes its place.
+@Tag("soak")
 final class CopiedDirectoryPropertyTest {
 
   /// What the nodes of one run said.

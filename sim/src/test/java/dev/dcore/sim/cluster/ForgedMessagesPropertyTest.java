@@ -33,11 +33,13 @@ import dev.dcore.sim.transport.NetworkTap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every message of membership, events, requests and the stable view, with drawn and with extreme
 /// values, at a cluster that runs: no node stops, and the cluster goes on as it was.
+@Tag("soak")
 final class ForgedMessagesPropertyTest {
   private static final int NODES = 4;
   private static final int EACH = 12;

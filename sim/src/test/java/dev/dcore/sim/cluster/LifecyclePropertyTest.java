@@ -35,8 +35,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 
 /// How nodes come, go and come back, under the checker's eyes.
+@Tag("soak")
 final class LifecyclePropertyTest {
   private static final int NODES = 8;
   private static final int OLD_IDENTITY_END = SlotPair.HEADER_BYTES + NodeIdentity.BYTES;

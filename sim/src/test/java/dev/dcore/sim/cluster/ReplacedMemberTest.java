@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /// Of three members of a stable view one is frozen, and another comes back with an empty disk.
+@Tag("soak")
 final class ReplacedMemberTest {
   @Seeds(3)
   void theViewChangesWhenTheFrozenOneGoesOn(long seed) {

@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 
 /// What events promise, on a network that loses, doubles and reorders a quarter of everything.
+@Tag("soak")
 final class UserEventsPropertyTest {
   private static final int NODES = 50;
   private static final int EVENTS = 60;

@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 
 /// One byte of a replica's files is another when it starts, or its ballot is gone: nothing
 /// acknowledged is lost, the others go on meanwhile, and soon it has all again.
+@Tag("soak")
 final class DamagedReplicaTest {
   private static final int SEEDS = 6;
   private static final int DAMAGES = 10;

@@ -36,10 +36,12 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
 /// A replicated store is told things by nodes outside its group, and impossible things by its own:
 /// each message of each of its protocols, with drawn, overheard and extreme values. It takes writes
 /// all the same, and so it does when all of its nodes have been started again.
+@Tag("soak")
 final class ForeignMessagesTest {
   private static final int SEEDS = 6;
 

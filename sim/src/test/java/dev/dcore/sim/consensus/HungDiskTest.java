@@ -11,9 +11,11 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The disk of a leader completes nothing any more, or takes its time.
+@Tag("soak")
 final class HungDiskTest {
   private static final Duration RESUMES_WITHIN =
       Duration.ofNanos(2 * RaftConfig.DEFAULT.electionNanos());

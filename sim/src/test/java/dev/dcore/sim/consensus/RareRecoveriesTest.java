@@ -24,8 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 
 /// Causes the two events that a campaign of random faults can hardly have, and is not required to.
+@Tag("soak")
 final class RareRecoveriesTest {
   /// The campaign's name for the event of [#majorityThatLostItsLogsRecoversFromTheLastReplica].
   static final String SETTLED_BY_ALL = "tails_settled_by_all";

@@ -12,9 +12,11 @@ import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A group that chooses its voters itself.
+@Tag("soak")
 final class VotePolicyTest {
   private final SimulatedGroup group = new SimulatedGroup(3, 3, 3);
 

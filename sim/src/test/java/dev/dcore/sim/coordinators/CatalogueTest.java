@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 /// Agents that share a service catalogue.
+@Tag("soak")
 class CatalogueTest {
   @Seeds(16)
   void underFaultsAllComeToSeeTheSameAndNothingRemovedComesBack(Run run) {

@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 /// Programs that share a configuration.
+@Tag("soak")
 @Tag("slow")
 class ConfigurationTest {
   @Seeds(16)

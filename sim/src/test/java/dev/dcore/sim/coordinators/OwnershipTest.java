@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Resources that members place and run.
+@Tag("soak")
 @Tag("slow")
 class OwnershipTest {
   @Seeds(8)

@@ -17,8 +17,10 @@ import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.time.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /// A watch that goes on after each break, while the store is written to and forgets.
+@Tag("soak")
 class ResumedWatchTest {
   private static final long SECOND = 1_000_000_000;
   private static final KvWatch ALL = new KvWatch(KeyRange.ALL, 1);

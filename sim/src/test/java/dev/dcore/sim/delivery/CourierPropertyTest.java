@@ -6,6 +6,7 @@ import dev.dcore.sim.junit.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
+@Tag("soak")
 @Tag("slow")
 class CourierPropertyTest {
   @Seeds(60)

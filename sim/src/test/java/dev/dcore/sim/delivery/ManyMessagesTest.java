@@ -20,8 +20,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 
 /// Many reliable messages at once, through crashes of both ends and a bad network.
+@Tag("soak")
 class ManyMessagesTest {
   private static final String CHANNEL = "numbers";
   private static final long HOUR = Duration.ofHours(1).toNanos();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes that know only how many they are to be begin one store, whatever happens meanwhile.
+@Tag("soak")
 @Tag("slow")
 final class FoundingTest {
   private static final int SEEDS = 20;

@@ -21,9 +21,11 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Seeds and members that are silent may hold a store, so no other one begins.
+@Tag("soak")
 final class OneStoreTest {
   private static final int SEEDS = 3;
   private static final String[] SIX = {"n1", "n2", "n3", "n4", "n5", "n6"};

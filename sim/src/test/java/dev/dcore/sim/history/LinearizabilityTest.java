@@ -15,8 +15,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("soak")
 final class LinearizabilityTest {
   private static final KeyValueModel MODEL = new KeyValueModel();
   private static final AtomicInteger explainedCount = new AtomicInteger();

@@ -22,8 +22,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
 /// Messages while nodes crash and pause and the network loses, delays and cuts.
+@Tag("soak")
 class MessengerPropertyTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 

@@ -18,9 +18,11 @@ import dev.dcore.sim.junit.Seeds;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /// Anything in any order, on a disk that fails, under processes that end: what was acknowledged is
 /// there, and nothing that was deleted comes back.
+@Tag("soak")
 final class KeyedLogRandomTest {
   private static final AtomicInteger COMPACTED = new AtomicInteger();
   private static final AtomicInteger FAILED = new AtomicInteger();

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that are no members, HTTP ports and health checks, on simulated TCP.
+@Tag("soak")
 @Tag("slow")
 final class ClientsTest {
   private static final Duration PAUSE = Duration.ofMillis(300);

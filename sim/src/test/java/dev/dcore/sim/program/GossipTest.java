@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 /// Keys, settings and services under the coordinator `gossip`.
+@Tag("soak")
 @Tag("slow")
 class GossipTest {
   private static final Duration SOON = Duration.ofSeconds(60);

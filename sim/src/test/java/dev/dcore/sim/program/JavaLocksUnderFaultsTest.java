@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 
 /// A client and two threads of each member share an account under the JDK's locks, while all faults
 /// strike.
+@Tag("soak")
 @Tag("slow")
 class JavaLocksUnderFaultsTest {
   private static final Duration WORK = Duration.ofMillis(400);

@@ -31,9 +31,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes as programs start them, on simulated machines.
+@Tag("soak")
 final class WholeNodesTest {
   private static Application application(Function<ApplicationContext, ApplicationRun> start) {
     return new Application() {

@@ -19,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 /// The invariants of [Withdrawals].
+@Tag("soak")
 @Tag("slow")
 class WithdrawalsTest {
   @Seeds(2)

@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 /// A queue of jobs while nodes crash and pause and the network loses, delays and cuts.
+@Tag("soak")
 @Tag("slow")
 class QueuePropertyTest {
   @Seeds(4)

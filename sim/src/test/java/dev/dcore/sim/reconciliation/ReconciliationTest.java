@@ -35,7 +35,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 
+@Tag("soak")
 class ReconciliationTest {
   private static final byte[] KEY = {'k'};
 

@@ -27,10 +27,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Keys of datagrams that change while a cluster works, and nodes that have none of them.
+@Tag("soak")
 class KeyRotationTest {
   private static final int NODES = 5;
   private static final int ATTEMPTS = 60;

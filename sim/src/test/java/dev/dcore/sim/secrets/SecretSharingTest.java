@@ -19,8 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 
 /// Entries of members that were replaced, and of tokens that have ended.
+@Tag("soak")
 class SecretSharingTest {
   private static final byte[] REMOVED = {};
   private static final Secrets FIRST =

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("soak")
 @Tag("slow")
 class ReplicatedClusterTest {
   private static final byte[] SOLD = {1};

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A topic while nodes crash and pause and the network loses, delays and cuts.
+@Tag("soak")
 @Tag("slow")
 class TopicPropertyTest {
   @Seeds(4)

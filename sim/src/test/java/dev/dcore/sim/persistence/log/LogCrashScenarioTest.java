@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.sim.crash.CrashReport;
 import dev.dcore.sim.junit.Seeds;
+import org.junit.jupiter.api.Tag;
 
 /// Long random lives of a log.
+@Tag("soak")
 final class LogCrashScenarioTest {
   private static final String REPLAY = "./dcore sim crash --no-matrix --runs 1 --seed";
 
