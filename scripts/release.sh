@@ -2,7 +2,7 @@
 
 # Puts the libraries into the local Maven repository, with sources and documentation.
 release_install() {
-  local version install=(install -Prelease --threads 2 -pl '!checks,!examples' --also-make)
+  local version install=(install -Prelease --threads 2 -pl '!checks,!examples')
   version=$(project_version)
   find_jdk
   if [[ -n ${DCORE_NO_BUILD:-} ]]; then

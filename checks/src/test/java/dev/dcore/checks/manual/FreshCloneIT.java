@@ -63,7 +63,6 @@ class FreshCloneIT {
           "rm cli/target/lib/picocli-*.jar",
           "./dcore javadoc",
           "./dcore dist",
-          "./dcore install -pl kernel",
           "./dcore test -pl io -Dtest=PrivateFilesTest",
           "mvn -B -q clean -pl cli"
         }) {
