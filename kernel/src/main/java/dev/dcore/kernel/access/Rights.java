@@ -7,9 +7,12 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.kernel.store.NamedRules;
+import dev.dcore.kernel.store.mvcc.FrameworkKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /// What a caller may do with named things. Every API decides by this class. Immutable; a check is a
 /// binary search.
@@ -140,14 +143,20 @@ public final class Rights {
     }
 
     public Builder names(Action action, Scope scope) {
-      KeyRange range = KeyRange.ofPrefix(Bytes.utf8(scope.prefix()));
       for (Kind kind : scope.kinds()) {
+        // The names of services are case-insensitive, and stored in lower case.
+        String prefix =
+            kind == Kind.SERVICES ? scope.prefix().toLowerCase(Locale.ROOT) : scope.prefix();
+        KeyRange range = KeyRange.ofPrefix(Bytes.utf8(prefix));
         if (kind == Kind.KEYS) {
           var _ = keys(action, range);
         } else {
           ranges.get(index(action, kind)).add(range);
-          storedAs(action, kind, scope.prefix()).forEach(each -> reserved(action, each));
+          storedAs(action, kind, prefix).forEach(each -> reserved(action, each));
         }
+      }
+      if (scope.kind() == null) { // A Vert.x cluster has things of several kinds.
+        FrameworkKeys.ofVertx(scope.prefix()).forEach(each -> reserved(action, each));
       }
       // Every client reads these numbers to detect a restore and to form fencing tokens.
       List<KeyRange> read = ranges.get(index(Action.READ, Kind.KEYS));
@@ -177,7 +186,11 @@ public final class Rights {
     private static List<String> storedAs(Action action, Kind kind, String prefix) {
       String escaped = NamedRules.escaped(prefix);
       return switch (kind) {
-        case LOCKS -> NamedRules.PRIMITIVES.stream().map(each -> each + "/" + escaped).toList();
+        case LOCKS ->
+            Stream.concat(
+                    NamedRules.PRIMITIVES.stream().map(each -> each + "/" + escaped),
+                    FrameworkKeys.ofSchedules(prefix, escaped).stream())
+                .toList();
         case SETTINGS -> List.of("config/" + escaped, "setting/" + escaped);
         case SERVICES -> List.of("service/" + prefix);
         case RESOURCES ->

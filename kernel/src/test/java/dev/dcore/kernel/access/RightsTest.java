@@ -66,6 +66,34 @@ class RightsTest {
     assertEquals(scope.equals("keys:"), writing(scope).allowsThroughEtcd(WRITE, KeyRange.ALL));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "election/scheduled%2Fbilling%2Fa.b/1",
+        "scheduled/billing/a.b",
+        "scheduled-run/billing/a.b",
+        "vertx/billing/map/a/b",
+        "lock/vertx:billing:a/w/1",
+        "counter/vertx:billing:a"
+      })
+  void schedulesAndVertxClustersBelongToTheTeamOfTheirName(String stored) {
+    byte[] key = utf8("dcore/" + stored);
+    assertTrue(writing("billing/").allows(WRITE, key));
+    assertTrue(writing("all:").allows(WRITE, key));
+    assertEquals(!stored.contains("vertx"), writing("locks:billing/").allows(WRITE, key));
+    for (String other : List.of("bill/", "billing/map/", "all:billing:", "keys:", "queues:")) {
+      assertFalse(writing(other).allows(READ, key), other);
+    }
+  }
+
+  @Test
+  void onlyServicesIgnoreTheCaseOfAPrefix() {
+    Rights rights = writing("Payments/");
+    assertTrue(rights.allows(WRITE, Kind.SERVICES, "payments"));
+    assertTrue(rights.allows(WRITE, ((KvOp.Delete) CatalogueKeys.remove("payments")).range()));
+    assertFalse(rights.allows(READ, Kind.QUEUES, "payments/a"));
+  }
+
   @Test
   void aHolderHasOnlyTheLeasesThatItWasGiven() {
     Rights rights = writing("billing/");
