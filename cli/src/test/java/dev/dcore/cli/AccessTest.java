@@ -265,7 +265,8 @@ class AccessTest {
             "--data-dir=" + machine);
 
     assertEquals(0, run(options, "kv", "put", "billing/a", "1").exitCode());
-    run(options, "kv", "put", "shared/a", "1").says(1, "billing has no right to write this key");
+    run(options, "kv", "put", "shared/a", "1")
+        .says(1, "billing has no right to write the key \"shared/a\"");
     assertEquals(0, run(options, "aggregate", "billing/due", "--publish=1").exitCode());
     run(options, "aggregate", "shared/due", "--publish=1").says(1, "billing has no right");
     run(options, "aggregate", "load").says(1, "billing has no right");

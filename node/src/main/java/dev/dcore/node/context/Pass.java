@@ -2,6 +2,7 @@ package dev.dcore.node.context;
 
 import dev.dcore.kernel.access.AccessMachine;
 import dev.dcore.kernel.access.Action;
+import dev.dcore.kernel.access.KeyNames;
 import dev.dcore.kernel.access.Kind;
 import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -106,15 +107,24 @@ public final class Pass {
   public Refusal refusal(Action action, Kind kind, String thing) {
     return rights.allows(action, kind, thing)
         ? Refusal.NONE
-        : lacks(action, "\"" + thing + "\" in " + kind);
+        : lacksName(action, "\"" + thing + "\" in " + kind);
   }
 
   public Refusal refusal(Action action, byte[] key) {
-    return rights.allows(action, key) ? Refusal.NONE : lacks(action, "this key");
+    return rights.allows(action, key) ? Refusal.NONE : lacksName(action, KeyNames.of(key));
   }
 
   public Refusal refusal(Action action, KeyRange keys) {
-    return rights.allows(action, keys) ? Refusal.NONE : lacks(action, "all of these keys");
+    return rights.allows(action, keys) ? Refusal.NONE : lacksName(action, KeyNames.of("all", keys));
+  }
+
+  /// Returns the refusal of a list or watch that has no key which the caller may read.
+  public Refusal lacksAny(KeyRange keys) {
+    return lacksName(Action.READ, KeyNames.of("any", keys));
+  }
+
+  private Refusal lacksName(Action action, String what) {
+    return lacks(action, what + ": use a name that its grant covers, or extend the grant");
   }
 
   public Refusal newLeaseRefusal() {
@@ -130,7 +140,8 @@ public final class Pass {
 
   /// Returns the refusal for a caller that may not do this.
   public Refusal lacks(Action action, String what) {
-    return role == null
+    boolean byName = role == null || rights.allowsLeases();
+    return byName
         ? denied("%s has no right to %s %s".formatted(name, action, what))
         : refusal(Role.OPERATE).or(denied(name + " may not " + action + " " + what));
   }

@@ -136,7 +136,7 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
         pass.rights().allows(READ, range)
             || !pass.rights().readable(Kind.KEYS, range).isEmpty()
             || DIRECTORIES.stream().anyMatch(each -> isSame(each, range));
-    return allowed ? Refusal.NONE : pass.lacks(READ, "any of these keys");
+    return allowed ? Refusal.NONE : pass.lacksAny(range);
   }
 
   private static boolean isSame(KeyRange one, KeyRange other) {

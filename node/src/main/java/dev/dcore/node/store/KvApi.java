@@ -140,7 +140,7 @@ public final class KvApi {
         Kind.KEYS,
         (pass, asked) ->
             pass.rights().readable(Kind.KEYS, range(prefix.apply(asked))).isEmpty()
-                ? pass.lacks(Action.READ, "any of these keys")
+                ? pass.lacksAny(range(prefix.apply(asked)))
                 : Refusal.NONE);
   }
 
