@@ -13,6 +13,7 @@ import dev.dcore.kernel.transport.EnumCodes;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -128,13 +129,23 @@ public final class EtcdMessages {
           FlatTxn::of,
           FlatTxn::request);
 
+  private static final RecordCodec<EtcdRequest.LeaseGrant> GRANT =
+      RecordCodec.<EtcdRequest.LeaseGrant>of("grant")
+          .number(1, EtcdRequest.LeaseGrant::id)
+          .number(2, EtcdRequest.LeaseGrant::ttlSeconds)
+          .text(3, grant -> Objects.requireNonNullElse(grant.owner(), ""))
+          .build(
+              in ->
+                  new EtcdRequest.LeaseGrant(
+                      in.number(1), in.number(2), in.has(3) ? in.text(3) : null));
+
   public static final MessageTable.Typed<EtcdRequest.Command> COMMANDS =
       new MessageTable.Builder<EtcdRequest.Command>()
           .add(32, Put.class, PUT)
           .add(33, DeleteRange.class, DELETE)
           .add(34, Txn.class, TXN)
           .plain(35, "compact", EtcdRequest.Compact.class)
-          .plain(36, "grant", EtcdRequest.LeaseGrant.class)
+          .add(36, EtcdRequest.LeaseGrant.class, GRANT)
           .plain(37, "revoke", EtcdRequest.LeaseRevoke.class)
           .plain(38, "expire", EtcdRequest.LeaseExpire.class)
           .plain(PROPOSE_CLUSTER_ID, "propose a cluster id", EtcdRequest.ProposeClusterId.class)

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.etcd;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The requests of etcd's KV and Lease services, with etcd's fields. A record accepts any values,
 /// because [EtcdRules] reports an invalid request with etcd's error. Arrays must not be modified.
@@ -169,7 +170,13 @@ public sealed interface EtcdRequest {
   record Compact(long revision) implements Command {}
 
   /// @param id 0 to let the store choose
-  record LeaseGrant(long id, long ttlSeconds) implements Command {}
+  /// @param owner whose [allowance][LeaseUsage] it uses; null for the one that unnamed callers
+  ///   share
+  record LeaseGrant(long id, long ttlSeconds, @Nullable String owner) implements Command {
+    public LeaseGrant(long id, long ttlSeconds) {
+      this(id, ttlSeconds, null);
+    }
+  }
 
   /// Ends a lease and deletes its keys, at one revision.
   record LeaseRevoke(long id) implements Command {}

@@ -283,8 +283,9 @@ final class EtcdCommands {
     EtcdRules.require(
         id != 0 && Lease.find(state, LeaseKind.ETCD, id) == null, EtcdError.LEASE_EXISTS);
     long seconds = Math.max(grant.ttlSeconds(), EtcdRules.TTL_SECONDS_MIN);
-    writes.write(
-        LeaseKind.ETCD, new Lease(id, Duration.ofSeconds(seconds).toNanos(), state.position(), 0));
+    Lease lease = new Lease(id, Duration.ofSeconds(seconds).toNanos(), state.position(), 0);
+    String owner = state.version() >= QuotaLedger.TEAMS_VERSION ? grant.owner() : null;
+    Entry _ = state.overwrite(LeaseKind.ETCD.lease(id), lease.encode(owner));
     return new EtcdResponse.Lease(reads.revision(), id, seconds);
   }
 

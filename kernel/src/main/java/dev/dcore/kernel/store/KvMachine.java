@@ -268,7 +268,7 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int version() {
-    return 5;
+    return 6;
   }
 
   /// Does not require [KvAddition]: without it, counters fall back to compare-and-set.

@@ -295,7 +295,9 @@ final class KvState {
     Invariant.check(state.erase(attached), "the attachment exists");
   }
 
-  void write(LeaseKind kind, Lease lease) {
-    Entry _ = state.overwrite(kind.lease(lease.id()), lease.encode());
+  private void write(LeaseKind kind, Lease lease) {
+    byte[] key = kind.lease(lease.id());
+    Entry before = state.entry(key);
+    Entry _ = state.overwrite(key, lease.encode(before == null ? null : Lease.ownerOf(before)));
   }
 }

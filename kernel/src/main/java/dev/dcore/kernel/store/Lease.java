@@ -1,10 +1,12 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.store.mvcc.LeaseKind;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// A lease as stored in the state. Its expiry time is not stored: only the leader tracks it
@@ -12,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// offset  0     8         16     20
-///         +-----+---------+------+
-///         | ttl | granted | keys |      big endian
-///         +-----+---------+------+
+///         +-----+---------+------+-------+
+///         | ttl | granted | keys | owner |      big endian
+///         +-----+---------+------+-------+
 /// ```
+///
+/// Only a lease of etcd's API can have an owner: a name in UTF-8, for its [LeaseAllowance].
 ///
 /// @param ttlNanos the time to live after each renewal
 /// @param granted the revision of its grant
@@ -41,8 +45,17 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
     return ByteBuffer.allocate(BYTES).putLong(ttlNanos).putLong(granted).putInt(keys).array();
   }
 
+  byte[] encode(@Nullable String owner) {
+    return owner == null ? encode() : Bytes.joined(encode(), Bytes.utf8(owner));
+  }
+
+  static @Nullable String ownerOf(Entry record) {
+    int length = record.value().length - BYTES;
+    return length == 0 ? null : new String(record.value(), BYTES, length, StandardCharsets.UTF_8);
+  }
+
   static Lease decode(long id, byte[] bytes) {
-    Invariant.check(bytes.length == BYTES, "a lease record has its fixed length");
+    Invariant.check(bytes.length >= BYTES, "a lease record is complete");
     ByteBuffer in = ByteBuffer.wrap(bytes);
     return new Lease(id, in.getLong(), in.getLong(), in.getInt());
   }

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -10,14 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds what a team can store under no name, and so under no quota: leases without keys, and the
 /// guard keys of its locks. A lease with another key is bounded by the quota of that key.
 ///
-/// Each holder of rights by name has an allowance, and the clients of etcd's API share one, because
-/// they choose their ids. An owner is named by the first eight hexadecimal digits of its leases.
+/// Each holder of rights by name has an allowance in the native API, where a lease's id shows its
+/// owner. The clients of etcd's API choose their ids, so there the [Lease] stores a name, and each
+/// name has an allowance. Leases without a name share one.
 ///
 /// The usage is a function of the state, and is kept only in memory. The rules affect the results
 /// of commands, so they must never change.
@@ -27,7 +30,13 @@ final class LeaseAllowance {
 
   static final int LEASE_BYTES = StoreLimits.KEY_OVERHEAD_BYTES + 32;
 
-  private static final String ETCD = "etcd";
+  /// So many of the longest names fit in one answer.
+  private static final int LISTED_MAX = 4_000;
+
+  /// Marks the owners in etcd's API. It is longer than any owner in the native API.
+  private static final String ETCD = "etcd user ";
+
+  private static final String UNNAMED = "(unnamed)";
   private static final int OWNER_DIGITS = 8;
   private static final byte[] GUARDS = KvLayout.data(Bytes.utf8("dcore/guard/"));
 
@@ -51,6 +60,21 @@ final class LeaseAllowance {
     }
   }
 
+  LeaseUsage usage() {
+    return new LeaseUsage(
+        BYTES_MAX,
+        used.entrySet().stream()
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .limit(LISTED_MAX)
+            .map(each -> usage(each.getKey(), each.getValue()))
+            .toList());
+  }
+
+  private static LeaseUsage.Owner usage(String owner, long bytes) {
+    boolean etcd = owner.startsWith(ETCD);
+    return new LeaseUsage.Owner(etcd, etcd ? owner.substring(ETCD.length()) : owner, bytes);
+  }
+
   /// Accounts for the writes of a command, unless it refuses them. A lease may always lose its
   /// keys, even if its owner then exceeds the allowance.
   ///
@@ -66,7 +90,7 @@ final class LeaseAllowance {
         add(was, -1);
         add(is, 1);
         boolean grows = is != null && (was == null || is.bytes > was.bytes);
-        boolean chosen = before == null || isGuard(after.key());
+        boolean chosen = isGuard(after.key()) ? !releasesLock(after, state) : before == null;
         if (is != null && grows && chosen && used.getOrDefault(is.owner, 0L) > BYTES_MAX) {
           exceeded = is.owner;
         }
@@ -80,7 +104,18 @@ final class LeaseAllowance {
       add(use(state.before().entry(after.key())), 1);
     }
     return "%s too many leases that hold no data; revoke some, or let them expire"
-        .formatted(exceeded.equals(ETCD) ? "etcd's clients have" : "this holder has");
+        .formatted(exceeded.equals(ETCD + UNNAMED) ? "etcd's clients have" : "this holder has");
+  }
+
+  /// Releasing a lock may write the empty guard key of its lease. That is never refused, because a
+  /// lease has only one such key.
+  private static boolean releasesLock(Entry guard, StateWriter state) {
+    if (state.version() < QuotaLedger.TEAMS_VERSION
+        || guard.value().length != KvLayout.LEASE_BYTES) {
+      return false;
+    }
+    byte[] name = Bytes.utf8(Long.toHexString(KvLayout.leaseOfData(guard)));
+    return Arrays.equals(guard.key(), Bytes.joined(GUARDS, name));
   }
 
   private void add(@Nullable Use use, int sign) {
@@ -118,10 +153,11 @@ final class LeaseAllowance {
       return null;
     }
     if (LeaseKind.ETCD.isLease(key)) {
-      return new Use(ETCD, LEASE_BYTES);
+      return new Use(
+          ETCD + Objects.requireNonNullElse(Lease.ownerOf(record), UNNAMED), LEASE_BYTES);
     }
     return lease.id() < Lease.OWNED_IDS
         ? null
-        : new Use(Long.toHexString(lease.id() >>> Integer.SIZE), LEASE_BYTES);
+        : new Use(LeaseUsage.nativeOwner(lease.id()), LEASE_BYTES);
   }
 }

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.function.ToLongFunction;
 
 /// The records of one kind that count towards a quota, such as its keys or its jobs. Areas affect
-/// the results of commands, so they must never change.
+/// the results of commands, so only a new version of the store's commands may change them.
 ///
 /// @param start the prefix of their keys in the state of [NamedMachines]
 /// @param meter returns the bytes that one of them counts
@@ -27,11 +27,14 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
 
   /// Returns the areas of the names with a prefix, in key order. None overlaps another, except that
   /// the keys of a prefix such as `d` span those below `dcore/`, which they count as 0.
-  static List<QuotaArea> of(String prefix, SortedMap<String, Metered> machines) {
+  static List<QuotaArea> of(String prefix, SortedMap<String, Metered> machines, int version) {
     List<QuotaArea> areas = new ArrayList<>();
     areas.add(new QuotaArea(data(prefix), QuotaArea::plainKeyBytes));
     String escaped = NamedRules.escaped(prefix);
     areas.add(new QuotaArea(data("dcore/config/" + escaped), QuotaArea::keyBytes));
+    if (version >= QuotaLedger.TEAMS_VERSION) {
+      areas.add(gossipedSettings(prefix));
+    }
     for (String directory : NamedRules.PRIMITIVES) {
       areas.add(new QuotaArea(data("dcore/" + directory + "/" + escaped), QuotaArea::keyBytes));
     }
@@ -59,6 +62,11 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
     }
     areas.sort(Comparator.comparing(QuotaArea::start, Arrays::compareUnsigned));
     return areas;
+  }
+
+  /// Only gossip keeps settings there, but a right on settings allows those keys in every store.
+  static QuotaArea gossipedSettings(String prefix) {
+    return new QuotaArea(data("dcore/setting/" + NamedRules.escaped(prefix)), QuotaArea::keyBytes);
   }
 
   boolean contains(byte[] key) {

@@ -1,7 +1,10 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.mvcc.KeySpace;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// Only an index of the prefixes is in memory, and it is rebuilt from the [QuotaMachine]'s records.
 /// Without quotas, a command reads and writes nothing more.
 final class QuotaLedger {
+  /// The version of the store's commands from which [QuotaArea#gossipedSettings] count, leases of
+  /// etcd's API have owners, and no [LeaseAllowance] refuses to release a lock.
+  static final int TEAMS_VERSION = 6;
+
+  private static final byte[] USAGE = NamedMachines.request(QuotaMachine.NAME, LeaseUsage.query());
   private static final KeySpace QUOTAS = NamedMachines.Request.keys(QuotaMachine.NAME);
   private static final byte[] ADDRESS = NamedMachines.request(QuotaMachine.NAME, new byte[0]);
 
@@ -53,15 +61,46 @@ final class QuotaLedger {
   void load(StateHistory state) {
     index.clear();
     if (machine != null) {
-      QuotaMachine.all(state.of(QUOTAS)).forEach(quota -> index(quota.prefix(), true));
+      QuotaMachine.all(state.of(QUOTAS))
+          .forEach(quota -> index(quota.prefix(), true, state.storeVersion()));
     }
     if (!index.isEmpty()) {
       leases.load(state);
     }
   }
 
-  private void index(String prefix, boolean exists) {
-    for (QuotaArea area : Invariant.present(machine, "quotas have a machine").areas(prefix)) {
+  /// Adds what [#TEAMS_VERSION] begins to count to the existing quotas. That area is normally
+  /// empty, so one step counts it.
+  void upgrade(StateWriter state) {
+    for (Quota quota : QuotaMachine.all(state.before().of(QUOTAS))) {
+      QuotaArea area = QuotaArea.gossipedSettings(quota.prefix());
+      long[] found = {0};
+      state.walk(
+          KeyRange.ofPrefix(area.start()),
+          Order.ASCENDING,
+          Integer.MAX_VALUE,
+          each -> {
+            found[0] += quota.hasCounted(each.key()) ? bytes(area, each) : 0;
+            return true;
+          });
+      add(quota, found[0], state);
+      index(quota.prefix(), true, TEAMS_VERSION);
+    }
+  }
+
+  /// Answers the query for the [LeaseUsage] from memory, so that it reads no lease.
+  ///
+  /// @return null for any other query
+  byte @Nullable [] answer(byte[] query) {
+    if (machine == null || !Arrays.equals(query, USAGE)) {
+      return null;
+    }
+    return LeaseUsage.CODEC.encode((index.isEmpty() ? new LeaseAllowance() : leases).usage());
+  }
+
+  private void index(String prefix, boolean exists, int version) {
+    for (QuotaArea area :
+        Invariant.present(machine, "quotas have a machine").areas(prefix, version)) {
       if (exists) {
         index.put(area.start(), new Indexed(prefix, area));
       } else {
@@ -81,7 +120,10 @@ final class QuotaLedger {
       }
       for (Entry each : state.written()) {
         if (Arrays.mismatch(each.key(), QUOTAS.prefix()) == QUOTAS.prefix().length) {
-          index(new String(QUOTAS.out(each).key(), StandardCharsets.UTF_8), !each.tombstone());
+          index(
+              new String(QUOTAS.out(each).key(), StandardCharsets.UTF_8),
+              !each.tombstone(),
+              state.version());
         }
       }
       return "";
@@ -95,12 +137,16 @@ final class QuotaLedger {
         return "the quota of %s bytes for \"%s\" has no room for this write; delete data under that prefix, or have the quota raised"
             .formatted(quota.limitBytes(), quota.prefix());
       }
-      if (charge.countedGrowth != 0) {
-        byte[] charged = Quota.CODEC.encode(quota.plus(charge.countedGrowth));
-        Entry _ = state.overwrite(QUOTAS.in(Quota.key(quota.prefix())), charged);
-      }
+      add(quota, charge.countedGrowth, state);
     }
     return leases.charge(state, enforces);
+  }
+
+  private static void add(Quota quota, long bytes, StateWriter state) {
+    if (bytes != 0) {
+      byte[] charged = Quota.CODEC.encode(quota.plus(bytes));
+      Entry _ = state.overwrite(QUOTAS.in(Quota.key(quota.prefix())), charged);
+    }
   }
 
   private Iterable<Charge> charges(StateWriter state) {

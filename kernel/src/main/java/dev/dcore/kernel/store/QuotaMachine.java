@@ -61,6 +61,7 @@ public final class QuotaMachine implements StateMachine {
           .plain(3, "remove", Remove.class)
           .typed();
 
+  /// The code 2 is taken by a query that [QuotaLedger#answer] answers.
   public static final MessageTable.Typed<ListAll> QUERIES =
       new MessageTable.Builder<ListAll>().plain(1, "list", ListAll.class).typed();
 
@@ -82,8 +83,8 @@ public final class QuotaMachine implements StateMachine {
         });
   }
 
-  List<QuotaArea> areas(String prefix) {
-    return QuotaArea.of(prefix, metered);
+  List<QuotaArea> areas(String prefix, int version) {
+    return QuotaArea.of(prefix, metered, version);
   }
 
   @Override
@@ -112,7 +113,7 @@ public final class QuotaMachine implements StateMachine {
   }
 
   private Quota countPage(Quota quota, StateHistory state) {
-    Page page = new Page(areas(quota.prefix()));
+    Page page = new Page(areas(quota.prefix(), state.storeVersion()));
     byte[] from = quota.uncounted();
     for (QuotaArea area : page.areas) {
       KeyRange range = KeyRange.ofPrefix(area.start());

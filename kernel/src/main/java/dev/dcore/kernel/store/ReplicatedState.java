@@ -431,7 +431,8 @@ public final class ReplicatedState {
   ///
   /// @throws UnknownQuery if the query is not understood
   public byte[] query(byte[] query) throws UnknownQuery {
-    return machine.query(query, reader());
+    byte[] usage = quotas.answer(query);
+    return usage == null ? machine.query(query, reader()) : usage;
   }
 
   /// Answers a query from a snapshot.
@@ -543,6 +544,13 @@ public final class ReplicatedState {
     List<Change> changes = new ArrayList<>();
     if (hasKeyValues() && version == EtcdCommands.VERSION && allowed > version) {
       changes.add(new Change.Overwrite(systemKey(LABEL_ID), new byte[0]));
+    }
+    if (hasKeyValues()
+        && version < QuotaLedger.TEAMS_VERSION
+        && allowed >= QuotaLedger.TEAMS_VERSION) {
+      StateWriter writer = new StateWriter(reader(), position, now, allowed);
+      quotas.upgrade(writer);
+      changes.addAll(writer.changes());
     }
     version = Math.max(version, allowed);
     byte[] record = ByteBuffer.allocate(Integer.BYTES).putInt(version).array();

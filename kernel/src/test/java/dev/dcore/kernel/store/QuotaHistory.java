@@ -39,7 +39,7 @@ public final class QuotaHistory {
   public static List<String> violations(long seed) {
     Random random = new Random(seed);
     QuotaHistory history = new QuotaHistory();
-    var _ = history.apply(new Operation.AllowVersion(5));
+    var _ = history.apply(new Operation.AllowVersion(history.machine.version()));
     history.fill("a/c", QuotaMachine.PAGE_RECORDS + 50);
     Map<String, Long> sizes = history.recount();
     int refused = 0;
@@ -82,13 +82,14 @@ public final class QuotaHistory {
     KvOp.Put put = new KvOp.Put(utf8(name), value);
     byte[] job = queue(new QueueCommand.Put(name, "", value, 0, 1));
     byte[] other = utf8(NAMES.get(random.nextInt(NAMES.size())));
+    String settings = value.length % 2 == 0 ? "dcore/config/" : "dcore/setting/";
     return switch (random.nextInt(13)) {
       case 0 -> keys(put);
       case 1 -> keys(new KvOp.Delete(KeyRange.ofPrefix(utf8(name))));
       case 2 -> keys(txn(List.of(put, new KvOp.Put(other, new byte[0]))));
       case 3 -> keys(new KvMutation.PutForTime(utf8(name), value, 1));
       case 4 -> keys(new KvOp.Put(utf8("dcore/lock/" + name.replace("/", "%2F")), value));
-      case 5 -> keys(new KvOp.Put(utf8("dcore/config/" + name.replace("/", "%2F")), value));
+      case 5 -> keys(new KvOp.Put(utf8(settings + name.replace("/", "%2F")), value));
       case 6 ->
           EtcdMessages.COMMANDS.encode(
               new EtcdRequest.Put(utf8(name), value, 0, false, false, false));

@@ -16,6 +16,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.keys.KeyEdits;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.service.DurableKeys.Edit;
@@ -113,6 +114,60 @@ class QuotaTest {
   }
 
   @Test
+  void eachUserOfEtcdHasItsOwnAllowanceOnceAllReplicasKnowOwners() throws Exception {
+    passes(quota(new SetLimit("a/", 1_000)));
+    passes(etcd(new EtcdRequest.LeaseGrant(1, 60, "leaky")));
+    upgrade();
+    long leases = LeaseAllowance.BYTES_MAX / LeaseAllowance.LEASE_BYTES;
+    for (long i = 0; i < leases; i++) {
+      passes(etcd(new EtcdRequest.LeaseGrant(2 + i, 60, "leaky")));
+    }
+    passes(etcd(new EtcdRequest.Put(utf8("a/key"), new byte[0], 2, false, false, false)));
+    passes(keys(KvOp.Delete.of(utf8("a/key"))));
+    store.restart();
+
+    refused(etcd(new EtcdRequest.LeaseGrant(0, 60, "leaky")));
+    passes(etcd(new EtcdRequest.LeaseGrant(0, 60, "shop")));
+    byte[] usage = store.state.query(NamedMachines.request(QuotaMachine.NAME, LeaseUsage.query()));
+    assertEquals(
+        List.of(
+            new LeaseUsage.Owner(true, "leaky", leases * LeaseAllowance.LEASE_BYTES),
+            new LeaseUsage.Owner(true, "(unnamed)", LeaseAllowance.LEASE_BYTES),
+            new LeaseUsage.Owner(true, "shop", LeaseAllowance.LEASE_BYTES)),
+        LeaseUsage.CODEC.decode(usage).owners());
+  }
+
+  @Test
+  void aFullAllowanceLetsAHolderReleaseItsLock() {
+    long own = Rights.firstLeaseOf("a");
+    String guard = "dcore/guard/" + Long.toHexString(own);
+    passes(grant(own));
+    passes(put(guard + "x", (int) LeaseAllowance.BYTES_MAX));
+    passes(quota(new SetLimit("a/", 0)));
+    byte[] release = keys(new KvOp.Put(utf8(guard), new byte[0], own));
+    refused(release);
+
+    upgrade();
+    passes(release);
+    refused(keys(new KvOp.Put(utf8(guard), new byte[1], own)));
+    refused(keys(new KvOp.Put(utf8(guard + "y"), new byte[0], own)));
+  }
+
+  @Test
+  void theKeysOfGossipedSettingsCountFromTheUpgradeOn() {
+    passes(quota(new SetLimit("a/", 100)));
+    passes(put("dcore/setting/a%2F1", 1_000));
+    assertEquals(0, store.quotas().getFirst().usedBytes());
+
+    upgrade();
+    upgrade();
+    assertEquals(1_147, store.quotas().getFirst().usedBytes());
+    refused(put("dcore/setting/a%2F2", 1));
+    passes(keys(KvOp.Delete.of(utf8("dcore/setting/a%2F1"))));
+    assertEquals(0, store.quotas().getFirst().usedBytes());
+  }
+
+  @Test
   void aCopyOfARefusedCommandIsRefusedEvenAfterARestartWithRoom() {
     SessionId session = ((Applied.Opened) store.apply(new Operation.OpenSession(1))).session();
     Operation put = new Operation.Execute(session, 1, 1, put("a/key", 1));
@@ -164,6 +219,14 @@ class QuotaTest {
     }
     assertEquals(
         ErrorCode.PERMISSION_DENIED, refusal(QuotaHistory.transaction(List.of(), set)).code());
+  }
+
+  private void upgrade() {
+    var _ = store.apply(new Operation.AllowVersion(QuotaLedger.TEAMS_VERSION));
+  }
+
+  private static byte[] etcd(EtcdRequest.Command command) {
+    return EtcdMessages.COMMANDS.encode(command);
   }
 
   private Refusal refusal(byte[] command) {

@@ -10,6 +10,7 @@ import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.TooManyRequests;
@@ -152,8 +153,9 @@ final class EtcdCalls {
   ///
   /// @param id 0 to choose one
   CompletableFuture<EtcdResponse.Lease> grant(long id, long ttlSeconds) {
+    String owner = Pass.find().map(Pass::name).map(LeaseUsage::etcdOwner).orElse(null);
     return write(
-        new EtcdRequest.LeaseGrant(id == 0 ? randomId() : id, ttlSeconds),
+        new EtcdRequest.LeaseGrant(id == 0 ? randomId() : id, ttlSeconds, owner),
         EtcdResponse.Lease.class);
   }
 
