@@ -3,6 +3,7 @@ package dev.dcore.spring;
 import dev.dcore.io.coordinators.Election;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.resilience.BackoffPolicy;
 import dev.dcore.node.TooManyRequests;
 import java.time.Duration;
@@ -28,6 +29,10 @@ final class Candidacy {
   private static final BackoffPolicy BACKOFF =
       new BackoffPolicy(Duration.ofSeconds(1).toNanos(), Duration.ofSeconds(2).toNanos());
 
+  /// After a refusal for lack of a right. It rarely ends, and each attempt is audited.
+  private static final BackoffPolicy FORBIDDEN_BACKOFF =
+      new BackoffPolicy(Duration.ofSeconds(1).toNanos(), Duration.ofMinutes(1).toNanos());
+
   /// The calls that block until a shutdown in progress is complete.
   private static final List<String> STOPS =
       List.of("java.lang.Runtime.exit", AbstractApplicationContext.class.getName() + ".close");
@@ -49,6 +54,9 @@ final class Candidacy {
 
   /// Whether a failure has been reported since the last term. Only the thread uses it.
   private boolean warned;
+
+  /// Whether the last attempt was refused for lack of a right. Only the thread uses it.
+  private boolean forbidden;
 
   // Guarded by this.
   private @Nullable Term term;
@@ -73,7 +81,8 @@ final class Candidacy {
         if (standOnce()) {
           retries = 0;
         } else {
-          Thread.sleep(Duration.ofNanos(BACKOFF.pauseNanos(retries++, System.nanoTime())));
+          BackoffPolicy backoff = forbidden ? FORBIDDEN_BACKOFF : BACKOFF;
+          Thread.sleep(Duration.ofNanos(backoff.pauseNanos(retries++, System.nanoTime())));
         }
       }
     } catch (InterruptedException _) {
@@ -91,18 +100,29 @@ final class Candidacy {
   private boolean standOnce() throws InterruptedException {
     try (Grant grant = lookup.election().lead(ChronoUnit.FOREVER.getDuration())) {
       warned = false;
+      forbidden = false;
       Term won = new Term(grant);
       return !begin(won) || serve(won, grant);
     } catch (DcoreException | TooManyRequests e) {
-      LOG.atLevel(warned || hasResigned() ? Level.DEBUG : Level.WARN)
-          .log("The election of {} failed, and is retried: {}", name, e.getMessage());
-      warned = true;
+      onFailure(e);
       return false;
     } finally {
       synchronized (this) {
         term = null;
       }
     }
+  }
+
+  private void onFailure(Exception failure) {
+    boolean reported = forbidden;
+    forbidden = ErrorCode.of(failure) == ErrorCode.PERMISSION_DENIED;
+    if (forbidden && !reported) {
+      LOG.error("This instance cannot lead {}: {}", name, failure.getMessage());
+    } else {
+      LOG.atLevel(warned || hasResigned() ? Level.DEBUG : Level.WARN)
+          .log("The election of {} failed, and is retried: {}", name, failure.getMessage());
+    }
+    warned = true;
   }
 
   private synchronized boolean begin(Term won) {

@@ -29,8 +29,11 @@ final class Readiness {
   /// A replica does not announce that it has caught up, so it is asked again.
   private static final Duration POLL = Duration.ofMillis(50);
 
-  /// The key need not exist: reading it takes a leader.
-  private static final String ANY_KEY = "dcore/health";
+  /// Every valid token may read this key. It need not exist: reading it takes a leader.
+  private static final String ANY_KEY = "dcore/era";
+
+  private static final String NEW_TOKEN =
+      "set dcore.client.token to a valid one from \"dcore access grant\"";
 
   private Readiness() {}
 
@@ -56,7 +59,11 @@ final class Readiness {
     } catch (ExecutionException e) {
       if (e.getCause() instanceof DcoreException known) {
         refused.accept(known);
-        return List.of(known.sentence());
+        return List.of(
+            known.code().isDenial()
+                ? "the client's token is withdrawn, expired or unknown (%s): %s"
+                    .formatted(known.sentence(), NEW_TOKEN)
+                : known.sentence());
       }
       return List.of(String.valueOf(e.getCause()));
     } catch (TimeoutException _) {
@@ -91,10 +98,7 @@ final class Readiness {
   /// Waiting does not make a token valid.
   private static void requireValidToken(DcoreException failure) {
     if (failure.code() == ErrorCode.UNAUTHENTICATED) {
-      throw new Misconfigured(
-          "The agent rejects the client's token",
-          "set dcore.client.token to a valid one from \"dcore access grant\"",
-          failure);
+      throw new Misconfigured("The agent rejects the client's token", NEW_TOKEN, failure);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.spring;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.TextTransaction;
 import java.time.Duration;
@@ -24,8 +25,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The starter of 0.3 knows only the second key, under the [unqualified name][ScheduledName]. Each
 /// tick is copied there, so that a rollback does not repeat it. Applications ignore each other's
-/// copies, but skip the ticks that began under the unqualified name itself. A value that cannot be
-/// parsed counts as absent.
+/// copies, but skip the ticks that began under the unqualified name itself. A token without a right
+/// on that name uses only the method's own keys. A value that cannot be parsed counts as absent.
 final class RunHistory {
   private static final Logger LOG = LoggerFactory.getLogger(RunHistory.class);
 
@@ -43,39 +44,43 @@ final class RunHistory {
   /// @param since no tick before this time is made up for
   record Past(Instant tick, Instant began, Instant ended, Instant since) {}
 
-  private final ScheduledName name;
   private final String runKey;
   private final String tickKey;
   private final String unqualifiedKey;
   private final String copyKey;
   private final Supplier<Dcore> dcore;
 
+  /// Whether ticks are also read and copied under the unqualified name.
+  private volatile boolean copies;
+
+  private interface Change<T> {
+    T apply(TextTransaction keys, boolean copying) throws DcoreException, InterruptedException;
+  }
+
   RunHistory(ScheduledName name, Supplier<Dcore> dcore) {
-    this.name = name;
     this.runKey = "dcore/scheduled-run/" + name.text();
     this.tickKey = TICK + name.text();
     this.unqualifiedKey = TICK + name.unqualified();
     this.copyKey = "dcore/scheduled-copy/" + name.unqualified();
     this.dcore = dcore;
+    this.copies = name.isQualified();
   }
 
   /// Reads the past, and records a method that has none.
   Past open(Instant now, long token) throws DcoreException, InterruptedException {
     String first = line(NONE, now, now, token);
-    return dcore
-        .get()
-        .keyValues()
-        .transact(
-            keys -> {
-              Optional<String> stored = keys.get(runKey);
-              if (stored.isEmpty()) {
-                keys.put(runKey, first);
-              }
-              String run = stored.orElse(first);
-              return run.startsWith(NONE)
-                  ? new Past(latestTick(keys), NEVER, NEVER, time(run, 1))
-                  : new Past(latestTick(keys), time(run, 1), time(run, 2), time(run, 1));
-            });
+    return transact(
+        (keys, copying) -> {
+          Optional<String> stored = keys.get(runKey);
+          if (stored.isEmpty()) {
+            keys.put(runKey, first);
+          }
+          String run = stored.orElse(first);
+          Instant tick = latestTick(keys, copying);
+          return run.startsWith(NONE)
+              ? new Past(tick, NEVER, NEVER, time(run, 1))
+              : new Past(tick, time(run, 1), time(run, 2), time(run, 1));
+        });
   }
 
   /// Records the start of a run that has no tick.
@@ -89,27 +94,26 @@ final class RunHistory {
       throws DcoreException, InterruptedException {
     String run = running(began, token);
     Optional<Instant> begun =
-        dcore
-            .get()
-            .keyValues()
-            .transact(
-                keys -> {
-                  Instant latest = latestTick(keys);
-                  if (latest.isBefore(tick)) {
-                    keys.put(tickKey, tick.toString());
-                    keys.put(runKey, run);
-                    copy(tick, keys);
-                    return Optional.empty();
-                  }
-                  boolean own = latest.equals(tick) && keys.get(runKey).equals(Optional.of(run));
-                  return own ? Optional.empty() : Optional.of(latest);
-                });
+        transact(
+            (keys, copying) -> {
+              Instant latest = latestTick(keys, copying);
+              if (latest.isBefore(tick)) {
+                keys.put(tickKey, tick.toString());
+                keys.put(runKey, run);
+                if (copying) {
+                  copy(tick, keys);
+                }
+                return Optional.empty();
+              }
+              boolean own = latest.equals(tick) && keys.get(runKey).equals(Optional.of(run));
+              return own ? Optional.empty() : Optional.of(latest);
+            });
     if (begun.isPresent() && begun.get().isAfter(tick.plus(SKEW_MAX))) {
       LOG.warn(
           "The tick {} is skipped, because {} has already run: if a clock was wrong, delete {}",
           tick,
           begun.get(),
-          name.isQualified() ? String.join(", ", tickKey, unqualifiedKey, copyKey) : tickKey);
+          copies ? String.join(", ", tickKey, unqualifiedKey, copyKey) : tickKey);
     }
     return begun.isEmpty();
   }
@@ -121,9 +125,25 @@ final class RunHistory {
     var _ = dcore.get().keyValues().compareAndSet(runKey, running(began, token), run);
   }
 
-  private Instant latestTick(TextTransaction keys) throws DcoreException, InterruptedException {
+  private <T> T transact(Change<T> change) throws DcoreException, InterruptedException {
+    if (copies) {
+      try {
+        return dcore.get().keyValues().transact(keys -> change.apply(keys, true));
+      } catch (DcoreException e) {
+        if (e.code() != ErrorCode.PERMISSION_DENIED) {
+          throw e;
+        }
+      }
+    }
+    T result = dcore.get().keyValues().transact(keys -> change.apply(keys, false));
+    copies = false; // Only this success shows that the refusal concerned the unqualified name.
+    return result;
+  }
+
+  private Instant latestTick(TextTransaction keys, boolean copying)
+      throws DcoreException, InterruptedException {
     Instant own = time(keys.get(tickKey).orElse(""), 0);
-    return name.isQualified() ? later(own, original(keys)) : own;
+    return copying ? later(own, original(keys)) : own;
   }
 
   /// Returns the latest tick that began under the unqualified name itself.
@@ -135,7 +155,7 @@ final class RunHistory {
 
   private void copy(Instant tick, TextTransaction keys)
       throws DcoreException, InterruptedException {
-    if (name.isQualified() && tick.isAfter(time(keys.get(unqualifiedKey).orElse(""), 0))) {
+    if (tick.isAfter(time(keys.get(unqualifiedKey).orElse(""), 0))) {
       keys.put(copyKey, tick + " " + original(keys));
       keys.put(unqualifiedKey, tick.toString());
     }

@@ -6,6 +6,7 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.coordinators.NotGranted;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,7 +19,8 @@ import org.springframework.core.KotlinDetector;
 /// The starter of 0.3 competes under a default name that lacks the application. So the leader also
 /// holds the vacancy of that election, which it shares with the leaders of other applications.
 ///
-/// Invariant: no instance leads `text` while another leads `unqualified`.
+/// Invariant: no instance leads `text` while another leads `unqualified`, unless its token has no
+/// right on that name. A team's usually has none, or it could block other teams' methods.
 ///
 /// @param unqualified the name that the starter of 0.3 gives the same method
 record ScheduledName(String text, String unqualified) {
@@ -65,13 +67,33 @@ record ScheduledName(String text, String unqualified) {
       public Grant lead(Duration atMost) throws KvStoreFailed, InterruptedException {
         Grant leadership = own.lead(atMost);
         try {
-          return new Both(leadership, awaitVacancy(store.vacancy(ELECTION + unqualified), atMost));
+          return new Both(leadership, holdVacancy(store, atMost));
         } catch (Throwable e) {
           leadership.close();
           throw e;
         }
       }
     };
+  }
+
+  private Grant holdVacancy(LinearizableStore store, Duration atMost)
+      throws KvStoreFailed, InterruptedException {
+    try {
+      return awaitVacancy(store.vacancy(ELECTION + unqualified), atMost);
+    } catch (KvStoreFailed e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      // The leadership's fencing token dates from the start of the candidacy, so it can be lower
+      // than that of a predecessor's vacancy. An election without candidates supplies a new one.
+      Grant substitute = store.vacancy(text).acquire(atMost);
+      LOG.info(
+          "{} does not exclude instances of release 0.3, or without an application name: if there"
+              + " are any, add --write locks:{} to the token's grant",
+          text,
+          unqualified);
+      return substitute;
+    }
   }
 
   private Grant awaitVacancy(Lock vacancy, Duration atMost)

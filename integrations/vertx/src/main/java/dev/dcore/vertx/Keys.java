@@ -34,6 +34,7 @@ final class Keys {
   private static final Pattern MEMBER = Pattern.compile("member/(.+)");
   private static final Pattern RECORD = Pattern.compile("record/(-?\\d+)/(\\d+)");
 
+  private final String given;
   private final String cluster;
   private final String root;
   private final String live;
@@ -49,9 +50,17 @@ final class Keys {
   }
 
   Keys(String cluster) {
+    this.given = cluster;
     this.cluster = segment(cluster);
     this.root = "dcore/vertx/" + this.cluster + "/";
     this.live = root + "live/";
+  }
+
+  /// Explains that a token has no right on this cluster.
+  String forbidden() {
+    return ("Vert.x has no right to join the cluster \"%s\": set its name (dcore.vertx.cluster) to"
+            + " the prefix of the token without the slash, or add --write '%s/' to the grant")
+        .formatted(given, cluster);
   }
 
   byte[] live() {

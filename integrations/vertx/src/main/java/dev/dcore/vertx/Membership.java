@@ -81,11 +81,17 @@ final class Membership {
   /// Watches first, so that this instance sees its own arrival as all others do.
   void join() throws DcoreException, InterruptedException {
     long end = System.nanoTime() + timeToLive.multipliedBy(JOIN_LEASES).toNanos();
-    threads.repeat("watch", watch::follow);
-    threads.awaitSteps(watch.loaded(), end);
-    threads.repeat("lease", lease::renew);
-    threads.repeat("presence", presence::write);
-    threads.awaitSteps(members.joined(), end);
+    try {
+      threads.repeat("watch", watch::follow);
+      threads.awaitSteps(watch.loaded(), end);
+      threads.repeat("lease", lease::renew);
+      threads.repeat("presence", presence::write);
+      threads.awaitSteps(members.joined(), end);
+    } catch (DcoreException e) {
+      throw e.code() == ErrorCode.PERMISSION_DENIED
+          ? new DcoreException(e.code(), keys.forbidden(), e)
+          : e;
+    }
   }
 
   void leave() {

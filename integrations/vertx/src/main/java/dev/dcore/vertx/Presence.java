@@ -6,6 +6,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Dcore;
@@ -130,10 +131,7 @@ final class Presence {
     Batch batch = awaitBatch();
     KvAnswer.Decided decided;
     try {
-      // The reserve keeps the event bus working when maps have filled the store.
-      decided =
-          Dcore.await(
-              store.transact(KvMachine.withReserve(List.of(batch.unchanged()), batch.steps())));
+      decided = commit(batch);
     } catch (DcoreException e) {
       if (e.code() != ErrorCode.NOT_FOUND) {
         onFailure(e);
@@ -146,6 +144,24 @@ final class Presence {
       onWritten(batch, decided.revision());
     } else if (!adopt(batch, Dcore.await(store.get(member)))) {
       leases.discard(batch.lease());
+    }
+  }
+
+  /// The store's reserve keeps the event bus working when maps have filled the store. A team's
+  /// token has no right to it, so it is only the second attempt.
+  private KvAnswer.Decided commit(Batch batch) throws DcoreException, InterruptedException {
+    List<KvCompare> compares = List.of(batch.unchanged());
+    try {
+      return Dcore.await(store.transact(new KvMutation.Txn(compares, batch.steps(), List.of())));
+    } catch (DcoreException full) {
+      if (full.code() != ErrorCode.STORE_FULL) {
+        throw full;
+      }
+      try {
+        return Dcore.await(store.transact(KvMachine.withReserve(compares, batch.steps())));
+      } catch (DcoreException e) {
+        throw e.code() == ErrorCode.PERMISSION_DENIED ? full : e;
+      }
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,9 @@ final class Threads {
   private final CompletableFuture<Void> refusal = new CompletableFuture<>();
   private volatile String lastFailure = "it does not answer";
   private volatile boolean stopped;
+
+  /// Whether a rejection of the token has been logged.
+  private final AtomicBoolean rejected = new AtomicBoolean();
 
   interface Step {
     void run() throws DcoreException, InterruptedException;
@@ -112,6 +116,9 @@ final class Threads {
   private void onFailure(Exception failure) {
     LOG.debug("a call to the store failed and will be retried", failure);
     lastFailure = String.valueOf(failure.getMessage());
+    if (ErrorCode.of(failure).isDenial() && !rejected.getAndSet(true)) {
+      LOG.error("Vert.x cannot be a member of its cluster with this token: {}", lastFailure);
+    }
     boolean temporary =
         failure instanceof Coded coded
             && (coded.code().retryable() || coded.code().indeterminate());

@@ -13,6 +13,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.LocalCluster;
@@ -36,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -76,6 +80,23 @@ class ClusterManagerTest {
     Promise<Void> left = Promise.promise();
     manager.leave(left);
     left.future().await();
+  }
+
+  @Test
+  void aConsumerRegistersWhenMapsHaveFilledTheStore() throws Exception {
+    var small = new KvMachine(new StoreLimits(1_000, 200_000, 400_000, 8, 100_000));
+    try (LocalCluster full =
+        LocalCluster.start(
+            1, it -> it.stateMachine(GroupConfig.everyStore(small, new TreeMap<>())))) {
+      Vertx vertx = instances.start(new DcoreClusterManager(full.node(1)));
+      var map = vertx.sharedData().getAsyncMap("m").await();
+      String text = "x".repeat(3_000);
+      map.put("most", new byte[97_000]).await();
+      assertEquals(ErrorCode.STORE_FULL, ErrorCode.of(failure(map.put("more", text))));
+
+      assertNull(failure(vertx.eventBus().consumer(text, _ -> {}).completion()));
+      vertx.close().await();
+    }
   }
 
   @Test

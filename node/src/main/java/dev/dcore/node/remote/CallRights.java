@@ -63,14 +63,15 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
   /// Both branches count, because the store decides later which one runs.
   private Refusal transactionRefusal(KvMutation.Txn txn) {
     Refusal refusal = logRefusal();
-    for (int i = 0; i < txn.compares().size() && refusal.isEmpty(); i++) {
-      refusal = pass.refusal(READ, txn.compares().get(i).key());
-    }
     for (int i = 0; i < txn.then().size() && refusal.isEmpty(); i++) {
       refusal = stepRefusal(txn.then().get(i), txn.compares());
     }
     for (int i = 0; i < txn.otherwise().size() && refusal.isEmpty(); i++) {
       refusal = stepRefusal(txn.otherwise().get(i), List.of());
+    }
+    // Last, so that the refusal of a conditional write asks for the right to write.
+    for (int i = 0; i < txn.compares().size() && refusal.isEmpty(); i++) {
+      refusal = pass.refusal(READ, txn.compares().get(i).key());
     }
     return refusal;
   }
