@@ -9,6 +9,7 @@ import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.etcd.EtcdService;
 import dev.dcore.node.security.Passes;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -61,11 +62,13 @@ final class AuthCalls {
 
     private void logIn(Wire.AuthenticateRequest in) {
       Passes passes = identities.passes();
+      // A file or a Kubernetes secret with a token usually ends with a newline.
+      String token = in.getPassword().strip();
       if (passes
-          .ofPassword(in.getName(), in.getPassword())
+          .ofPassword(in.getName(), token)
           .filter(pass -> pass.isValid(Scheduler.SYSTEM))
           .isPresent()) {
-        onToken(in.getName(), Identities.GRANT + in.getPassword());
+        onToken(in.getName(), Identities.GRANT + token);
       } else {
         then(identities.latest(), copy -> logIn(in, copy.accounts()));
       }
@@ -171,7 +174,7 @@ final class AuthCalls {
     return Method.of(Method.Kind.UNARY, type, Needs::root, call -> new Change<>(call, prepare));
   }
 
-  CompletableFuture<AccountChange> addUser(Wire.UserAddRequest in) {
+  CompletableFuture<AccountChange> addUser(Wire.UserAddRequest in) throws Status.Refusal {
     CompletableFuture<byte[]> hash =
         in.getOptions().getNoPassword()
             ? CompletableFuture.completedFuture(new byte[0])
@@ -182,13 +185,37 @@ final class AuthCalls {
   /// As in etcd, an empty password leaves the user with none that works.
   CompletableFuture<AccountChange> changePassword(Wire.ChangePasswordRequest in)
       throws Status.Refusal {
-    boolean empty = in.getPassword().isEmpty();
-    if (empty && !in.getHashedPassword().isEmpty()) {
+    requireUnhashed(in.getPassword(), in.getHashedPassword());
+    String name = in.getName();
+    String password = in.getPassword().isEmpty() ? UUID.randomUUID().toString() : in.getPassword();
+    return identities
+        .latest()
+        .thenCompose(copy -> changePassword(name, password, hashOf(copy.accounts(), name)));
+  }
+
+  /// The same password keeps its hash, and so its tokens and watches. Configuration tools set it on
+  /// every run. A hash that was replaced meanwhile must not return, because its tokens would too.
+  private CompletableFuture<AccountChange> changePassword(
+      String name, String password, byte[] known) {
+    return passwords
+        .hash(password)
+        .thenCombine(
+            passwords.matches(known, password),
+            (fresh, same) ->
+                old -> {
+                  boolean keeps = same && Arrays.equals(known, hashOf(old, name));
+                  return AccountChange.changePassword(name, keeps ? known : fresh).apply(old);
+                });
+  }
+
+  private static byte[] hashOf(Accounts accounts, String name) {
+    return accounts.user(name).map(Accounts.User::passwordHash).orElse(new byte[0]);
+  }
+
+  private static void requireUnhashed(String password, String hash) throws Status.Refusal {
+    if (password.isEmpty() && !hash.isEmpty()) {
       throw new Status.Refusal(Status.UNIMPLEMENTED, "dcore: send the password, not its hash");
     }
-    return passwords
-        .hash(empty ? UUID.randomUUID().toString() : in.getPassword())
-        .thenApply(hashed -> AccountChange.changePassword(in.getName(), hashed));
   }
 
   static AccountChange grantPermission(Wire.GrantPermissionRequest in) {

@@ -1,6 +1,7 @@
 package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
+import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.access.Action;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
@@ -243,7 +244,9 @@ final class Gate {
       }
       return true;
     } catch (EtcdFailed e) {
-      call.finish(Status.of(e));
+      // Only a refusal that follows from etcd's accounts can be cured by another login.
+      boolean resumable = request instanceof Wire.WatchRequest && now.basis() != null;
+      call.finish(resumable ? Status.LOG_IN_AGAIN : Status.of(e));
       return false;
     }
   }

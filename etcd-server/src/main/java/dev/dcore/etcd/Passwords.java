@@ -41,6 +41,10 @@ final class Passwords implements AutoCloseable {
     return run(() -> PasswordKey.hash(password));
   }
 
+  CompletableFuture<Boolean> matches(byte[] hash, String password) {
+    return run(() -> PasswordKey.open(hash, password).isPresent());
+  }
+
   /// Returns a token. An unknown user gets the same error as a wrong password, after the same time.
   CompletableFuture<String> logIn(
       Accounts accounts, String name, String password, InetAddress from) {

@@ -28,6 +28,11 @@ record Status(int code, String text) {
   /// etcd's clients resume a stream at another member after this. They give up after "no leader".
   static final Status STOPPED = of(EtcdError.STOPPED);
 
+  /// Ends a stream of watches whose login no longer counts. After this code, etcd's clients open
+  /// another stream and log in; after `UNAUTHENTICATED`, they give up their watches.
+  static final Status LOG_IN_AGAIN =
+      new Status(UNAVAILABLE, "dcore: the credentials have changed; log in again");
+
   private static final Logger LOG = LoggerFactory.getLogger(Status.class);
 
   /// Ends a call with a status. It has no stack trace, because it is an expected answer.

@@ -25,6 +25,7 @@ class AuthTest {
   private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
   private static final String NO_USER = "INVALID_ARGUMENT etcdserver: user name is empty";
   private static final String INVALID = "UNAUTHENTICATED etcdserver: invalid auth token";
+  private static final String RESUMABLE = "UNAVAILABLE " + Status.LOG_IN_AGAIN.text();
   private static final Wire.Empty.Builder NONE = Wire.Empty.newBuilder();
 
   private static LocalEtcd etcd;
@@ -44,7 +45,7 @@ class AuthTest {
     manage("UserGrantRole", Wire.GrantRoleRequest.newBuilder().setUser("root").setRole("root"));
     manage("AuthEnable", NONE);
     assertEquals(NO_USER, second.outcome("etcdserverpb.KV/Put", putOf("ready", utf8("no"))));
-    assertEquals(NO_USER, anonymous.end());
+    assertEquals(RESUMABLE, anonymous.end());
     root = logIn("root");
     shop = team("shop");
   }
@@ -227,7 +228,24 @@ class AuthTest {
         "UserChangePassword",
         Wire.ChangePasswordRequest.newBuilder().setName("mail").setPassword("new"));
     assertEquals(INVALID, put(mail, "mail/a", 0));
-    assertEquals(INVALID, stream.end());
+    assertEquals(RESUMABLE, stream.end());
+    Open<Wire.WatchResponse> again =
+        send(mail, "Watch/Watch", watchOf("kept/a"), Wire.WatchResponse.getDefaultInstance());
+    assertTrue(again.next().getCancelReason().endsWith("invalid auth token"));
+  }
+
+  @Test
+  void theSamePasswordKeepsTokensAndWatches() throws Exception {
+    Open<Wire.WatchResponse> stream =
+        send(shop, "Watch/Watch", watchOf("shop/same"), Wire.WatchResponse.getDefaultInstance());
+    assertFalse(stream.next().getCanceled());
+
+    manage(
+        "UserChangePassword",
+        Wire.ChangePasswordRequest.newBuilder().setName("shop").setPassword("word"));
+
+    assertEquals("OK ", put(shop, "shop/same", 0));
+    assertEquals(1, stream.next().getEventsCount());
   }
 
   @Test

@@ -183,7 +183,10 @@ final class UsersComparison {
         }
         case AuthUserAddRequest add -> passwords.put(add.getName(), add.getPassword());
         case AuthUserChangePasswordRequest change -> {
-          passwords.put(change.getName(), change.getPassword());
+          if (change.getPassword().equals(passwords.put(change.getName(), change.getPassword()))) {
+            // As the manual says, only etcd ends the tokens when the password stays the same.
+            loggedIn.remove(change.getName());
+          }
           onTokenWithdrawn(change.getName());
         }
         case AuthUserDeleteRequest delete -> {
