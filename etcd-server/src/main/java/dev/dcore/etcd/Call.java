@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -115,7 +116,7 @@ final class Call {
 
   /// The stream or its connection is closed.
   void onClosed() {
-    release(Status.CANCELED);
+    release(new Status(Status.CANCELED, "the client has gone"));
     port.forget(this);
     Runnable last = whenClosed;
     whenClosed = () -> {};
@@ -220,6 +221,11 @@ final class Call {
   void identify(String user) {
     audit.onUser(user);
     exchange.connection().onAuthenticated();
+  }
+
+  /// Names the keys of the lease that the call revokes, for the audit log. Thread-safe.
+  void onLeaseKeys(List<byte[]> keys) {
+    later(() -> audit.onLeaseKeys(keys));
   }
 
   Method.Kind kind() {
@@ -348,18 +354,18 @@ final class Call {
   /// Ends the call after the responses that were sent. Does nothing if it has ended.
   void finish(Status status) {
     if (!finished) {
-      release(status.code());
+      release(status);
       encoding.finish(status);
       exchange.setReading(true);
     }
   }
 
-  private void release(int code) {
+  private void release(Status status) {
     if (!finished) {
       finished = true;
-      audit.onEnd(code);
+      audit.onEnd(status);
       if (tally != null) {
-        tally.onEnd(code, System.nanoTime() - begunNanos);
+        tally.onEnd(status.code(), System.nanoTime() - begunNanos);
       }
       if (deadline != null) {
         deadline.cancel(false);
@@ -416,7 +422,7 @@ final class Call {
   }
 
   void abort() {
-    release(Status.RESOURCE_EXHAUSTED);
+    release(Status.of(EtcdError.TOO_MANY_REQUESTS));
     exchange.abort();
   }
 }

@@ -46,12 +46,18 @@ final class CallAudit {
 
   private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
 
+  /// Sets a user or a certificate with the name [Actor#OWNER] apart from the agent's own token.
+  private static final String MARK = "etcd:";
+
   private final AuditLog log;
   private final Caller caller;
   private final String method;
   private @Nullable String user;
   private @Nullable Message request;
   private @Nullable Message response;
+
+  /// The keys of the lease that the call revokes, or null if they are not known.
+  private @Nullable List<byte[]> leaseKeys;
 
   /// The watches that have no answer yet, in the order of their answers.
   private final Deque<AuditEntry> creating = new ArrayDeque<>(0);
@@ -66,6 +72,10 @@ final class CallAudit {
   /// The call has proved that it comes from this user, who replaces the certificate's name.
   void onUser(String name) {
     user = name;
+  }
+
+  void onLeaseKeys(List<byte[]> keys) {
+    leaseKeys = keys;
   }
 
   void onRequest(Message message) {
@@ -92,15 +102,17 @@ final class CallAudit {
     if (watch.getCanceled()) {
       for (EtcdError error : EtcdError.values()) {
         if (watch.getCancelReason().endsWith(error.text()) && isRefusal(error.code().number())) {
-          record(asked == null ? new AuditEntry("Watch", false) : asked, error.code().number());
+          record(asked == null ? new AuditEntry("Watch", false) : asked, Status.of(error));
           return;
         }
       }
     }
   }
 
-  /// @param code of gRPC
-  void onEnd(int code) {
+  void onEnd(Status ended) {
+    Status status =
+        ended.equals(Status.LOG_IN_AGAIN) ? Status.of(EtcdError.INVALID_AUTH_TOKEN) : ended;
+    int code = status.code();
     String operation = method.substring(method.lastIndexOf('/') + 1);
     boolean reads = READS.contains(operation);
     if (!reads || isRefusal(code)) {
@@ -111,12 +123,16 @@ final class CallAudit {
       if (request != null) {
         describe(entry, request);
       }
+      if (operation.equals("LeaseRevoke")) {
+        entry.revokes(leaseKeys);
+      }
       if (code != 0 || entry.isNotable()) {
-        record(entry, code);
+        record(entry, status);
       }
     }
     request = null;
     response = null;
+    leaseKeys = null;
     creating.clear();
   }
 
@@ -127,26 +143,32 @@ final class CallAudit {
         || code == Status.INVALID_ARGUMENT;
   }
 
-  private void record(AuditEntry entry, int code) {
-    if (code != 0) {
-      entry.failed(result(code), new Status(code, "").http().code());
+  private void record(AuditEntry entry, Status status) {
+    if (!status.isOk()) {
+      entry.failed(result(status), status.http().code());
     }
     String holder = user == null ? caller.certificate() : user;
+    if (holder != null && (holder.equals(Actor.OWNER) || holder.startsWith(MARK))) {
+      holder = MARK + holder;
+    }
     log.record(
         new Actor(
             holder, null, caller.address().getAddress(), Actor.Via.ETCD, "POST", "/" + method),
         entry);
   }
 
-  private ErrorCode result(int code) {
-    return switch (code) {
+  private ErrorCode result(Status status) {
+    return switch (status.code()) {
       case Status.UNAUTHENTICATED -> ErrorCode.UNAUTHENTICATED;
       case Status.PERMISSION_DENIED -> ErrorCode.PERMISSION_DENIED;
       case Status.INVALID_ARGUMENT ->
           method.endsWith("/Authenticate") ? ErrorCode.UNAUTHENTICATED : ErrorCode.INVALID_ARGUMENT;
       case Status.NOT_FOUND -> ErrorCode.NOT_FOUND;
       case Status.FAILED_PRECONDITION, Status.OUT_OF_RANGE -> ErrorCode.FAILED_PRECONDITION;
-      case Status.RESOURCE_EXHAUSTED -> ErrorCode.LIMIT_EXCEEDED;
+      case Status.RESOURCE_EXHAUSTED ->
+          status.text().startsWith(EtcdError.NO_SPACE.text())
+              ? ErrorCode.STORE_FULL
+              : ErrorCode.LIMIT_EXCEEDED;
       case Status.UNIMPLEMENTED -> ErrorCode.UNSUPPORTED;
       default -> request == null ? ErrorCode.UNAVAILABLE : ErrorCode.INDETERMINATE;
     };
@@ -154,7 +176,9 @@ final class CallAudit {
 
   private void describe(AuditEntry entry, Message asked) {
     switch (asked) {
-      case Wire.PutRequest put -> entry.name(put.getKey().toByteArray());
+      case Wire.PutRequest put -> entry.name(put.getKey().toByteArray()).lease(put.getLease());
+      case Wire.GrantPermissionRequest grant ->
+          fields(entry.detail("permission", grant.getPerm().getPermType()), grant);
       case Wire.DeleteRequest delete -> range(entry, delete.getKey(), delete.getRangeEnd());
       case Wire.TxnRequest txn when response instanceof Wire.TxnResponse decided -> {
         if (!written(entry, txn, decided)) {

@@ -3,6 +3,9 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.access.AccountChange;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Pass;
 import dev.dcore.node.etcd.EtcdElections;
 import dev.dcore.node.etcd.EtcdMembers;
 import dev.dcore.node.etcd.EtcdService;
@@ -127,6 +130,16 @@ final class Methods {
             call -> WatchCall.open(call, service, responses)));
   }
 
+  /// Reads the lease's keys first, for the audit log. A failure of that read stops no revocation.
+  private CompletableFuture<EtcdResponse.Done> revoke(Call call, long lease) {
+    Pass pass = Pass.current();
+    return service
+        .leaseKeys(lease, ReadLevel.FOLLOWER)
+        .thenAccept(found -> call.onLeaseKeys(found.keys()))
+        .exceptionally(_ -> null)
+        .thenCompose(_ -> pass.call(() -> service.leaseRevoke(lease)));
+  }
+
   private void addLeases() {
     add(
         "etcdserverpb.Lease/LeaseGrant",
@@ -138,10 +151,11 @@ final class Methods {
     add(
         "etcdserverpb.Lease/LeaseRevoke",
         "lease/revoke kv/lease/revoke",
-        Wire.Lease.getDefaultInstance(),
-        Needs::lease,
-        in -> service.leaseRevoke(in.getID()),
-        responses::done);
+        UnaryCall.ofCall(
+            Wire.Lease.getDefaultInstance(),
+            Needs::lease,
+            call -> in -> revoke(call, in.getID()),
+            responses::done));
     add(
         "etcdserverpb.Lease/LeaseTimeToLive",
         "lease/timetolive kv/lease/timetolive",

@@ -103,7 +103,7 @@ final class Routes {
   private void refuse(Exchange exchange, Status status) {
     Method method = gateway(exchange.path().split("\\?", 2)[0]);
     new CallAudit(audit, exchange.connection().caller(), method == null ? "" : method.name())
-        .onEnd(status.code());
+        .onEnd(status);
     JsonEncoding.refuse(exchange, status);
   }
 

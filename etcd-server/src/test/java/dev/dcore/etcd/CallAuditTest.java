@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
+import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.context.Scheduler;
@@ -68,11 +69,31 @@ class CallAuditTest {
         lines);
   }
 
+  @Test
+  void aLineHasThePermissionTheExactResultAndNoFalseOwner(@TempDir Path directory)
+      throws IOException {
+    AuditLog log = new AuditLog(directory, Scheduler.SYSTEM);
+    var grant = Wire.GrantPermissionRequest.newBuilder().setName("app");
+    grant.getPermBuilder().setKey(KEY).setRangeEnd(ByteString.copyFromUtf8("p"));
+    CallAudit audit = new CallAudit(log, TEAM, "service/RoleGrantPermission");
+
+    audit.onUser("owner");
+    audit.onRequest(grant.build());
+    audit.onEnd(Status.of(EtcdError.NO_SPACE));
+    log.flush();
+
+    JsonObject line = JsonObject.parse(Files.readString(directory.resolve("audit.log")));
+    assertEquals(List.of("app", "k→p"), line.texts("names"));
+    assertEquals(List.of("permission=READ"), line.texts("details"));
+    assertEquals("STORE_FULL", line.text("result"));
+    assertEquals("etcd:owner", line.text("holder"));
+  }
+
   private static void call(
       AuditLog log, String method, Message request, Message response, int code) {
     CallAudit audit = new CallAudit(log, TEAM, "service/" + method);
     audit.onRequest(request);
     audit.onResponse(response);
-    audit.onEnd(code);
+    audit.onEnd(new Status(code, ""));
   }
 }

@@ -116,7 +116,7 @@ class GrantsTest {
     String password = grant("shop");
     try (GrpcClient client = connect(trusting())) {
       assertTrue(logIn(client, "other", password).end().contains("authentication failed"));
-      String token = logIn(client, "shop", password).next().getToken();
+      String token = logIn(client, "shop", password + "\n").next().getToken();
 
       assertEquals("OK ", outcome(client, token, "KV/Put", "shop/a"));
       for (String method : List.of("KV/Range", "Auth/RoleAdd", "Maintenance/Snapshot")) {
@@ -133,6 +133,22 @@ class GrantsTest {
             hasLine("\"shop\"", "Put", "shop/a", "OK")
                 && hasLine("\"shop\"", "Range", "ready", "PERMISSION_DENIED"));
     assertFalse(hasLine(password));
+  }
+
+  @Test
+  void theTrailNamesTheKeysOfARevokedLease() throws Exception {
+    try (GrpcClient client = connectAs("cleaner")) {
+      Message.Builder lease = Wire.GrantRequest.newBuilder().setID(77).setTTL(600);
+      assertEquals("OK ", client.outcome("etcdserverpb.Lease/LeaseGrant", lease));
+      assertEquals(
+          "OK ", client.outcome("etcdserverpb.KV/Put", putOf("held", utf8("")).setLease(77)));
+      assertEquals(
+          "OK ",
+          client.outcome("etcdserverpb.Lease/LeaseRevoke", Wire.Lease.newBuilder().setID(77)));
+    }
+
+    assertTrue(hasLine("Put", "held", "lease=77"));
+    assertTrue(hasLine("cleaner", "LeaseRevoke", "[\"77\",\"held\"]"));
   }
 
   private static boolean hasLine(String... parts) throws IOException {

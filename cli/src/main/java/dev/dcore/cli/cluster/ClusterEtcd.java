@@ -7,10 +7,13 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Client;
 import dev.dcore.io.identity.Credentials;
+import dev.dcore.node.audit.IssuedCertificates;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -149,7 +152,13 @@ final class ClusterEtcd {
     try {
       Instant later = Instant.now().plus(Authority.VALID.dividedBy(3));
       if (!Client.isIn(files, Authority.load(authority), later)) {
-        var _ = new Client(cluster.cluster(), CLIENT).issue(authority, Authority.VALID, files);
+        X509Certificate issued =
+            new Client(cluster.cluster(), CLIENT).issue(authority, Authority.VALID, files);
+        List<Path> agents =
+            cluster.nodes().stream()
+                .map(agent -> agent.directory(dataDirectory).resolve(Credentials.DIRECTORY))
+                .toList();
+        IssuedCertificates.record(agents, "client", CLIENT, issued, Instant.now());
       }
       return files;
     } catch (IOException e) {

@@ -98,6 +98,9 @@ public final class AuditCommand extends AskingCommand {
       if (gap.discardedUntil() != null) {
         text.append(gap.agent() + " has deleted lines up to " + gap.discardedUntil() + "\n");
       }
+      if (gap.reason() != null) {
+        text.append(gap.agent() + ": " + gap.reason() + "\n");
+      }
     }
     for (AuditApi.Silent silent : trail.silent()) {
       text.append(silent.agent() + " did not answer: " + silent.reason() + "\n");
@@ -106,10 +109,12 @@ public final class AuditCommand extends AskingCommand {
   }
 
   private static String names(AuditApi.Line line) {
-    String names =
-        line.names().stream()
-            .map(each -> ShownText.among(' ', each))
-            .collect(Collectors.joining(" "));
-    return line.omitted() == 0 ? Output.orDash(names) : names + " (" + line.omitted() + ")";
+    String names = words(line.names());
+    return (line.omitted() == 0 ? Output.orDash(names) : names + " (" + line.omitted() + ")")
+        + (line.details().isEmpty() ? "" : " [" + words(line.details()) + "]");
+  }
+
+  private static String words(List<String> texts) {
+    return texts.stream().map(each -> ShownText.among(' ', each)).collect(Collectors.joining(" "));
   }
 }

@@ -12,11 +12,14 @@ import dev.dcore.io.identity.Peer;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.audit.IssuedCertificates;
 import dev.dcore.node.endpoints.None;
 import dev.dcore.node.security.IssuedNames;
 import dev.dcore.node.security.SecurityApi;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -265,6 +268,8 @@ public final class CertsCommand extends CommandGroup {
         Peer node = new Peer(cluster, name, Node.identity(directory));
         Credentials.issue(authority, node, hosts == null ? List.of() : hosts, to);
         names.addAgent(name);
+        X509Certificate issued = Credentials.load(to).chain().getFirst();
+        IssuedCertificates.record(List.of(authority), "agent", name, issued, Instant.now());
       } catch (IOException e) {
         throw new CommandFailed(String.valueOf(e.getMessage()), e);
       }

@@ -9,6 +9,7 @@ import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Client;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.audit.IssuedCertificates;
 import dev.dcore.node.security.IssuedNames;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,8 +85,10 @@ final class ClientCertificateCommand implements Callable<Integer> {
     try {
       Client client = new Client(Authority.load(issuer).cluster(), name);
       Path to = out == null ? ownDirectory() : out;
-      reserveName(issuer);
+      List<Path> copies = copiesOf(issuer);
+      reserveName(copies);
       X509Certificate issued = client.issue(issuer, valid, to);
+      IssuedCertificates.record(copies, "client", name, issued, Instant.now());
       Instant ends = issued.getNotAfter().toInstant();
       return output.line(
           new JsonObject()
@@ -112,13 +115,18 @@ final class ClientCertificateCommand implements Callable<Integer> {
   }
 
   /// The agents of `dcore up` have copies of its authority, and each of them can issue.
-  private void reserveName(Path issuer) throws CommandFailed, IOException {
-    List<IssuedNames> issuers = new ArrayList<>(List.of(new IssuedNames(issuer)));
+  private List<Path> copiesOf(Path issuer) throws CommandFailed, IOException {
+    List<Path> copies = new ArrayList<>(List.of(issuer));
     Optional<ClusterFile> cluster =
         authority == null ? ClusterFile.read(data.path()) : Optional.empty();
     for (ClusterFile.RecordedNode agent : cluster.map(ClusterFile::nodes).orElse(List.of())) {
-      issuers.add(new IssuedNames(agent.directory(data.path()).resolve(Credentials.DIRECTORY)));
+      copies.add(agent.directory(data.path()).resolve(Credentials.DIRECTORY));
     }
+    return copies;
+  }
+
+  private void reserveName(List<Path> copies) throws IOException {
+    List<IssuedNames> issuers = copies.stream().map(IssuedNames::new).toList();
     for (IssuedNames each : issuers) {
       each.requireFreeForClient(name);
     }

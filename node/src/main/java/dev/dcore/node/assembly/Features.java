@@ -11,6 +11,7 @@ import dev.dcore.node.applications.ApplicationsFeature;
 import dev.dcore.node.applications.Deployment;
 import dev.dcore.node.applications.RunContext;
 import dev.dcore.node.audit.AuditFeature;
+import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.catalogue.CatalogueFeature;
 import dev.dcore.node.chaos.ChaosFeature;
 import dev.dcore.node.configuration.ConfigurationFeature;
@@ -28,6 +29,7 @@ import dev.dcore.node.queue.QueueFeature;
 import dev.dcore.node.reconciliation.ReconciliationFeature;
 import dev.dcore.node.remote.RemoteFeature;
 import dev.dcore.node.resources.ResourcesFeature;
+import dev.dcore.node.security.AuthorityDirectory;
 import dev.dcore.node.security.CredentialsSetup;
 import dev.dcore.node.security.SecurityFeature;
 import dev.dcore.node.store.LastBackup;
@@ -97,10 +99,11 @@ final class Features implements Feature {
     add(new DiagnosticsFeature(context));
     add(new LastBackup(context, store, messages));
     add(new DashboardFeature(context, store, messages, members));
+    AuditLog audit = new AuditLog(context.dataDirectory(), context.scheduler());
     security =
         add(
             new SecurityFeature(
-                context, store, setup.loop, setup.options, messages, setup.credentials));
+                context, store, setup.loop, setup.options, messages, setup.credentials, audit));
     tracing = add(new TracingFeature(context, store, messages, setup.times));
     reconciliation = add(new ReconciliationFeature(context, store, messages));
     queues = add(new QueueFeature(context, store, messaging.payloads(), members.reports()));
@@ -124,8 +127,16 @@ final class Features implements Feature {
                 configuration,
                 setup.deployment,
                 scope -> new RunContext(node, scope)));
-    AuditFeature audit = add(new AuditFeature(context, messages));
-    add(new RemoteFeature(context, store, audit.log()));
+    add(new AuditFeature(context, messages, audit, auditSources(setup, store)));
+    add(new RemoteFeature(context, store, audit));
+  }
+
+  private static AuditFeature.Sources auditSources(Setup setup, StoreFeature store) {
+    AuthorityDirectory authority = setup.credentials.authority();
+    return new AuditFeature.Sources(
+        () -> store.group().isPresent() ? store.sharesMachines() : store.replica().isPresent(),
+        setup.options.credentials(),
+        authority == null ? null : authority.path());
   }
 
   private <F extends Feature> F add(F feature) {

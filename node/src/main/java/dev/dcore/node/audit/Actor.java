@@ -16,12 +16,18 @@ public record Actor(
     Via via,
     String method,
     String path) {
+  /// The agent itself, or a command that needs no agent.
+  public static final Actor MACHINE = new Actor(null, null, null, Via.AGENT, "", "");
+
+  /// The holder of an agent's own token.
+  public static final String OWNER = "owner";
+
   public enum Via {
     HTTP,
     /// The Java client's stream of calls.
     CLIENT,
     ETCD,
-    /// An option with which the agent was started.
+    /// No call: an option or an event of the agent, or a command that needs no agent.
     AGENT
   }
 

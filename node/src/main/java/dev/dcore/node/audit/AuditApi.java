@@ -39,7 +39,8 @@ public final class AuditApi {
   public record Trail(
       @Field("The most recent matches, oldest first.") List<Line> lines,
       @Field("Whether older matches were left out.") boolean more,
-      @Field("The members whose logs lack lines of the time that was searched.") List<Gap> gaps,
+      @Field("The current and former members whose logs lack lines of the time that was searched.")
+          List<Gap> gaps,
       @Field("The members that did not answer.") List<Silent> silent) {}
 
   public record Line(
@@ -56,13 +57,23 @@ public final class AuditApi {
       List<String> names,
       @Field(value = "The number of names for which the last one stands.", optional = true)
           int omitted,
-      @Field("`OK`, or an error code.") String result) {}
+      @Field("`OK`, or an error code.") String result,
+      @Field(
+              value = "Further facts as `NAME=VALUE`, such as what a grant gave.",
+              optional = true,
+              since = "0.5")
+          List<String> details) {}
 
   public record Gap(
       String agent,
       @Field("The number of calls that were not recorded, or whose lines are damaged.")
           long dropped,
-      @Field("Lines up to this time were deleted to make room.") @Nullable String discardedUntil) {}
+      @Field("Lines up to this time were deleted to make room.") @Nullable String discardedUntil,
+      @Field(
+              value = "Why an unknown number of lines may be missing.",
+              optional = true,
+              since = "0.5")
+          @Nullable String reason) {}
 
   public record Silent(String agent, String reason) {}
 }

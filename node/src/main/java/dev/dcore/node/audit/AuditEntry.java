@@ -22,13 +22,20 @@ public final class AuditEntry {
   /// About what an entry or a name takes on the heap, beyond the bytes of names.
   private static final int OVERHEAD_BYTES = 96;
 
+  /// Enough for the largest grant.
+  private static final int DETAILS_CHARS_MAX = 32 << 10;
+
+  final List<String> details = new ArrayList<>(0);
   final List<Name> names = new ArrayList<>(1);
   String operation;
   int omitted;
   @Nullable ErrorCode failure;
   int status = 200;
 
+  private List<byte[]> leaseKeys = List.of();
+  private boolean leaseKeysComplete = true;
   private boolean changes;
+  private int detailsChars;
 
   // Set by the log.
   @Nullable Actor actor;
@@ -62,6 +69,46 @@ public final class AuditEntry {
 
   public AuditEntry name(KeyRange keys) {
     return KvOp.isOnly(keys) ? name(keys.from()) : add(Name.of(keys));
+  }
+
+  /// The call revokes a lease. Its keys become names, unless the call is refused.
+  ///
+  /// @param keys as read just before the call, or null if that failed
+  public AuditEntry revokes(@Nullable List<byte[]> keys) {
+    leaseKeys = keys == null ? List.of() : keys;
+    leaseKeysComplete = keys != null;
+    return this;
+  }
+
+  /// The revocation has deleted this many keys, which shows whether [#revokes] has missed any.
+  public AuditEntry revoked(int keys) {
+    leaseKeysComplete = keys <= leaseKeys.size();
+    return this;
+  }
+
+  void nameLeaseKeys() {
+    if (mayHaveChanged()) {
+      leaseKeys.forEach(this::name);
+      if (!leaseKeysComplete) {
+        add(Name.UNKNOWN);
+      }
+    }
+    leaseKeys = List.of();
+  }
+
+  /// Adds a fact that is neither a value nor a secret.
+  public AuditEntry detail(String name, Object value) {
+    if (detailsChars <= DETAILS_CHARS_MAX) {
+      String detail = name + "=" + value;
+      detailsChars += detail.length();
+      details.add(detailsChars <= DETAILS_CHARS_MAX ? detail : "…");
+    }
+    return this;
+  }
+
+  /// Names the lease to which the call attaches a key, unless it is 0.
+  public AuditEntry lease(long id) {
+    return id == 0 || details.contains("lease=" + id) ? this : detail("lease", id);
   }
 
   private AuditEntry add(Name name) {
@@ -112,7 +159,7 @@ public final class AuditEntry {
   }
 
   int heapBytes() {
-    int bytes = 2 * OVERHEAD_BYTES + operation.length();
+    int bytes = (2 + details.size()) * OVERHEAD_BYTES + operation.length() + detailsChars;
     for (Name name : names) {
       bytes += OVERHEAD_BYTES + name.length();
     }

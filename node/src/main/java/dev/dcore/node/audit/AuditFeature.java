@@ -1,14 +1,21 @@
 package dev.dcore.node.audit;
 
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvEra;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Messages;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.audit.AuditApi.Filter;
-import dev.dcore.node.audit.AuditApi.Gap;
-import dev.dcore.node.audit.AuditApi.Line;
 import dev.dcore.node.audit.AuditApi.Silent;
 import dev.dcore.node.audit.AuditApi.Trail;
 import dev.dcore.node.base.Failures;
@@ -17,30 +24,57 @@ import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
 import java.io.IOException;
-import java.time.Instant;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Owns a node's [AuditLog], and serves [AuditApi] by asking every member to search its own.
+/// Owns a node's [AuditLog], and serves [AuditApi] by asking every member to search its own. On a
+/// node with the admin API, it also keeps the [Continuity] informed.
 public final class AuditFeature implements Feature, Served {
   private static final String NAME = "dcore-audit";
 
-  private record Timed(Instant at, Line line) {}
+  /// How often the members and the store's era are read, and more often until the replica answers.
+  private static final Duration PERIOD = Duration.ofSeconds(5);
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(AuditFeature.class);
+
+  /// Where the facts are that no call brings.
+  ///
+  /// @param hasStore whether the node has a built-in store with keys
+  /// @param credentials the node's own directory of certificates
+  /// @param authority the CA's directory with which it was started
+  public record Sources(
+      BooleanSupplier hasStore, @Nullable Path credentials, @Nullable Path authority) {}
 
   private final NodeContext context;
   private final Messages messages;
   private final AuditLog log;
+  private final Sources sources;
+  private final Continuity continuity;
+  private final AtomicBoolean serving = new AtomicBoolean();
 
-  public AuditFeature(NodeContext context, Messages messages) {
+  public AuditFeature(NodeContext context, Messages messages, AuditLog log, Sources sources) {
     this.context = context;
     this.messages = messages;
-    this.log = new AuditLog(context.dataDirectory(), context.scheduler());
+    this.log = log;
+    this.sources = sources;
+    this.continuity = new Continuity(context.dataDirectory(), log, context.scheduler());
     messages.onUnordered(NAME, (filter, _) -> searchOwn(filter));
   }
 
@@ -53,18 +87,89 @@ public final class AuditFeature implements Feature, Served {
         .orElseThrow();
   }
 
-  public AuditLog log() {
-    return log;
-  }
-
   @Override
   public void serve(Server server) {
     server.serve(AuditApi.SEARCH, filter -> searchAll(filter));
+    if (serving.compareAndSet(false, true)) {
+      continuity.onStart();
+      log.record(Actor.MACHINE, startEntry());
+      log.flush();
+      context.scheduler().execute(() -> follow(context.scheduler().backoff(FIRST_PAUSE, PERIOD)));
+    }
+  }
+
+  @Override
+  public void release(boolean workEnded) {
+    if (serving.getAndSet(false)) {
+      continuity.onStop();
+    }
+  }
+
+  /// Names the agent's certificate, which may have been issued anywhere.
+  private AuditEntry startEntry() {
+    AuditEntry entry = new AuditEntry("agent.start", true).name(context.name());
+    Path credentials = sources.credentials();
+    try {
+      return credentials == null
+          ? entry
+          : IssuedCertificates.describe(entry, Credentials.load(credentials).chain().getFirst());
+    } catch (IOException _) {
+      return entry.detail("serial", "unknown");
+    }
+  }
+
+  private void follow(Backoff retries) {
+    if (serving.get() && !context.isStopped()) {
+      context.scheduler().after(observe() ? PERIOD : retries.next()).execute(() -> follow(retries));
+    }
+  }
+
+  /// @return whether the store's era is known
+  private boolean observe() {
+    try {
+      continuity.onMembers(context.members());
+      OptionalLong era = sources.hasStore().getAsBoolean() ? readEra() : OptionalLong.of(0);
+      era.ifPresent(continuity::onEra);
+      return era.isPresent();
+    } catch (IllegalStateException | CompletionException | MalformedFrame e) {
+      LOG.debug("The node is stopping or overloaded, so the audit log asks it later", e);
+      return false;
+    }
+  }
+
+  /// Asks the loop directly, so that the metrics count no request. An empty replica knows no era.
+  private OptionalLong readEra() throws MalformedFrame {
+    byte[] query = KvMessages.QUERIES.encode(KvEra.query());
+    CompletableFuture<Delivery> answer =
+        context.command(
+            ticket -> new Command.Ask(ticket, query, ReadLevel.LOCAL, READ_TIMEOUT.toNanos()));
+    return answer.join() instanceof Delivery.Completed(var _, Outcome.Ok(byte[] body))
+            && KvMessages.ANSWERS.decode(body) instanceof KvAnswer.Found found
+            && found.revision() > 0
+        ? OptionalLong.of(KvEra.of(found))
+        : OptionalLong.empty();
   }
 
   /// One at a time, which bounds the memory and the load of searches.
   private synchronized byte[] searchOwn(byte[] filter) throws IOException {
-    return Codec.JSON_RECORDS.encode(log.search(Codec.JSON_RECORDS.decode(filter, Filter.class)));
+    if (serving.get()) {
+      boolean _ = observe();
+    }
+    Search search = log.search(Codec.JSON_RECORDS.decode(filter, Filter.class));
+    searchCertificates(search, sources.credentials());
+    searchCertificates(search, sources.authority());
+    return Codec.JSON_RECORDS.encode(search.found(continuity.goneSince(search.from())));
+  }
+
+  private void searchCertificates(Search search, @Nullable Path directory) {
+    try {
+      if (directory != null) {
+        search.read(IssuedCertificates.in(directory).open());
+      }
+    } catch (IOException _) {
+      search.onGap(
+          context.scheduler().now(), "it cannot read the log of certificates in " + directory);
+    }
   }
 
   private Trail searchAll(Filter filter) throws IOException, InterruptedException {
@@ -72,7 +177,8 @@ public final class AuditFeature implements Feature, Served {
     byte[] request = Codec.JSON_RECORDS.encode(filter);
     List<Silent> silent = new ArrayList<>();
     Map<Member, CompletableFuture<byte[]>> asked = new LinkedHashMap<>();
-    for (Member member : context.members()) {
+    List<Member> members = context.members();
+    for (Member member : members) {
       if (member.state().participates()) {
         String id = member.id().toString();
         asked.put(member, messages.request(id, NAME, request, byte[].class, AuditApi.TIMEOUT));
@@ -81,45 +187,18 @@ public final class AuditFeature implements Feature, Served {
         silent.add(new Silent(member.name(), dead ? "it is dead" : "it has left"));
       }
     }
-    List<Timed> lines = new ArrayList<>();
-    List<Gap> gaps = new ArrayList<>();
-    // Before this time, some member has left out matches.
-    Instant complete = Instant.MIN;
-    boolean more = false;
+    MergedTrail trail = new MergedTrail(filter.lines(), members);
     for (var each : asked.entrySet()) {
       String agent = each.getKey().name();
       try {
-        Search.Found found = Codec.JSON_RECORDS.decode(each.getValue().get(), Search.Found.class);
-        List<Timed> own = timed(agent, found);
-        if (found.more() && own.getFirst().at().isAfter(complete)) {
-          complete = own.getFirst().at();
-        }
-        if (found.dropped() > 0 || found.discardedUntil() != null) {
-          gaps.add(new Gap(agent, found.dropped(), found.discardedUntil()));
-        }
-        lines.addAll(own);
-        lines.sort(Comparator.comparing(Timed::at));
-        more |= found.more() || lines.size() > filter.lines();
-        lines.subList(0, Math.max(0, lines.size() - filter.lines())).clear();
+        trail.add(agent, Codec.JSON_RECORDS.decode(each.getValue().get(), Search.Found.class));
       } catch (ExecutionException e) {
         boolean older = ErrorCode.of(e) == ErrorCode.NOT_FOUND;
         String why = older ? "it runs an earlier release" : Failures.lineOf(Failures.causeOf(e));
         silent.add(new Silent(agent, why));
       }
     }
-    Instant from = complete;
-    List<Line> merged =
-        lines.stream().filter(each -> !each.at().isBefore(from)).map(Timed::line).toList();
-    return new Trail(merged, more, gaps, silent);
-  }
-
-  private static List<Timed> timed(String agent, Search.Found found) throws IOException {
-    List<Timed> lines = new ArrayList<>();
-    for (String text : found.lines()) {
-      Line line = Search.line(agent, JsonObject.parse(text));
-      lines.add(new Timed(Instant.parse(line.at()), line));
-    }
-    return lines;
+    return trail.finish(silent);
   }
 
   /// A misspelt result would look like a clean log.

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /// A node's audit log, one JSON object a line. Thread-safe.
 ///
@@ -20,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// rest of them go to `audit-overflow.log`, where they displace only each other.
 public final class AuditLog {
   /// About 50,000 lines.
-  private static final long FILE_BYTES_MAX = 10L << 20;
+  static final long FILE_BYTES_MAX = 10L << 20;
 
   private static final int FILES = 10;
   private static final int OVERFLOW_FILES = 2;
@@ -83,6 +84,7 @@ public final class AuditLog {
   public void record(Actor actor, AuditEntry entry) {
     entry.actor = actor;
     entry.at = scheduler.now();
+    entry.nameLeaseKeys();
     int bytes = entry.heapBytes();
     boolean first;
     synchronized (queueing) {
@@ -111,7 +113,7 @@ public final class AuditLog {
   /// this decision.
   public void dropClientWrites() {
     record(
-        new Actor("owner", Role.ADMINISTER, null, Actor.Via.AGENT, "", ""),
+        new Actor(Actor.OWNER, Role.ADMINISTER, null, Actor.Via.AGENT, "", ""),
         new AuditEntry("audit.drop-client-writes", true));
     counting = true;
   }
@@ -127,6 +129,23 @@ public final class AuditLog {
       scheduler.after(COUNT_DELAY).execute(this::flush);
     }
     return true;
+  }
+
+  /// Notes that lines before now may be missing.
+  synchronized void reportGap(String reason) {
+    main.addNotice(LineFormat.gap(scheduler.now(), reason));
+  }
+
+  /// An earlier run has written the log, so its absence is a gap.
+  synchronized void expectFile() {
+    main.expectFile();
+  }
+
+  /// As [#flush], and returns whether the files have every line, or a notice in its place.
+  synchronized boolean flushCompletely() {
+    flush();
+    return Stream.of(main, overflow)
+        .allMatch(each -> each.unreported() == 0 && each.unwrittenNotices().isEmpty());
   }
 
   /// Writes all that was recorded. Waits for the disk.
@@ -166,21 +185,19 @@ public final class AuditLog {
   }
 
   /// Searches all that was recorded so far. Writing continues meanwhile.
-  Search.Found search(AuditApi.Filter filter) throws IOException {
+  Search search(AuditApi.Filter filter) throws IOException {
+    flush();
     Search search = new Search(filter, scheduler.now());
     for (LogFiles series : List.of(main, overflow)) {
       List<FileChannel> files;
       synchronized (this) {
-        flush();
+        series.noteIfMissing(scheduler.now());
+        series.unwrittenNotices().forEach(search::onLine);
         search.onDropped(series.unreported());
         files = series.open();
       }
-      try {
-        search.read(files);
-      } finally {
-        LogFiles.close(files);
-      }
+      search.read(files);
     }
-    return search.found();
+    return search;
   }
 }

@@ -9,11 +9,12 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the lines that [AuditApi.Line] reads, and two notices:
+/// Writes the lines that [AuditApi.Line] reads, and three notices:
 ///
 /// ```json
 /// {"at":"…","dropped":12}              so many calls before this time have no line
 /// {"at":"…","discardedUntil":"…"}      the oldest file was deleted; it ended at that time
+/// {"at":"…","gap":"…"}                 for that reason, lines before this time may be missing
 /// ```
 ///
 /// It formats by hand and reuses what consecutive lines share, because it runs for every write of
@@ -22,6 +23,7 @@ final class LineFormat {
   static final String OK = "OK";
   static final String DROPPED = "dropped";
   static final String DISCARDED = "discardedUntil";
+  static final String GAP = "gap";
 
   private static final HexFormat HEX = HexFormat.of();
 
@@ -43,6 +45,12 @@ final class LineFormat {
     if (entry.omitted > 0) {
       out.append(",\"omitted\":").append(entry.omitted);
     }
+    for (int i = 0; i < entry.details.size(); i++) {
+      quote(out.append(i == 0 ? ",\"details\":[" : ","), entry.details.get(i));
+    }
+    if (!entry.details.isEmpty()) {
+      out.append(']');
+    }
     ErrorCode failure = entry.failure;
     out.append(",\"result\":\"").append(failure == null ? OK : failure.name()).append("\"}\n");
   }
@@ -53,6 +61,12 @@ final class LineFormat {
 
   static String discarded(Instant at, Instant until) {
     return "{\"at\":\"" + at + "\",\"" + DISCARDED + "\":\"" + until + "\"}\n";
+  }
+
+  static String gap(Instant at, String reason) {
+    StringBuilder out = new StringBuilder("{\"at\":\"" + at + "\",\"" + GAP + "\":");
+    quote(out, reason);
+    return out.append("}\n").toString();
   }
 
   private void begin(StringBuilder out, Instant at) {

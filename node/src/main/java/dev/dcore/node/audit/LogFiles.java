@@ -34,6 +34,12 @@ final class LogFiles {
   /// The lost lines that no notice reports yet.
   private long dropped;
 
+  /// The notices that are not written yet. Only a start or the loss of a file adds one.
+  private final List<String> notices = new ArrayList<>();
+
+  /// Whether the newest file should exist.
+  private boolean expected;
+
   private boolean failing;
 
   LogFiles(Path newest, int count, long fileBytesMax) {
@@ -58,20 +64,42 @@ final class LogFiles {
     return dropped;
   }
 
+  void addNotice(String line) {
+    notices.add(line);
+  }
+
+  List<String> unwrittenNotices() {
+    return List.copyOf(notices);
+  }
+
+  void expectFile() {
+    expected = true;
+  }
+
+  void noteIfMissing(Instant now) {
+    if (expected && Files.notExists(newest)) {
+      expected = false;
+      notices.add(LineFormat.gap(now, newest.getFileName() + " was moved or deleted"));
+    }
+  }
+
   void flush(Instant now) {
     if (dropped > 0) {
       gathered.append(LineFormat.dropped(now, dropped));
     }
-    if (gathered.isEmpty()) {
+    if (gathered.isEmpty() && notices.isEmpty()) {
       return;
     }
+    noteIfMissing(now);
     try {
       append(Bytes.utf8(gathered.toString()), now);
       dropped = 0;
+      notices.clear();
+      expected = true;
       failing = false;
     } catch (IOException e) {
       if (!failing) {
-        LOG.warn("Calls are missing in {}: {}", newest, e.toString());
+        LOG.warn("Lines are missing in {}: {}", newest, e.toString());
       }
       dropped += gatheredLines;
       failing = true;
@@ -81,8 +109,9 @@ final class LogFiles {
   }
 
   private void append(byte[] lines, Instant now) throws IOException {
-    boolean full = Files.exists(newest) && Files.size(newest) + lines.length > fileBytesMax;
-    String notice = full ? rotate(now) : "";
+    if (Files.exists(newest) && Files.size(newest) + lines.length > fileBytesMax) {
+      rotate(now);
+    }
     try (FileChannel file =
         PrivateFiles.open(
             newest, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -91,24 +120,23 @@ final class LogFiles {
       // A crash or a full disk may have left half a line.
       boolean torn = size > 0 && file.read(last, size - 1) == 1 && last.get(0) != '\n';
       OutputStream out = Channels.newOutputStream(file.position(size));
-      out.write(Bytes.utf8(torn ? "\n" : notice));
+      out.write(Bytes.utf8((torn ? "\n" : "") + String.join("", notices)));
       out.write(lines);
     }
   }
 
-  /// @return the notice that the oldest file was deleted, or empty
-  private String rotate(Instant now) throws IOException {
-    Path oldest = file(count - 1);
-    String notice =
-        Files.exists(oldest)
-            ? LineFormat.discarded(now, Files.getLastModifiedTime(oldest).toInstant())
-            : "";
+  private void rotate(Instant now) throws IOException {
     for (int age = count - 1; age > 0; age--) {
       if (Files.exists(file(age - 1))) {
+        Instant until =
+            Files.exists(file(age)) ? Files.getLastModifiedTime(file(age)).toInstant() : null;
         Files.move(file(age - 1), file(age), StandardCopyOption.REPLACE_EXISTING);
+        if (until != null) {
+          notices.add(LineFormat.discarded(now, until));
+        }
       }
     }
-    return notice;
+    expected = false;
   }
 
   /// Opens the files, newest first. They stay readable through later rotations.

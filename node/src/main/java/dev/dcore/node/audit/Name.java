@@ -30,6 +30,9 @@ record Name(Form form, byte[] from, byte[] to) {
   private static final int MALFORMED = 0xFFFD;
   private static final HexFormat HEX = HexFormat.of();
 
+  /// Any name, so every search by name finds it.
+  static final Name UNKNOWN = new Name(Form.CUT, NONE, NONE);
+
   enum Form {
     EXACT(""),
     PREFIX("*"),

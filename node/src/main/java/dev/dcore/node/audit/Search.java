@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One search of a node's files. It keeps only the most recent matches in memory.
@@ -31,7 +33,15 @@ final class Search {
 
   /// @param lines as in the files, oldest first
   /// @param more whether older matches were left out
-  record Found(List<String> lines, boolean more, long dropped, @Nullable String discardedUntil) {}
+  /// @param gaps why lines may be missing, a sentence each; null from release 0.4
+  /// @param gone the members that went away in the time that was searched; null from release 0.4
+  record Found(
+      List<String> lines,
+      boolean more,
+      long dropped,
+      @Nullable String discardedUntil,
+      @Nullable List<String> gaps,
+      @Nullable List<Continuity.Seen> gone) {}
 
   private record Match(Instant at, long number, String text) {}
 
@@ -46,6 +56,10 @@ final class Search {
 
   private final Queue<Match> matches =
       new PriorityQueue<>(Comparator.comparing(Match::at).thenComparingLong(Match::number));
+
+  /// The last time of each reason for a gap.
+  private final SortedMap<String, Instant> gaps = new TreeMap<>();
+
   private long number;
   private int chars;
   private boolean more;
@@ -74,14 +88,30 @@ final class Search {
     dropped += lines;
   }
 
+  Instant from() {
+    return from;
+  }
+
+  void onGap(Instant at, String reason) {
+    if (!at.isBefore(gaps.getOrDefault(reason, from))) {
+      gaps.put(reason, at);
+    }
+  }
+
+  /// Reads the files, and closes them.
+  ///
   /// @param files newest first
   void read(List<FileChannel> files) throws IOException {
-    for (int age = 0; age < files.size(); age++) {
-      number = (long) -age << Integer.SIZE;
-      Instant first = read(files.get(age));
-      if (first.isBefore(from) || (more && first.isBefore(matches.element().at()))) {
-        return;
+    try {
+      for (int age = 0; age < files.size(); age++) {
+        number = (long) -age << Integer.SIZE;
+        Instant first = read(files.get(age));
+        if (first.isBefore(from) || (more && first.isBefore(matches.element().at()))) {
+          return;
+        }
       }
+    } finally {
+      LogFiles.close(files);
     }
   }
 
@@ -108,7 +138,7 @@ final class Search {
   }
 
   /// @return its time, or null if it is damaged
-  private @Nullable Instant onLine(String text) {
+  @Nullable Instant onLine(String text) {
     try {
       JsonObject json = JsonObject.parse(text);
       Instant at = Instant.parse(json.text("at"));
@@ -117,6 +147,8 @@ final class Search {
         if (until.isAfter(Objects.requireNonNullElse(discardedUntil, from))) {
           discardedUntil = until;
         }
+      } else if (json.get(LineFormat.GAP) instanceof String reason) {
+        onGap(at, reason);
       } else if (json.get(LineFormat.DROPPED) instanceof Number lines) {
         dropped += at.isBefore(from) ? 0 : lines.longValue();
       } else if (!at.isBefore(from) && !at.isAfter(to) && matches(line("", json))) {
@@ -154,12 +186,18 @@ final class Search {
     }
   }
 
-  Found found() {
+  Found found(List<Continuity.Seen> gone) {
     List<String> lines = new ArrayList<>();
     while (!matches.isEmpty()) {
       lines.add(matches.remove().text());
     }
-    return new Found(lines, more, dropped, Objects.toString(discardedUntil, null));
+    List<String> sentences = new ArrayList<>();
+    gaps.forEach((reason, at) -> sentences.add(gap(at, reason)));
+    return new Found(lines, more, dropped, Objects.toString(discardedUntil, null), sentences, gone);
+  }
+
+  static String gap(Instant until, String reason) {
+    return "lines before " + until + " may be missing: " + reason;
   }
 
   /// Reads a line. One of release 0.3 or earlier ends with its status.
@@ -179,10 +217,15 @@ final class Search {
         path,
         status,
         Objects.toString(json.get("operation"), method + " " + path),
-        json.get("names") instanceof List<?> names
-            ? names.stream().map(String::valueOf).toList()
-            : List.of(),
+        texts(json, "names"),
         json.get("omitted") instanceof Number omitted ? omitted.intValue() : 0,
-        Objects.toString(json.get("result"), result));
+        Objects.toString(json.get("result"), result),
+        texts(json, "details"));
+  }
+
+  private static List<String> texts(JsonObject json, String field) {
+    return json.get(field) instanceof List<?> all
+        ? all.stream().map(String::valueOf).toList()
+        : List.of();
   }
 }

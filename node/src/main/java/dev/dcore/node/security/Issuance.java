@@ -15,6 +15,9 @@ import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.Messages;
 import dev.dcore.node.NodeFailed;
+import dev.dcore.node.audit.Actor;
+import dev.dcore.node.audit.AuditLog;
+import dev.dcore.node.audit.IssuedCertificates;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
 import java.io.IOException;
@@ -45,6 +48,7 @@ public final class Issuance {
   private final Path directory;
   private final CertificateHosts hosts;
   private final @Nullable AuthorityDirectory authority;
+  private final AuditLog audit;
 
   /// Held while a certificate is replaced, so that the files of two renewals do not mix.
   private final Object renewing = new Object();
@@ -67,6 +71,7 @@ public final class Issuance {
     this.directory = setup.directory();
     this.hosts = setup.hosts();
     this.authority = setup.authority();
+    this.audit = setup.audit();
     this.protection = setup.protection();
   }
 
@@ -135,7 +140,7 @@ public final class Issuance {
                 new Enrolment.Request("", cluster, context.name(), id, key, String.join(" ", all));
             Enrolment.Reply reply =
                 Authority.isIn(directory)
-                    ? Enrolment.issue(directory, request, known)
+                    ? issue(request, known)
                     : forwarded(Enrolment.proved(request, known), issuers);
             // The running node saves its own secrets, which may be newer.
             Enrolment.accept(reply.with(Secrets.NONE), keys, directory);
@@ -144,6 +149,16 @@ public final class Issuance {
       throw new NodeFailed("there is no new certificate: " + e.getMessage(), e);
     }
     reload();
+  }
+
+  private Enrolment.Reply issue(Enrolment.Request request, Secrets known) throws IOException {
+    Enrolment.Reply reply = Enrolment.issue(directory, request, known);
+    if (reply.refusal().isEmpty()) {
+      audit.record(
+          Actor.MACHINE,
+          IssuedCertificates.entry("agent", request.name()).detail("serial", reply.serial()));
+    }
+    return reply;
   }
 
   /// Uses the files of the credentials as they are now.
@@ -203,7 +218,7 @@ public final class Issuance {
         if (!own && authority != null) {
           new IssuedNames(authority.path()).requireFreeForAgent(request.name());
         }
-        Enrolment.Reply reply = Enrolment.issue(directory, request, known);
+        Enrolment.Reply reply = issue(request, known);
         return own ? reply : admitted(request.name(), reply, known);
       }
       return from == null

@@ -6,6 +6,7 @@ import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Security;
+import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
@@ -25,7 +26,8 @@ public final class SecurityFeature implements Feature, Served {
       Path directory,
       Protection protection,
       CertificateHosts hosts,
-      @Nullable AuthorityDirectory authority) {}
+      @Nullable AuthorityDirectory authority,
+      AuditLog audit) {}
 
   private final NodeContext context;
   private final @Nullable Path directory;
@@ -41,7 +43,8 @@ public final class SecurityFeature implements Feature, Served {
       NodeLoop loop,
       NodeLoop.Options options,
       Messages messages,
-      CredentialsSetup credentials) {
+      CredentialsSetup credentials,
+      AuditLog audit) {
     this.context = context;
     this.store = store;
     passes = new Passes(context, store.sharesMachines());
@@ -57,7 +60,8 @@ public final class SecurityFeature implements Feature, Served {
               directory,
               options.protection(),
               credentials.hosts(),
-              credentials.authority());
+              credentials.authority(),
+              audit);
       secured = Secured.of(context, loop, messages, setup);
       handle = new MemberSecurity(secured);
       grants = new Grants(context, store, passes, secured.secrets());

@@ -5,6 +5,7 @@ import dev.dcore.io.identity.Authority;
 import dev.dcore.kernel.access.Scope;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Security;
+import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Endpoint;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /// Serves [SecurityApi].
@@ -118,8 +120,17 @@ final class SecurityRoutes {
             scopes(asked.write()),
             Passes.hash(token),
             ends);
+    audit(holder(grant));
     grants.add(grant);
     return new Granted(holder(grant), token);
+  }
+
+  private static void audit(Holder given) {
+    AuditEntry entry = AuditEntry.CURRENT.get();
+    entry.detail("role", Objects.toString(given.role(), "none"));
+    entry.detail("ends", Objects.toString(given.ends(), "never"));
+    given.read().forEach(prefix -> entry.detail("read", prefix));
+    given.write().forEach(prefix -> entry.detail("write", prefix));
   }
 
   private RevokedAccess revokeAccess(RevokeAccess asked) throws RequestRefused {
@@ -164,7 +175,9 @@ final class SecurityRoutes {
 
   private Revoked revoke(Revoke asked) throws NodeFailed {
     String meant = asked.certificate();
-    return new Revoked(asked.unseen() ? security().revokeName(meant) : security().revoke(meant));
+    List<String> serials = asked.unseen() ? security().revokeName(meant) : security().revoke(meant);
+    serials.forEach(serial -> AuditEntry.CURRENT.get().detail("serial", serial));
+    return new Revoked(serials);
   }
 
   private Admitted admit(Admit asked) throws NodeFailed {

@@ -40,7 +40,7 @@ class AuditFilesTest {
   }
 
   private Search.Found search(String prefix) throws IOException {
-    return log.search(new AuditApi.Filter(null, prefix, null, null, null, 10));
+    return log.search(new AuditApi.Filter(null, prefix, null, null, null, 10)).found(List.of());
   }
 
   private Object names(String prefix) throws IOException {
@@ -55,7 +55,8 @@ class AuditFilesTest {
 
     assertTrue(log.countsClientWrite());
     assertTrue(log.countsClientWrite());
-    Search.Found found = log.search(new AuditApi.Filter("owner", null, null, null, null, 10));
+    Search.Found found =
+        log.search(new AuditApi.Filter("owner", null, null, null, null, 10)).found(List.of());
     assertEquals(2, found.dropped());
     assertEquals(
         "audit.drop-client-writes", JsonObject.parse(found.lines().getLast()).text("operation"));
@@ -168,6 +169,39 @@ class AuditFilesTest {
   }
 
   @Test
+  void aNoticeOutlastsAFailedWrite() throws IOException {
+    Path obstacle = Files.createDirectory(directory.resolve("audit.log"));
+    log.reportGap("the reason");
+    assertTrue(search("any").gaps().toString().contains("the reason"));
+
+    Files.delete(obstacle);
+    log.flush();
+    assertTrue(Files.readString(obstacle).contains("the reason"));
+  }
+
+  @Test
+  void aLogThatCouldNotBeWrittenIsReportedAfterARestart() throws IOException {
+    Continuity first = new Continuity(directory, log, Scheduler.SYSTEM);
+    first.onStart();
+    Files.createDirectory(directory.resolve("audit.log"));
+    log.reportGap("never written");
+    first.onStop();
+
+    open();
+    new Continuity(directory, log, Scheduler.SYSTEM).onStart();
+
+    assertTrue(search("lost").gaps().toString().contains("could not write"));
+  }
+
+  @Test
+  void aRevocationWhoseKeysAreUnknownMayHaveDeletedAnyKey() throws IOException {
+    log.record(ALICE, put().revokes(null).name("7").failed(ErrorCode.INDETERMINATE));
+    log.record(ALICE, put().revokes(null).name("8").failed(ErrorCode.NOT_FOUND));
+
+    assertEquals(List.of("7", "…"), names("any"));
+  }
+
+  @Test
   void releasedLinesAreReadAndATornOneSpoilsNoOther() throws IOException {
     Files.writeString(
         directory.resolve("audit.log"),
@@ -180,6 +214,6 @@ class AuditFilesTest {
     assertEquals(List.of("next"), names("next"));
     assertEquals(1, search("next").dropped());
     var denied = new AuditApi.Filter("bob", null, "permission_denied", null, null, 10);
-    assertEquals(1, log.search(denied).lines().size());
+    assertEquals(1, log.search(denied).found(List.of()).lines().size());
   }
 }

@@ -1,0 +1,160 @@
+package dev.dcore.node.audit;
+
+import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.node.Codec;
+import dev.dcore.node.context.Scheduler;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Notices the breaks in the audit trail that no line could record: a crash, a restore, and a
+/// member that has taken its log away. Thread-safe; its methods wait for the disk.
+///
+/// ```text
+/// audit.json     a State
+/// audit.closed   empty; exists from a graceful stop with a complete log until the next start
+/// ```
+///
+/// A start only has to delete the second file, which works on a full disk too.
+final class Continuity {
+  /// Each passing program leaves one. The most recent stay, so a search that would have shown a
+  /// forgotten one still reports a gap.
+  private static final int FORMER_MAX = 100;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Continuity.class);
+
+  /// @param gone when it was first seen to be down or missing; null while it runs
+  record Seen(String id, String name, @Nullable Instant gone) {
+    Instant until() {
+      return Objects.requireNonNullElse(gone, Instant.MAX);
+    }
+  }
+
+  /// @param era of the store; null until it is known
+  record State(@Nullable Long era, List<Seen> members) {
+    State {
+      members = List.copyOf(members);
+    }
+  }
+
+  private final Path file;
+  private final Path closed;
+  private final AuditLog log;
+  private final Scheduler scheduler;
+
+  // Guarded by this.
+  private State state = new State(null, List.of());
+  private @Nullable State saved;
+  private boolean stopped;
+
+  Continuity(Path directory, AuditLog log, Scheduler scheduler) {
+    this.file = directory.resolve("audit.json");
+    this.closed = directory.resolve("audit.closed");
+    this.log = log;
+    this.scheduler = scheduler;
+  }
+
+  synchronized void onStart() {
+    try {
+      boolean complete = Files.deleteIfExists(closed);
+      if (Files.exists(file)) {
+        log.expectFile();
+        if (!complete) {
+          log.reportGap("it crashed, or could not write its log");
+        }
+        state =
+            Objects.requireNonNull(
+                Codec.JSON_RECORDS.decode(Files.readAllBytes(file), State.class));
+        saved = state;
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("{} cannot be read: {}", file, e.toString());
+      log.reportGap("its list of former members was unreadable");
+    }
+    save();
+  }
+
+  synchronized void onStop() {
+    stopped = true;
+    try {
+      if (log.flushCompletely()) {
+        PrivateFiles.open(closed, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
+      }
+    } catch (IOException e) {
+      LOG.debug("The next start will report a gap in the audit log", e);
+    }
+  }
+
+  /// @param era the revision at which the store resumed after its last restore, or 0
+  synchronized void onEra(long era) {
+    Long before = state.era();
+    if (era != 0 && (before == null || before != era)) {
+      // A restore may change any name, so every search by name finds it.
+      AuditEntry entry =
+          new AuditEntry("store.restore", true).name(KeyRange.ALL).detail("revision", era);
+      if (before == null) {
+        entry.detail("time", "earlier");
+        log.reportGap("the store was restored earlier, and backups hold no audit log");
+      }
+      log.record(Actor.MACHINE, entry);
+      log.flush();
+    }
+    state = new State(era, state.members());
+    save();
+  }
+
+  synchronized void onMembers(List<Member> members) {
+    Instant now = scheduler.now();
+    SortedMap<String, Seen> byId = new TreeMap<>();
+    for (Seen each : state.members()) {
+      byId.put(each.id(), each.gone() == null ? new Seen(each.id(), each.name(), now) : each);
+    }
+    int running = 0;
+    for (Member each : members) {
+      String id = each.id().toString();
+      if (each.state().participates()) {
+        byId.put(id, new Seen(id, each.name(), null));
+        running++;
+      } else {
+        byId.putIfAbsent(id, new Seen(id, each.name(), now));
+      }
+    }
+    List<Seen> all = new ArrayList<>(byId.values());
+    all.sort(Comparator.comparing(Seen::until).reversed());
+    state = new State(state.era(), all.subList(0, Math.min(all.size(), running + FORMER_MAX)));
+    save();
+  }
+
+  /// Returns the members that have gone since that time.
+  synchronized List<Seen> goneSince(Instant from) {
+    return state.members().stream()
+        .filter(each -> each.gone() != null && !each.until().isBefore(from))
+        .toList();
+  }
+
+  private void save() {
+    try {
+      if (!stopped && !state.equals(saved)) {
+        byte[] json = Codec.JSON_RECORDS.encode(state);
+        PrivateFiles.replace(file, new String(json, StandardCharsets.UTF_8));
+        saved = state;
+      }
+    } catch (IOException e) {
+      LOG.debug("{} is not saved yet", file, e);
+    }
+  }
+}

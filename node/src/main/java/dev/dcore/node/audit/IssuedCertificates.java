@@ -1,0 +1,46 @@
+package dev.dcore.node.audit;
+
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+
+/// The audit lines of certificates. A command issues them without an agent, so it writes its line
+/// next to the CA key, where the agents that use that directory search too.
+public final class IssuedCertificates {
+  static final String OPERATION = "certificate.issue";
+
+  private static final int HEXADECIMAL = 16;
+
+  private IssuedCertificates() {}
+
+  /// @param kind `agent` or `client`
+  public static AuditEntry entry(String kind, String name) {
+    return new AuditEntry(OPERATION, true).name(name).detail("for", kind);
+  }
+
+  static AuditEntry describe(AuditEntry entry, X509Certificate certificate) {
+    return entry
+        .detail("serial", certificate.getSerialNumber().toString(HEXADECIMAL))
+        .detail("ends", certificate.getNotAfter().toInstant());
+  }
+
+  /// Appends the same line to the log in each directory. Logs a warning if one is not writable.
+  public static void record(
+      List<Path> directories, String kind, String name, X509Certificate issued, Instant now) {
+    AuditEntry entry = describe(entry(kind, name), issued);
+    entry.actor = Actor.MACHINE;
+    entry.at = now;
+    StringBuilder line = new StringBuilder();
+    new LineFormat().entry(line, entry);
+    for (Path directory : directories) {
+      LogFiles files = in(directory);
+      files.add(line, now);
+      files.flush(now);
+    }
+  }
+
+  static LogFiles in(Path directory) {
+    return new LogFiles(directory.resolve("audit-certificates.log"), 2, AuditLog.FILE_BYTES_MAX);
+  }
+}
