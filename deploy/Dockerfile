@@ -14,6 +14,6 @@ ENV DCORE_LOG_FORMAT=json
 # A number, so that Kubernetes can verify runAsNonRoot.
 USER 10001:10001
 VOLUME /data
-EXPOSE 7000/tcp 7000/udp 7100/tcp
+EXPOSE 7000/tcp 7000/udp 7100/tcp 2379/tcp
 ENTRYPOINT ["/opt/dcore/bin/dcore"]
 CMD ["agent"]

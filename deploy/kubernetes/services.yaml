@@ -15,7 +15,7 @@ spec:
     - {name: peers, port: 7000, protocol: TCP}
     - {name: peers-udp, port: 7000, protocol: UDP}
 ---
-# Clients reach a ready agent at https://dcore:7100.
+# Clients reach a ready agent at https://dcore:7100, and etcd's clients at https://dcore:2379.
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,3 +28,4 @@ spec:
     app.kubernetes.io/component: agent
   ports:
     - {name: admin, port: 7100, targetPort: admin}
+    - {name: etcd, port: 2379, targetPort: etcd}

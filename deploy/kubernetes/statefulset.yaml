@@ -62,9 +62,10 @@ spec:
             - name: DCORE_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: DCORE_DATA_DIR, value: /data/agent}
-            # With IPv6, write [$(POD_IP)]:7000 and [::]:7100.
+            # With IPv6, write [$(POD_IP)]:7000, [::]:7100 and [::]:2379.
             - {name: DCORE_BIND, value: "$(POD_IP):7000"}
             - {name: DCORE_ADMIN, value: "0.0.0.0:7100"}
+            - {name: DCORE_ETCD, value: "0.0.0.0:2379"}
             - {name: DCORE_JOIN_DNS, value: "dcore-peers:7000"}
             - {name: DCORE_EXPECT, value: "3"}
             - {name: DCORE_AUTHORITY_DIR, value: /authority}
@@ -82,6 +83,7 @@ spec:
             - {name: peers, containerPort: 7000, protocol: TCP}
             - {name: peers-udp, containerPort: 7000, protocol: UDP}
             - {name: admin, containerPort: 7100}
+            - {name: etcd, containerPort: 2379}
           startupProbe:
             httpGet: {path: /health/startup, port: admin, scheme: HTTPS}
             periodSeconds: 2

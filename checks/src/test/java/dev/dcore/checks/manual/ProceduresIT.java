@@ -54,6 +54,7 @@ class ProceduresIT {
       upgrade();
       restoreAfterAMistake();
       loseAMajority();
+      replaceAStolenMachine();
     }
     assertEquals(List.of(), List.copyOf(unrun), "the lines of the blocks that were not run");
   }
@@ -126,6 +127,14 @@ class ProceduresIT {
     machines.run(blocks("Loss of a majority").getFirst());
     expectNothing("rewind");
     expectOneStore("later");
+  }
+
+  private void replaceAStolenMachine() throws Exception {
+    machines.lose("a");
+    machines.run(blocks("A stolen machine").getFirst());
+    machines.run(blocks("Replace a machine").getFirst());
+    expectNothing("connect");
+    expectNoLoss();
   }
 
   private void expectOneStore(String greeting) throws Exception {
