@@ -164,7 +164,7 @@ public final class NodeRuntime implements Loop {
     this.voters = new AutomaticVoters(services.host("voters"), group::toReplica);
     services.host("transfers").answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
     group.useEraExchange(
-        new EraExchange(services.host("eras"), seeds::isDismissed, this::onSuperseded));
+        new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
     services.add(factories);
     this.parts = List.of(requests, snapshotter, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);

@@ -133,11 +133,14 @@ final class SeedCheck {
 
   /// Whether an operator has forced it to leave, or has started another node under its name.
   boolean isDismissed(NodeId id) {
+    return swim.isReplaced(id) || wasForcedToLeave(id);
+  }
+
+  boolean wasForcedToLeave(NodeId id) {
     Evidence evidence = swim.evidence(loop.nowNanos(), id.toString());
-    return swim.isReplaced(id)
-        || (evidence != null
-            && evidence.state() == MemberState.LEFT
-            && !evidence.accuser().equals(NodeId.NONE));
+    return evidence != null
+        && evidence.state() == MemberState.LEFT
+        && !evidence.accuser().equals(NodeId.NONE);
   }
 
   /// Identifies a seed by its reply, or as this node if its own probe comes back.

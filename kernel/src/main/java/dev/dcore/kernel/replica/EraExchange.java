@@ -69,7 +69,7 @@ public final class EraExchange {
   private long nextSaveNanos = Long.MIN_VALUE;
   private int nextMember;
 
-  /// @param dismissed whether a member was forced to leave, or another node has taken its name
+  /// @param dismissed whether an operator has forced a member to leave
   /// @param saveOldData asks the node to back up the replica, and then to send
   ///   [dev.dcore.kernel.runtime.GroupRequest.FollowRestore]
   public EraExchange(Host host, Predicate<NodeId> dismissed, Runnable saveOldData) {
@@ -214,7 +214,8 @@ public final class EraExchange {
   }
 
   /// Whether the old store is abandoned: one of the old voters has moved to the restored store or
-  /// was dismissed, or the old voters that are alive are no quorum.
+  /// was dismissed, or the old voters that are alive are no quorum. A voter whose name another node
+  /// has taken counts only as down, because that node may belong to a trial restore.
   private boolean isAbandoned(Configuration earlier, StoreEra restored) {
     Predicate<NodeId> moved =
         id -> restored.voters().contains(id) || holders.containsKey(id) || dismissed.test(id);

@@ -282,6 +282,28 @@ final class RestoreWithoutAReplicaTest {
   }
 
   @Test
+  void trialThatTakesTheNameOfAStoppedVoterReplacesNothing() {
+    Runs.calmly(
+        () -> {
+          Site site = new Site("agent", "shop1", "shop2");
+          site.giveVotes("agent", "shop1", "shop2");
+          site.backUpAndSpoil("agent");
+          site.crash("agent");
+          Thread.sleep(SETTLE);
+          Files.move(site.root.resolve("agent"), site.root.resolve("in-maintenance"));
+
+          site.restore(site.backup, "agent", 0);
+
+          String why = assertThrows(DcoreException.class, () -> site.price("shop1")).getMessage();
+          assertTrue(why.contains("if the restore was a mistake"), why);
+          assertEquals(List.of(), site.saved("shop1"));
+          site.node("shop2").close();
+          Thread.sleep(SETTLE);
+          assertEquals("good", site.localPrice("shop1"), "the operator has given up the old store");
+        });
+  }
+
+  @Test
   void replicaThatIsAheadOfTheRestoredStoreStopsUntilNumbersRise() {
     Runs.calmly(
         () -> {
