@@ -53,6 +53,7 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.access to
       dev.dcore.cli,
       dev.dcore.etcd,
+      dev.dcore.io,
       dev.dcore.node,
       dev.dcore.sim;
   exports dev.dcore.kernel.aggregation to

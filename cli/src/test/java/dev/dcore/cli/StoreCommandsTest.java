@@ -241,6 +241,7 @@ class StoreCommandsTest {
         .is(2, "east is named twice");
     CommandLineTest.run("restore", file, "--members", "west,", there).is(2, "with commas");
     assertTrue(Files.notExists(east));
+    CommandLineTest.run("restore", file, "--members", "east", "--data-dir", there).succeeded();
 
     CommandLineTest.run("restore", file, "--members", "west, east", "--data-dir", there)
         .says(0, "");

@@ -37,9 +37,13 @@ record BackupReport(BackupContents contents) {
     }
   }
 
-  /// Returns a further line for the output of `restore`, after a line break, or nothing.
-  String restored() {
-    return parts().isEmpty() ? "" : "\nalso restored: " + String.join(", ", parts());
+  /// Returns further lines for the output of `restore`, each after a line break.
+  String restored(List<String> notes) {
+    StringBuilder lines =
+        new StringBuilder(
+            parts().isEmpty() ? "" : "\nalso restored: " + String.join(", ", parts()));
+    notes.forEach(note -> lines.append('\n').append(Output.shown(note)));
+    return lines.toString();
   }
 
   /// Says on standard error what the backup lacks.

@@ -20,6 +20,7 @@ import dev.dcore.node.store.OfflineRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -118,6 +119,9 @@ public final class RestoreCommand implements Callable<Integer> {
               + "if the store's revisions have never had 16 digits.")
   private boolean shortRevisions;
 
+  /// Where the rights in the backup differ from those in the directories.
+  private final List<String> notes = new ArrayList<>();
+
   @Override
   public Integer call() throws CommandFailed {
     try {
@@ -151,8 +155,9 @@ public final class RestoreCommand implements Callable<Integer> {
   private void requireCommas() throws CommandFailed {
     CommandSpec command = Objects.requireNonNull(spec);
     List<ArgSpec> typed = command.commandLine().getParseResult().matchedArgs();
+    ArgSpec directories = command.positionalParameters().getLast();
     int next = typed.indexOf(command.findOption("--members")) + 1;
-    if (members.size() == 1 && next < typed.size() && typed.get(next).paramLabel().equals("DIR")) {
+    if (members.size() == 1 && next < typed.size() && typed.get(next).equals(directories)) {
       throw CommandFailed.usage(
           "separate the names of --members with commas, not spaces, or put directories before it");
     }
@@ -184,8 +189,17 @@ public final class RestoreCommand implements Callable<Integer> {
       report.warn();
       long keys = report.contents().store().whole().keys();
       return output.line(
-          report.addTo(new JsonObject().with("directory", home.toString()).with("keys", keys)),
-          _ -> "the store in " + home + " holds " + Output.count(keys, "key") + report.restored());
+          report.addTo(
+              new JsonObject()
+                  .with("directory", home.toString())
+                  .with("keys", keys)
+                  .with("notes", notes)),
+          _ ->
+              "the store in "
+                  + home
+                  + " holds "
+                  + Output.count(keys, "key")
+                  + report.restored(notes));
     } catch (IOException e) {
       throw new CommandFailed("nothing was restored: " + e.getMessage(), e);
     } catch (InterruptedException e) {
@@ -195,7 +209,8 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private RestoreOptions options(@Nullable String kind) {
-    return new RestoreOptions(kind == null ? "" : kind, revisionMin, members, shortRevisions);
+    return new RestoreOptions(
+        kind == null ? "" : kind, revisionMin, members, shortRevisions, notes::add);
   }
 
   private static boolean holdsReplica(Path home) throws CommandFailed {
@@ -309,7 +324,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 .with("members", members)
                 .with("keys", content.keys())
                 .with("confirmed", content.confirmed())
-                .with("policy", policy.toString())),
+                .with("policy", policy.toString())
+                .with("notes", notes)),
         _ ->
             "the store of "
                 + String.join(", ", agents)
@@ -319,7 +335,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     ? ""
                     : ", as one replica had them: the last writes may be missing")
                 + (policy.isNone() ? "" : "; writes need the quorum policy " + policy)
-                + report.restored()
+                + report.restored(notes)
                 + next);
   }
 

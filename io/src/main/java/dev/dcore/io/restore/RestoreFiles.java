@@ -55,7 +55,7 @@ public final class RestoreFiles {
   /// @param begun whether the directory's replica has opened, and so can do without the record
   /// @throws IOException in one sentence, if no node may start in the directory
   public static Optional<StagedRestore> forStart(Path directory, boolean begun) throws IOException {
-    if (Files.exists(directory.resolve(UNFINISHED))) {
+    if (isUnfinished(directory)) {
       throw new IOException(
           "a restore into " + directory + " was interrupted: run `dcore restore` again");
     }
@@ -65,6 +65,10 @@ public final class RestoreFiles {
           "the record of the restore in " + directory + " is damaged: run `dcore restore` again");
     }
     return staged;
+  }
+
+  public static boolean isUnfinished(Path directory) {
+    return Files.exists(directory.resolve(UNFINISHED));
   }
 
   private static List<Path> present(Path directory) {

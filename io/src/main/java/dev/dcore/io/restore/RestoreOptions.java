@@ -4,6 +4,8 @@ import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.replica.NewEra;
 import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /// What an operator chooses for a restore.
 ///
@@ -11,8 +13,13 @@ import java.util.List;
 /// @param positionMin the least position of the new era; 0 for any
 /// @param members the names of the first voters, on all machines; none if their ids are given
 /// @param shortRevisions whether a backup of format 1 also gets positions of at most 14 digits
+/// @param notes receives a line for each kind of right on which backup and directories differ
 public record RestoreOptions(
-    String state, long positionMin, List<String> members, boolean shortRevisions) {
+    String state,
+    long positionMin,
+    List<String> members,
+    boolean shortRevisions,
+    Consumer<String> notes) {
   /// @throws IllegalArgumentException in one sentence for people
   public RestoreOptions {
     NewEra _ = new NewEra(0, positionMin);
@@ -27,6 +34,17 @@ public record RestoreOptions(
         throw new IllegalArgumentException("the member " + name + " is named twice");
       }
     }
+  }
+
+  /// Logs the notes.
+  public RestoreOptions(
+      String state, long positionMin, List<String> members, boolean shortRevisions) {
+    this(
+        state,
+        positionMin,
+        members,
+        shortRevisions,
+        note -> LoggerFactory.getLogger(RestoreOptions.class).warn("Restore: {}", note));
   }
 
   public static RestoreOptions of(String state, long positionMin) {

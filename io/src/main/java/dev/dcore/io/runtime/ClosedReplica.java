@@ -12,6 +12,7 @@ import dev.dcore.io.persistence.LogInspector;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.io.persistence.StateBackend;
 import dev.dcore.io.platform.Platform;
+import dev.dcore.io.restore.KeptAccounts;
 import dev.dcore.io.restore.RestoreFiles;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choices;
@@ -40,6 +41,7 @@ import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -48,6 +50,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class ClosedReplica implements GroupReplica.Outputs {
   private static final String CHECKPOINTS = "checkpoint";
+  private static final String SCRATCH = "restore.copy";
 
   /// The part of the heap up to which a replica's checkpoints are loaded into it. The store and the
   /// data types are open together, and small keys take twice their size on the disk.
@@ -85,7 +89,7 @@ public final class ClosedReplica implements GroupReplica.Outputs {
         IdentityDirectory.find(dataDirectory)
             .orElseThrow(
                 () -> new IOException(dataDirectory + " is not an agent's data directory"));
-    boolean begun = BallotSlots.NAMES.stream().map(dataDirectory::resolve).anyMatch(Files::exists);
+    boolean begun = hasBegun(dataDirectory);
     Era era = begun ? Era.NONE : stagedEra(dataDirectory, self);
     if (!begun && era.isNone()) {
       throw new IOException(
@@ -93,9 +97,7 @@ public final class ClosedReplica implements GroupReplica.Outputs {
               + " holds no replica: start its agent, and back up what that has for itself with"
               + " `dcore backup FILE`");
     }
-    List<NodeId> first = IdentityDirectory.firstVoters(dataDirectory);
-    boolean known = !first.isEmpty() || IdentityDirectory.hasOwnStore(dataDirectory);
-    GroupConfig config = GroupConfig.of(known ? first : List.of(self)).withMachine(machine);
+    GroupConfig config = config(dataDirectory, self, machine);
     Path scratch =
         PrivateFiles.createTempDirectory(file.toAbsolutePath().resolveSibling(""), "dcore");
     ClosedReplica replica = new ClosedReplica(era);
@@ -124,6 +126,54 @@ public final class ClosedReplica implements GroupReplica.Outputs {
     } finally {
       PrivateFiles.deleteTree(scratch);
     }
+  }
+
+  /// Returns etcd's accounts as of the end of the replica's log.
+  ///
+  /// @param dataDirectory locked by the caller
+  /// @param doubts receives the reason if later changes may be missing
+  static KeptAccounts.Source accounts(Path dataDirectory, Consumer<String> doubts)
+      throws IOException, InterruptedException {
+    Path scratch = dataDirectory.resolve(SCRATCH);
+    ClosedReplica replica = new ClosedReplica(Era.NONE);
+    try {
+      deleteIfPresent(scratch);
+      if (!hasBegun(dataDirectory) || IdentityDirectory.hasOwnStore(dataDirectory)) {
+        return KeptAccounts.Source.NONE;
+      }
+      NodeId self = IdentityDirectory.settle(dataDirectory);
+      GroupConfig config = config(dataDirectory, self, new AccessReplay());
+      KeptState.copy(dataDirectory, copy(dataDirectory, "", scratch));
+      try (OrderedBytes bytes = backend(scratch);
+          StateView state = replica.open(scratch, bytes, self, config)) {
+        if (replica.incomplete) {
+          doubts.accept("its log is incomplete");
+        }
+        return KeptAccounts.Source.of(state);
+      }
+    } catch (IOException | UncheckedIOException | StateFailed e) {
+      doubts.accept(String.valueOf(e.getMessage()));
+      return KeptAccounts.Source.NONE;
+    } finally {
+      deleteIfPresent(scratch);
+    }
+  }
+
+  private static void deleteIfPresent(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      PrivateFiles.deleteTree(directory);
+    }
+  }
+
+  private static boolean hasBegun(Path dataDirectory) {
+    return BallotSlots.NAMES.stream().map(dataDirectory::resolve).anyMatch(Files::exists);
+  }
+
+  private static GroupConfig config(Path dataDirectory, NodeId self, StateMachine machine)
+      throws IOException {
+    List<NodeId> first = IdentityDirectory.firstVoters(dataDirectory);
+    boolean known = !first.isEmpty() || IdentityDirectory.hasOwnStore(dataDirectory);
+    return GroupConfig.of(known ? first : List.of(self)).withMachine(machine);
   }
 
   /// The era with which the copy of a staged backup begins, or none if there is no such backup.

@@ -104,7 +104,8 @@ public final class OfflineGroup {
   public static void restore(
       Path backup, List<Path> dataDirectories, List<NodeId> voters, RestoreOptions options)
       throws IOException, InterruptedException {
-    StoredState.Reader content = read(backup);
+    BackupContents contents = BackupContents.read(backup);
+    StoredState.Reader content = contents.store();
     boolean replicated = !voters.isEmpty() || !options.members().isEmpty();
     requireKind(content.whole(), replicated);
     long records = 0;
@@ -119,6 +120,11 @@ public final class OfflineGroup {
         locks.add(DirectoryLock.acquire(directory));
       }
       StagedRestore staged = plan(backup, content, dataDirectories, records, voters, options);
+      RestoredRights rights = new RestoredRights(dataDirectories, options.notes());
+      rights.mergeSecrets(contents.access());
+      if (replicated) {
+        rights.keepAccounts(backup, staged.known());
+      }
       // First in all of them, or a crash would leave a part with the old store and able to run.
       for (Path directory : dataDirectories) {
         inDirectory(directory, () -> RestoreFiles.begin(directory, staged));

@@ -20,8 +20,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
-/// Merges what a backup holds besides the store into the directory of a stopped node. Nothing that
-/// the directory knows of a later time is undone, so a merge may be interrupted and repeated.
+/// Merges the replicated data of a backup into the directory of a stopped node. Nothing that the
+/// directory knows of a later time is undone, so a merge may be interrupted and repeated.
 final class RestoredExtras {
   private static final String PREFIX = Leaderless.KEYS + "-";
   private static final String LOG = PREFIX + OfflineKeys.CONFIG.log().directory();
@@ -31,7 +31,7 @@ final class RestoredExtras {
 
   private RestoredExtras() {}
 
-  /// Call it before the store is replaced, so that no restored store lacks its revocations.
+  /// Call it before the store is replaced, so that no restored store lacks this data.
   ///
   /// @param directory locked by the caller
   /// @throws IOException in one sentence
@@ -41,7 +41,6 @@ final class RestoredExtras {
     }
     BackupContents contents = BackupContents.read(backup);
     NodeId self = IdentityDirectory.settle(directory);
-    SecretsFile.restore(directory, contents.access());
     if (contents.dataTypes().isUsed() && !merge(backup, directory, self, false)) {
       setAside(directory);
       boolean _ = merge(backup, directory, self, true);

@@ -47,7 +47,20 @@ final class SecretsFile {
         .merge(Credentials.secrets(dataDirectory.resolve(FALLBACK)));
   }
 
-  /// Adds the entries of a backup to those of a stopped node. The later version of each counts.
+  /// Returns what a stopped node would start with. A damaged file beside the credentials does not
+  /// prevent a restore; the node reports it at its start.
+  static Secrets beforeRestore(Path dataDirectory) throws IOException {
+    Secrets fallback = Credentials.secrets(dataDirectory.resolve(FALLBACK));
+    try {
+      return Credentials.secrets(dataDirectory.resolve(Credentials.DIRECTORY))
+          .mergeBackup(fallback);
+    } catch (IOException e) {
+      LOG.warn("The restore cannot keep this directory's grants: {}", e.getMessage());
+      return fallback;
+    }
+  }
+
+  /// Adds the result of [Secrets#restored] to the entries of a stopped node.
   static void restore(Path dataDirectory, Secrets backup) throws IOException {
     Secrets known = Credentials.secrets(dataDirectory.resolve(FALLBACK));
     Secrets merged = known.mergeBackup(backup);

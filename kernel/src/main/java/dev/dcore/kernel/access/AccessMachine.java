@@ -28,6 +28,7 @@ import java.util.List;
 /// ```text
 /// key         value
 /// v SUBJECT   the latest version, 8 bytes
+/// v ^SUBJECT  its floor in a restored store, times 256; see [#raiseFloor]
 /// a           the Accounts
 /// ```
 ///
@@ -42,6 +43,12 @@ public final class AccessMachine implements StateMachine {
   public static final int ACCOUNTS_BYTES_MAX = 512 << 10;
 
   public static final String WITHDRAWN = "the caller's rights were changed or withdrawn";
+
+  private static final String FLOOR = "^";
+
+  /// An advance that arrives too late still adds 1. A floor is stored with room for those of
+  /// replicas that raise it at the same moment.
+  private static final int FLOOR_SHIFT = 8;
 
   private static final byte VERSION = 'v';
   private static final byte[] ACCOUNTS_KEY = {'a'};
@@ -92,6 +99,22 @@ public final class AccessMachine implements StateMachine {
     return COMMANDS.encode(new Advance(subject, atLeast));
   }
 
+  /// Returns the command after which a restored store refuses a subject's versions below this one.
+  /// Unlike [#advance], it never outdates that version, even if several members send it. Send it
+  /// only if a [#guard] shows that it is needed. Release 0.4 stores a floor, but ignores it.
+  public static byte[] raiseFloor(String subject, long version) {
+    return advance(FLOOR + subject, scaled(version));
+  }
+
+  /// Returns the premise that a subject's floor is below a version. Release 0.4 checks it too.
+  public static Premise floorBelow(String subject, long version) {
+    return new Premise(FLOOR + subject, scaled(version) - 1);
+  }
+
+  private static long scaled(long version) {
+    return Math.min(version, Long.MAX_VALUE >> FLOOR_SHIFT) << FLOOR_SHIFT;
+  }
+
   /// Returns the command that replaces the accounts if they still have the expected
   /// [version][Stored#version]. Its answer is the new version in 8 bytes, or else empty.
   public static byte[] replace(long expected, Accounts accounts) {
@@ -134,7 +157,8 @@ public final class AccessMachine implements StateMachine {
     return switch (QUERIES.decodeOrThrow(query, "a question about access", UnknownQuery::new)) {
       case Outdated(List<Premise> premises) -> {
         for (Premise each : premises) {
-          if (each.version() < version(state, each.subject())) {
+          long floor = version(state, FLOOR + each.subject()) >> FLOOR_SHIFT;
+          if (each.version() < Math.max(floor, version(state, each.subject()))) {
             yield Bytes.utf8(WITHDRAWN);
           }
         }

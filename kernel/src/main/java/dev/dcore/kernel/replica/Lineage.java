@@ -6,6 +6,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.restore.Era;
 import dev.dcore.kernel.store.ReplicatedState;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,7 +20,7 @@ import java.util.SortedMap;
 final class Lineage {
   static final long UNKNOWN = 0;
 
-  private static final String RECORD = "lineage";
+  private static final String RECORD = Era.LINEAGE;
 
   /// The voters of a restored backup that had no lineage.
   private static final String FORMER_VOTERS = "former-voters";

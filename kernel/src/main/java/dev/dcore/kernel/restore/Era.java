@@ -20,6 +20,9 @@ public record Era(long backup, long position, long term, List<NodeId> voters) {
   /// The era of a store that was never restored.
   public static final Era NONE = new Era(0, 0, 0, List.of());
 
+  /// The system record of a backup with the number that all eras of one store share.
+  public static final String LINEAGE = "lineage";
+
   public static final RecordCodec<Era> CODEC = RecordCodec.plain("era", Era.class);
 
   public Era {

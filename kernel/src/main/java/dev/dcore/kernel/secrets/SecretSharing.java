@@ -220,7 +220,7 @@ public final class SecretSharing implements Service {
   private Refusal write(SortedMap<String, byte[]> changes) {
     Secrets newer;
     try {
-      newer = secrets.with(changes, self);
+      newer = secrets.with(changes, self, host.wallMillis());
     } catch (IllegalArgumentException e) {
       return new Refusal(ErrorCode.LIMIT_EXCEEDED, String.valueOf(e.getMessage()));
     }

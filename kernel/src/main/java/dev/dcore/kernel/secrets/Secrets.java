@@ -12,7 +12,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +39,22 @@ import org.jspecify.annotations.Nullable;
 /// or was removed. A merge drops what the other side lacks below its horizon. That can lose a token
 /// made in a part of a divided cluster while the other part compacted, but never revives one. Keys
 /// and revocations are never compacted.
+///
+/// A change of access also lifts that clock to the wall clock's milliseconds. A restore can thus
+/// order the changes of two installations, whose counters say nothing about each other.
 @Internal
 public final class Secrets {
   public static final String KEY = "key";
   public static final String CERTIFICATE = "certificate/";
   public static final String REVOKED = "revoked/";
+  private static final String ACCESS = "access/";
+
+  /// Ends the name of a *mark*, which binds a holder's certificates and is never removed.
+  private static final String MARK = "/named";
+
+  /// A version from here on is a time, since no cluster counts that far.
+  private static final long TIME_MIN = 1L << 36;
+
   private static final String KEYS = KEY + "/";
   private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,2}");
 
@@ -59,22 +72,25 @@ public final class Secrets {
   public static final Secrets NONE = new Secrets(new TreeMap<>(), 0);
 
   /// How the names of entries begin whose tombstones are compacted.
-  private static final List<String> TRANSIENT = List.of(CERTIFICATE, "join/", "access/");
+  private static final List<String> TRANSIENT = List.of(CERTIFICATE, "join/", ACCESS);
 
   /// How the names of entries begin that a backup holds. Any other entry may be a secret.
-  private static final List<String> BACKED_UP = List.of(CERTIFICATE, REVOKED, "access/");
+  private static final List<String> BACKED_UP = List.of(CERTIFICATE, REVOKED, ACCESS);
 
   /// @param value empty when the entry was removed
   /// @param version higher than that of the entry before
   /// @param writer decides between two with the same version
-  private record Entry(String name, byte[] value, long version, NodeId writer) {
+  /// @param lift what restores have added to the version. Of two entries that were lifted to the
+  ///   same version, the later one has the smaller lift
+  private record Entry(String name, byte[] value, long version, NodeId writer, long lift) {
     private static final RecordCodec<Entry> CODEC =
         RecordCodec.<Entry>of("secret")
             .text(1, Entry::name)
             .bytes(2, Entry::value)
             .number(3, Entry::version)
             .id(4, Entry::writer)
-            .build(in -> new Entry(in.text(1), in.bytes(2), in.number(3), in.id(4)));
+            .number(5, Entry::lift)
+            .build(in -> new Entry(in.text(1), in.bytes(2), in.number(3), in.id(4), in.number(5)));
 
     /// An upper bound of what its id, its version and the headers of its fields take.
     private static final int OVERHEAD_BYTES = 40;
@@ -87,6 +103,15 @@ public final class Secrets {
         throw new IllegalArgumentException(
             "the name of a secret and its value can have " + ENTRY_BYTES_MAX + " bytes each");
       }
+    }
+
+    Entry(String name, byte[] value, long version, NodeId writer) {
+      this(name, value, version, writer, 0);
+    }
+
+    Entry liftedAbove(long other) {
+      long lifted = Math.max(other, other + 1);
+      return new Entry(name, value, lifted, writer, lift + lifted - version);
     }
 
     int bytes() {
@@ -106,6 +131,7 @@ public final class Secrets {
         return true;
       }
       int order = Long.compare(version, other.version);
+      order = order != 0 ? order : Long.compare(other.lift, lift);
       order = order != 0 ? order : writer.compareTo(other.writer);
       return order != 0 ? order > 0 : Arrays.compareUnsigned(value, other.value) > 0;
     }
@@ -165,6 +191,15 @@ public final class Secrets {
     return entry == null ? 0 : entry.version();
   }
 
+  /// The versions of the entries about access, including removals, by their whole names.
+  public SortedMap<String, Long> accessVersions() {
+    SortedMap<String, Long> versions = new TreeMap<>();
+    entries.values().stream()
+        .filter(entry -> entry.name().startsWith(ACCESS))
+        .forEach(entry -> versions.put(entry.name(), entry.version()));
+    return versions;
+  }
+
   /// These with an entry at a higher version, unless it no longer has the expected one.
   Secrets raised(String name, long expected, long version) {
     Entry entry = entries.get(name);
@@ -203,8 +238,14 @@ public final class Secrets {
   /// @param changes by name; an empty value removes the entry
   /// @throws IllegalArgumentException in one sentence, when there are too many
   public Secrets with(SortedMap<String, byte[]> changes, NodeId writer) {
+    return with(changes, writer, 0);
+  }
+
+  /// @param wallMillis dates a change of access
+  Secrets with(SortedMap<String, byte[]> changes, NodeId writer, long wallMillis) {
     SortedMap<String, Entry> changed = new TreeMap<>(entries);
-    long clock = clock();
+    boolean dated = changes.keySet().stream().anyMatch(name -> name.startsWith(ACCESS));
+    long clock = dated ? Math.max(clock(), wallMillis - 1) : clock();
     changes.forEach(
         (name, value) -> {
           Entry before = entries.get(name);
@@ -213,11 +254,11 @@ public final class Secrets {
           changed.put(name, new Entry(name, value, Math.max(last, last + 1), writer));
         });
     Secrets next = new Secrets(changed, horizon);
-    // A cluster that is full can still shut out a member.
+    // A cluster that is full can still shut out a member or a holder.
     boolean guards =
         changes.entrySet().stream()
             .filter(change -> change.getValue().length > 0 || !entries.containsKey(change.getKey()))
-            .allMatch(each -> each.getKey().startsWith(KEY) || each.getKey().startsWith(REVOKED));
+            .allMatch(change -> isGuard(change.getKey(), change.getValue()));
     if (next.bytes > bytes && next.bytes > (guards ? MERGED_BYTES_MAX : BYTES_MAX)) {
       throw new IllegalArgumentException(
           "what a cluster shares has at most "
@@ -225,6 +266,15 @@ public final class Secrets {
               + " bytes: remove or shorten some of it");
     }
     return next;
+  }
+
+  private static boolean isGuard(String name, byte[] value) {
+    boolean withdraws = isMark(name) || (name.startsWith(ACCESS) && value.length == 0);
+    return withdraws || name.startsWith(KEY) || name.startsWith(REVOKED);
+  }
+
+  private static boolean isMark(String name) {
+    return name.startsWith(ACCESS) && name.substring(ACCESS.length()).endsWith(MARK);
   }
 
   /// The later version of each entry.
@@ -277,6 +327,41 @@ public final class Secrets {
   /// tells of a compaction that these have missed.
   public Secrets mergeBackup(Secrets copy) {
     return merge(copy.horizon > horizon ? copy : new Secrets(copy.entries, 0));
+  }
+
+  /// Merges a backup, which may be of another installation, into what a data directory knows.
+  ///
+  /// The backup replaces or removes an entry only if it is known to be later: both count in one
+  /// history, or both have a plausible time. Any other entry is lifted above the backup's, so that
+  /// it also wins at members that have only the backup, and the restored store accepts its version.
+  ///
+  /// @param self the directory's node
+  /// @param wallMillis the time of the restore
+  public Secrets restored(Secrets backup, NodeId self, long wallMillis) {
+    SortedSet<NodeId> writers = new TreeSet<>();
+    backup.entries.values().forEach(entry -> writers.add(entry.writer()));
+    SortedMap<String, Entry> kept = new TreeMap<>(entries);
+    for (Entry own : forBackup().entries.values()) {
+      boolean oneHistory = writers.contains(self) || writers.contains(own.writer());
+      Entry saved = backup.entries.get(own.name());
+      if (backup.hasCompacted(own) && (!oneHistory || isMark(own.name()))) {
+        kept.put(own.name(), own.liftedAbove(backup.horizon));
+      } else if (saved != null && saved.isLaterThan(own) && own.isTransient()) {
+        boolean dated = isDated(own, wallMillis) && isDated(saved, wallMillis);
+        kept.put(own.name(), oneHistory || dated ? own : own.liftedAbove(saved.version()));
+      }
+    }
+    for (Entry saved : backup.entries.values()) {
+      if (isMark(saved.name()) && hasCompacted(saved)) {
+        kept.put(saved.name(), saved.liftedAbove(horizon));
+      }
+    }
+    return new Secrets(kept, horizon).mergeBackup(backup);
+  }
+
+  private static boolean isDated(Entry entry, long wallMillis) {
+    long written = entry.version() - entry.lift();
+    return entry.name().startsWith(ACCESS) && written >= TIME_MIN && written <= wallMillis;
   }
 
   /// The same for two members that share the same.

@@ -97,6 +97,7 @@ final class Features implements Feature {
     all.addFirst(stopping); // It stops last.
     chaos = add(new ChaosFeature(context, store, messages, setup.faults));
     add(new DiagnosticsFeature(context));
+    add(store.keptAccess().using(messages));
     add(new LastBackup(context, store, messages));
     add(new DashboardFeature(context, store, messages, members));
     AuditLog audit = new AuditLog(context.dataDirectory(), context.scheduler());

@@ -68,8 +68,14 @@ public final class EtcdAccounts implements AutoCloseable {
   public CompletableFuture<Stored> refresh() {
     return calls
         .supported()
+        .thenCompose(_ -> gathered())
         .thenCompose(_ -> unlessCurrent(() -> reads.run(() -> false, this::readUnlessCurrent)))
         .exceptionallyCompose(EtcdCalls::failedBeforeSending);
+  }
+
+  /// The first copy of a restored store waits for the accounts that members have kept.
+  private CompletableFuture<?> gathered() {
+    return copy == null ? store.keptAccess().gathered() : CompletableFuture.completedFuture(null);
   }
 
   private CompletableFuture<Stored> readUnlessCurrent() {
@@ -123,7 +129,7 @@ public final class EtcdAccounts implements AutoCloseable {
       return EtcdCalls.failed(EtcdError.TOO_MANY_REQUESTS);
     }
     return pass.call(() -> ask(ReadLevel.FOLLOWER))
-        .thenCompose(old -> pass.call(() -> replace(old, change)))
+        .thenCompose(old -> replace(pass, old, change))
         .thenCompose(
             stored ->
                 stored.isPresent()
@@ -133,7 +139,7 @@ public final class EtcdAccounts implements AutoCloseable {
 
   /// @return empty if the accounts are no longer the old ones
   @SuppressWarnings("ReferenceEquality") // A change that does nothing returns its argument.
-  private CompletableFuture<Optional<Stored>> replace(Stored old, AccountChange change) {
+  private CompletableFuture<Optional<Stored>> replace(Pass pass, Stored old, AccountChange change) {
     Accounts next;
     try {
       next = change.apply(old.accounts());
@@ -143,6 +149,14 @@ public final class EtcdAccounts implements AutoCloseable {
     if (next == old.accounts()) {
       return CompletableFuture.completedFuture(Optional.of(old));
     }
+    return store
+        .keptAccess()
+        .beforeChange(old, next)
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(EtcdCalls.failure(failure)))
+        .thenCompose(_ -> pass.call(() -> submit(old, next)));
+  }
+
+  private CompletableFuture<Optional<Stored>> submit(Stored old, Accounts next) {
     return replica.submit(
         NamedMachines.request(AccessMachine.NAME, AccessMachine.replace(old.version(), next)),
         calls.timeout(),

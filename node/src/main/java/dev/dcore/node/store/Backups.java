@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 
@@ -63,13 +64,21 @@ public final class Backups {
         .exceptionally(_ -> null); // Fall back to this node's own data.
   }
 
+  /// @throws IOException if the node does not answer
+  Secrets secrets() throws IOException {
+    try {
+      return secured ? context.ask(new SecretSharing.Read(), ANSWER_TIMEOUT).join() : Secrets.NONE;
+    } catch (CompletionException e) {
+      throw new IOException(Failures.lineOf(Failures.causeOf(e)), e);
+    }
+  }
+
   /// Returns what this node has now. Unreadable replicated data does not prevent a backup.
   ///
   /// @throws IOException if the node does not answer
   public BackupExtras extras() throws IOException, InterruptedException {
     try {
-      Secrets access =
-          secured ? context.ask(new SecretSharing.Read(), ANSWER_TIMEOUT).get() : Secrets.NONE;
+      Secrets access = secrets();
       Questions.Answer<Optional<StateReader>> keys =
           context.ask(new Questions.Snapshot(), ANSWER_TIMEOUT).get();
       String lacking =

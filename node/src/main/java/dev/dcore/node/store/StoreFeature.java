@@ -64,6 +64,7 @@ public final class StoreFeature implements Feature, Served {
   private final NodeStore own;
   private final LocalStorePort port;
   private final RenewedLeases leases;
+  private final KeptAccess keptAccess;
   private final boolean gossipsKeys;
 
   /// Null if the node has a group, unless it gossips its keys.
@@ -145,7 +146,8 @@ public final class StoreFeature implements Feature, Served {
         gossip == null || gossipsKeys
             ? null
             : new StoredKeyValues(new SplitStore(home.keys.store(), gossip), context.scheduler());
-    context.onSuperseded(new SupersededData(replica)::save);
+    this.keptAccess = new KeptAccess(replica, home.keys, hasReplica && !hasUserMachine);
+    context.onSuperseded(new SupersededData(replica, keptAccess)::save);
     port.guard(StorePort.KEYS, _ -> transactionRefusal());
   }
 
@@ -267,6 +269,10 @@ public final class StoreFeature implements Feature, Served {
   /// What is recorded about the writes to [#own].
   public OwnWrites ownWrites() {
     return ownWrites;
+  }
+
+  public KeptAccess keptAccess() {
+    return keptAccess;
   }
 
   public String storageEngine() {

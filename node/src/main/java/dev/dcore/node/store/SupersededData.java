@@ -31,10 +31,12 @@ final class SupersededData {
   private static final String PREFIX = "before-restore";
 
   private final ReplicaClient replica;
+  private final KeptAccess access;
   private final AtomicBoolean saving = new AtomicBoolean();
 
-  SupersededData(ReplicaClient replica) {
+  SupersededData(ReplicaClient replica, KeptAccess access) {
     this.replica = replica;
+    this.access = access;
   }
 
   /// Blocks, unless another call is in progress.
@@ -49,6 +51,7 @@ final class SupersededData {
       if (Files.notExists(file)) {
         write(state, file);
       }
+      access.keep(state);
       FileDisk.syncDirectory(directory);
       LOG.warn("The store was restored without this replica, whose old data is now in {}", file);
       var _ =

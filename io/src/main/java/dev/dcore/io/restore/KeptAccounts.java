@@ -1,0 +1,163 @@
+package dev.dcore.io.restore;
+
+import dev.dcore.io.persistence.BackupFile;
+import dev.dcore.io.persistence.FileDisk;
+import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.kernel.access.AccessMachine;
+import dev.dcore.kernel.access.AccessMachine.Stored;
+import dev.dcore.kernel.access.AccountMerge;
+import dev.dcore.kernel.access.Accounts;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.persistence.state.MemoryBytes;
+import dev.dcore.kernel.persistence.state.StateStore;
+import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.restore.Era;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.ReplicatedState;
+import dev.dcore.kernel.store.StateHistory;
+import dev.dcore.kernel.store.UnknownQuery;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.transport.RecordCodec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/// etcd's accounts from a replica that a restore replaces. All replicas must begin with the same
+/// state, so these wait in a file until the node has written them to the restored store.
+///
+/// ```text
+/// restore.access   this record in Base64, a space, and its CRC-32C in decimal digits
+/// ```
+///
+/// @param known what the directory had
+/// @param position at least that of the replaced state, and below that of the restored store
+/// @param rank orders the accounts of all directories and the backup, whose rank is its version
+/// @param wanted the accounts that the restored store gets if no rank is higher
+public record KeptAccounts(Source known, long position, long rank, Accounts wanted) {
+  private static final String FILE = "restore.access";
+
+  private static final RecordCodec<KeptAccounts> CODEC =
+      RecordCodec.plain("kept accounts", KeptAccounts.class, Source.CODEC, Accounts.CODEC);
+
+  /// The accounts of a replica or a backup.
+  ///
+  /// @param lineage identifies the store; only versions of the same store can be compared
+  /// @param version the position of their last change, or 0
+  public record Source(long lineage, long version, Accounts accounts) {
+    public static final Source NONE = new Source(0, 0, Accounts.NONE);
+
+    private static final RecordCodec<Source> CODEC =
+        RecordCodec.<Source>of("source")
+            .fixed(1, Source::lineage)
+            .number(2, Source::version)
+            .record(3, Accounts.CODEC, Source::accounts)
+            .build(in -> new Source(in.number(1), in.number(2), in.record(3, Accounts.CODEC)));
+
+    /// @param state taken for a backup, so that it has its lineage
+    public static Source of(StateView state) {
+      byte[] lineage = ReplicatedState.system(state, Era.LINEAGE);
+      byte[] query = NamedMachines.request(AccessMachine.NAME, AccessMachine.readAccounts());
+      try {
+        Stored stored =
+            Stored.decode(
+                GroupConfig.of(List.of()).machine().query(query, new StateHistory(state)));
+        return new Source(
+            lineage == null ? 0 : Bytes.getLong(lineage, 0), stored.version(), stored.accounts());
+      } catch (UnknownQuery | MalformedFrame e) {
+        throw new IllegalStateException("the standard state machines answer their own query", e);
+      }
+    }
+
+    /// Reads a backup part by part. Each component may be in another part.
+    public static Source of(Path backup) throws IOException {
+      List<Source> parts = new ArrayList<>();
+      BackupFile.Summary _ =
+          BackupFile.read(
+              backup,
+              part -> {
+                MemoryBytes bytes = new MemoryBytes();
+                bytes.write(part);
+                parts.add(of(new StateStore(bytes).latest()));
+              });
+      return parts.stream().reduce(NONE, Source::completedBy);
+    }
+
+    private Source completedBy(Source part) {
+      return new Source(
+          lineage == 0 ? part.lineage : lineage,
+          Math.max(version, part.version),
+          part.accounts.revision() > accounts.revision() ? part.accounts : accounts);
+    }
+  }
+
+  /// Returns what a directory knows: the accounts of its replica, unless those from before an
+  /// earlier restore have yet to reach that replica.
+  public static Source latest(Path directory, Source replica) throws IOException {
+    return read(directory)
+        .filter(kept -> kept.known.version > 0 && replica.version <= kept.position)
+        .map(KeptAccounts::known)
+        .filter(known -> known.lineage != replica.lineage || known.version > replica.version)
+        .orElse(replica);
+  }
+
+  /// Keeps accounts that are of the store that is restored.
+  public static KeptAccounts of(Source known, long position) {
+    return new KeptAccounts(known, position, known.version, known.accounts);
+  }
+
+  /// Keeps the later accounts of one store. Those of another store outrank the backup's.
+  public static KeptAccounts of(Source known, Source backup, long position) {
+    if (known.version == 0) {
+      return of(known, position);
+    }
+    if (known.lineage == backup.lineage) {
+      return of(known.version > backup.version ? known : backup, position);
+    }
+    Accounts both = AccountMerge.withForeign(known.accounts, backup.accounts);
+    boolean fits = AccessMachine.replace(position, both).length <= AccessMachine.ACCOUNTS_BYTES_MAX;
+    return new KeptAccounts(
+        known, position, backup.version + known.version, fits ? both : known.accounts);
+  }
+
+  /// @throws IOException in one sentence, also if the file is damaged
+  public static Optional<KeptAccounts> read(Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    String text = new String(Files.readAllBytes(file), StandardCharsets.US_ASCII);
+    try {
+      byte[] bytes = Base64.getDecoder().decode(text.split(" ", -1)[0]);
+      if (!text.equals(text(bytes))) {
+        throw new MalformedFrame("its checksum is wrong");
+      }
+      return Optional.of(CODEC.decode(bytes));
+    } catch (IllegalArgumentException | MalformedFrame e) {
+      throw new IOException(
+          file + " is damaged: delete it, and repeat the changes of etcd's users since the backup",
+          e);
+    }
+  }
+
+  public void write(Path directory) throws IOException {
+    PrivateFiles.replace(directory.resolve(FILE), text(CODEC.encode(this)));
+  }
+
+  public static void delete(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(FILE));
+    FileDisk.syncDirectory(directory);
+  }
+
+  private static String text(byte[] bytes) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes);
+    return Base64.getEncoder().encodeToString(bytes) + " " + checksum.getValue() + "\n";
+  }
+}

@@ -1,0 +1,38 @@
+package dev.dcore.io.runtime;
+
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.StateHistory;
+import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.kernel.store.StateReader;
+import dev.dcore.kernel.store.StateWriter;
+import dev.dcore.kernel.store.UnknownCommand;
+import dev.dcore.kernel.store.UnknownQuery;
+import java.util.List;
+
+/// Applies only the changes of access in the copy of a log. It skips all other commands, because a
+/// restore does not have the users' state machines.
+final class AccessReplay implements StateMachine {
+  private final StateMachine standard = GroupConfig.of(List.of()).machine();
+
+  @Override
+  public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
+    boolean ofAccess = NamedMachines.addressee(command).getKey().equals(NamedMachines.ACCESS);
+    return ofAccess ? standard.apply(command, state) : new byte[0];
+  }
+
+  @Override
+  public byte[] query(byte[] query, StateHistory state) throws UnknownQuery {
+    return standard.query(query, state);
+  }
+
+  @Override
+  public String refusal(byte[] command, StateReader state) {
+    return "the copy of a replica takes no commands";
+  }
+
+  @Override
+  public int version() {
+    return standard.version();
+  }
+}

@@ -1,0 +1,105 @@
+package dev.dcore.io.runtime;
+
+import dev.dcore.io.restore.KeptAccounts;
+import dev.dcore.io.restore.KeptAccounts.Source;
+import dev.dcore.io.restore.RestoreFiles;
+import dev.dcore.kernel.access.AccountMerge;
+import dev.dcore.kernel.secrets.Secrets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// Carries the rights that stopped nodes know through a restore, and reports where they differ from
+/// the backup. Every directory gets what any of them knows. It runs before a store is replaced, and
+/// may be interrupted and repeated.
+final class RestoredRights {
+  private static final String ACCESS = "access/";
+
+  private final List<Path> directories;
+  private final Consumer<String> notes;
+  private Secrets merged = Secrets.NONE;
+
+  /// @param directories locked by the caller
+  RestoredRights(List<Path> directories, Consumer<String> notes) {
+    this.directories = directories;
+    this.notes = notes;
+  }
+
+  void mergeSecrets(Secrets backup) throws IOException {
+    long nowMillis = Instant.now().toEpochMilli();
+    Secrets before = Secrets.NONE;
+    for (Path directory : directories) {
+      Secrets own = SecretsFile.beforeRestore(directory).forBackup();
+      before = before.merge(own);
+      merged = merged.merge(own.restored(backup, IdentityDirectory.settle(directory), nowMillis));
+    }
+    for (Path directory : directories) {
+      SecretsFile.restore(directory, merged);
+    }
+    note("left out the backup's grants that were replaced or revoked here", ended(backup));
+    note("the backup has a later grant or revocation for", ended(before));
+  }
+
+  /// Returns the holders whose grant the merge has replaced or removed.
+  private SortedSet<String> ended(Secrets side) {
+    SortedSet<String> holders = new TreeSet<>(side.all(ACCESS).keySet());
+    holders.removeIf(
+        name ->
+            name.contains("/")
+                || Arrays.equals(side.get(ACCESS + name), merged.get(ACCESS + name)));
+    return holders;
+  }
+
+  /// Call it after [#mergeSecrets]: the file also makes a node tell the store of its grants.
+  ///
+  /// @param position the highest of the backup and of the states that it replaces
+  void keepAccounts(Path backup, long position) throws IOException, InterruptedException {
+    List<Source> known = new ArrayList<>();
+    for (Path directory : directories) {
+      known.add(KeptAccounts.latest(directory, ofReplica(directory)));
+    }
+    known.removeIf(each -> each.version() == 0);
+    if (known.isEmpty() && merged.accessVersions().isEmpty()) {
+      return;
+    }
+    Source saved = known.isEmpty() ? Source.NONE : Source.of(backup);
+    KeptAccounts kept =
+        known.stream()
+            .map(each -> KeptAccounts.of(each, saved, position))
+            .max(Comparator.comparingLong(KeptAccounts::rank))
+            .orElse(KeptAccounts.of(Source.NONE, position));
+    for (Path directory : directories) {
+      kept.write(directory);
+    }
+    note(
+        "etcd's accounts stay as they are here, not as in the backup, for",
+        AccountMerge.differences(kept.wanted(), saved.accounts()));
+  }
+
+  /// An interrupted restore has already read the replica, and may have replaced a part of it.
+  private Source ofReplica(Path directory) throws IOException, InterruptedException {
+    if (RestoreFiles.isUnfinished(directory)) {
+      return Source.NONE;
+    }
+    return ClosedReplica.accounts(
+        directory,
+        why ->
+            notes.accept(
+                "check etcd's users, if you have any: later changes in %s may be lost (%s)"
+                    .formatted(directory, why)));
+  }
+
+  private void note(String what, Collection<String> names) {
+    if (!names.isEmpty()) {
+      notes.accept(what + ": " + String.join(", ", names));
+    }
+  }
+}
