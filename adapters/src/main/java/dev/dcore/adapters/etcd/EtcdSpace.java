@@ -142,6 +142,11 @@ final class EtcdSpace {
     return key.startsWith(prefix);
   }
 
+  /// Removes the prefix from a key of this part.
+  byte[] ownKey(ByteString key) {
+    return key.substring(prefix.size()).toByteArray();
+  }
+
   static KvAnswer.Stored stored(long revision, PutResponse response) {
     return new KvAnswer.Stored(revision, version(response.getPrevKv().getVersion() + 1));
   }
@@ -188,7 +193,7 @@ final class EtcdSpace {
 
   private KvItem item(KeyValue found) {
     return new KvItem(
-        found.getKey().substring(prefix.size()).toByteArray(),
+        ownKey(found.getKey()),
         found.getValue().toByteArray(),
         found.getCreateRevision(),
         found.getModRevision(),

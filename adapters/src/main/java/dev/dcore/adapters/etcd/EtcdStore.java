@@ -223,9 +223,7 @@ final class EtcdStore implements KvStore {
   /// Ends a lease at once, however many keys it has: fewer than `keysMax` say that it has ended.
   private KvAnswer revoke(long lease, int keysMax)
       throws KvStoreFailed, StatusException, InterruptedException {
-    LeaseTimeToLiveRequest question =
-        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
-    int keys = calls.read(LeaseGrpc.getLeaseTimeToLiveMethod(), question).getKeysCount();
+    int keys = attached(lease).size();
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
     long revision =
         calls.write(LeaseGrpc.getLeaseRevokeMethod(), request).getHeader().getRevision();
@@ -243,6 +241,18 @@ final class EtcdStore implements KvStore {
               ? new KvAnswer.Granted(revision, lease, kept.getTTL() * SECOND_NANOS)
               : new KvAnswer.Failed(revision, KvFailure.NO_SUCH_LEASE, lease);
         });
+  }
+
+  @Override
+  public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
+    return run(() -> attached(lease).stream().filter(space::has).map(space::ownKey).toList());
+  }
+
+  private List<ByteString> attached(long lease)
+      throws KvStoreFailed, StatusException, InterruptedException {
+    LeaseTimeToLiveRequest question =
+        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+    return calls.read(LeaseGrpc.getLeaseTimeToLiveMethod(), question).getKeysList();
   }
 
   /// The first lease that a command names, or 0.

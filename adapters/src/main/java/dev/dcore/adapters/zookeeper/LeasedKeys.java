@@ -142,20 +142,26 @@ final class LeasedKeys {
   /// reads of a [#removal].
   private List<String> stale(long lease, List<String> members, Call call)
       throws KvStoreFailed, InterruptedException {
-    List<String> paths =
-        call.nodes(members).stream()
-            .filter(Objects::nonNull)
-            .map(member -> space.node(member.data()))
-            .toList();
-    List<@Nullable Znode> keys = call.nodes(paths);
     Set<String> stale = new LinkedHashSet<>(members);
-    for (int i = 0; i < paths.size(); i++) {
-      Znode key = keys.get(i);
-      if (key != null && key.lease() == lease) {
-        stale.remove(space.member(lease, paths.get(i)));
+    attached(lease, members, call)
+        .forEach(key -> stale.remove(space.member(lease, space.node(key))));
+    return List.copyOf(stale);
+  }
+
+  /// The keys of these members that still belong to the lease.
+  private List<byte[]> attached(long lease, List<String> members, Call call)
+      throws KvStoreFailed, InterruptedException {
+    List<byte[]> keys =
+        call.nodes(members).stream().filter(Objects::nonNull).map(member -> member.data()).toList();
+    List<@Nullable Znode> nodes = call.nodes(keys.stream().map(space::node).toList());
+    List<byte[]> attached = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      Znode node = nodes.get(i);
+      if (node != null && node.lease() == lease) {
+        attached.add(keys.get(i));
       }
     }
-    return List.copyOf(stale);
+    return attached;
   }
 
   /// Deletes those of the members that are still stale.
@@ -169,11 +175,11 @@ final class LeasedKeys {
     }
   }
 
-  /// The number of keys that belong to a lease, excluding stale members.
-  int count(long lease, Call call) throws KvStoreFailed, InterruptedException {
-    int keys = 0;
+  /// The keys that belong to a lease, excluding stale members.
+  List<byte[]> list(long lease, Call call) throws KvStoreFailed, InterruptedException {
+    List<byte[]> keys = new ArrayList<>();
     for (List<String> part : parts(members(lease, call))) {
-      keys += part.size() - stale(lease, part, call).size();
+      keys.addAll(attached(lease, part, call));
     }
     return keys;
   }

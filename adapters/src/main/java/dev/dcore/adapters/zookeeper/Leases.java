@@ -223,7 +223,8 @@ final class Leases {
         Znode node = nodes.get(i);
         if (node != null) {
           long id = Space.leaseOf(paths.get(at + i));
-          found.add(new Lease(id, ttlNanos(node), node.stat().getCzxid(), keys.count(id, call)));
+          found.add(
+              new Lease(id, ttlNanos(node), node.stat().getCzxid(), keys.list(id, call).size()));
         }
       }
     }

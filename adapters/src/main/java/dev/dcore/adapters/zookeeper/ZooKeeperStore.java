@@ -14,6 +14,7 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.Event.EventType;
@@ -141,6 +142,11 @@ final class ZooKeeperStore implements KvStore {
   @Override
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
     return calls.start(call -> leases.keepAlive(lease, call)); // Bypasses admission control.
+  }
+
+  @Override
+  public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
+    return calls.run(call -> leases.keys().list(lease, call));
   }
 
   @Override

@@ -1,7 +1,10 @@
 package dev.dcore.adapters.coordinators;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Node;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
@@ -11,6 +14,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The store of a program that is no member, as `dcore lock` is: through an agent's admin API.
@@ -28,6 +32,13 @@ class ClientStoreTest extends LinearizableStoreContract {
   @AfterAll
   static void stop() {
     agent.close();
+  }
+
+  /// Only agents check rights, so no route offers this.
+  @Test
+  @Override
+  public void aLeaseListsTheKeysThatAreAttachedNow() {
+    assertEquals(ErrorCode.UNSUPPORTED, ErrorCode.of(store().store().leaseKeys(1).exceptionNow()));
   }
 
   @Override

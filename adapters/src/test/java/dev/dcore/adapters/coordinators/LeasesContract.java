@@ -1,6 +1,7 @@
 package dev.dcore.adapters.coordinators;
 
 import static dev.dcore.adapters.coordinators.Connection.bytes;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,6 +41,19 @@ interface LeasesContract extends Connected {
 
     assertEquals(2, store().execute(Revoked.class, new KvMutation.RevokeLease(lease)).keys());
     assertEquals(List.of("c"), store().names(store().range("")));
+  }
+
+  @Test
+  default void aLeaseListsTheKeysThatAreAttachedNow() throws Exception {
+    long lease = store().grant(LONG_LEASE).lease();
+    store().put("a", "1", lease);
+    store().put("b", "1", lease);
+    store().put("b", "2");
+
+    assertArrayEquals(
+        new Object[] {store().key("a")}, store().store().leaseKeys(lease).get().toArray());
+    store().execute(new KvMutation.RevokeLease(lease));
+    assertEquals(List.of(), store().store().leaseKeys(lease).get());
   }
 
   @Test

@@ -53,6 +53,14 @@ public interface KvStore extends AutoCloseable {
   ///   the lease does not exist
   CompletableFuture<KvAnswer> keepAlive(long lease);
 
+  /// Lists the keys that are attached to a lease; none if the lease does not exist. An agent needs
+  /// them to check a team's right to renew or revoke the lease. By default, the future fails with
+  /// [ErrorCode#UNSUPPORTED], and the agent checks only who granted the lease.
+  default CompletableFuture<List<byte[]>> leaseKeys(long lease) {
+    return CompletableFuture.failedFuture(
+        new KvStoreFailed(ErrorCode.UNSUPPORTED, "this store cannot list the keys of a lease"));
+  }
+
   /// Starts a watch for changes to a range of keys.
   CompletableFuture<Notices> watch(KvWatch watch);
 

@@ -89,6 +89,11 @@ public final class MemoryStore implements KvStore {
   }
 
   @Override
+  public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
+    return run(answer -> answer.complete(memory.keys.leaseKeys(lease)));
+  }
+
+  @Override
   public CompletableFuture<Notices> watch(KvWatch watch) {
     return run(
         answer -> {

@@ -6,6 +6,7 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.AttachedKeys;
 import dev.dcore.kernel.store.Companion;
 import dev.dcore.kernel.store.KeepAlive;
 import dev.dcore.kernel.store.KvAnswer;
@@ -78,6 +79,10 @@ public final class MemoryKeys {
 
   public KvAnswer ask(KvQuery query) {
     return KvMachine.query(query, state.reader());
+  }
+
+  public List<byte[]> leaseKeys(long lease) {
+    return AttachedKeys.all(lease, state.reader());
   }
 
   public KvAnswer keepAlive(long nowNanos, long lease) {

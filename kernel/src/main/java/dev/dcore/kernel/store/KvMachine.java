@@ -189,6 +189,9 @@ public final class KvMachine implements StateMachine {
     if (EtcdMessages.isRequest(query)) {
       return EtcdQueries.answer(query, state);
     }
+    if (AttachedKeys.isIn(query)) {
+      return KvMessages.ANSWERS.encode(AttachedKeys.answer(query, state));
+    }
     KvQuery decoded = KvMessages.QUERIES.decodeOrThrow(query, "a query", UnknownQuery::new);
     return KvMessages.ANSWERS.encode(query(decoded, state));
   }

@@ -211,6 +211,11 @@ public final class GossipStore implements KvStore {
             });
   }
 
+  @Override
+  public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
+    return open().thenApply(_ -> leases.keys(lease));
+  }
+
   /// Accepts a lease that another store has just granted or renewed.
   void follow(KvAnswer.Granted granted) {
     var _ = open();

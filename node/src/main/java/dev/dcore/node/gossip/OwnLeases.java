@@ -89,14 +89,18 @@ final class OwnLeases {
     }
   }
 
+  synchronized List<byte[]> keys(long id) {
+    Held held = leases.get(id);
+    return held == null ? List.of() : List.copyOf(held.keys);
+  }
+
   /// Ends a lease, and returns the keys to delete.
   synchronized List<byte[]> end(long id) {
     Held held = leases.get(id);
-    if (held == null) {
-      return List.of();
+    if (held != null) {
+      held.ended = true;
     }
-    held.ended = true;
-    return List.copyOf(held.keys);
+    return keys(id);
   }
 
   /// Ends the leases that were not renewed in time, and returns the keys of all that have ended.

@@ -16,6 +16,7 @@ import dev.dcore.kernel.store.WatchOptions;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// What a client sees of an agent whose keys are not shared: services and settings are in the
 /// [GossipStore], and all other keys in the standalone store. A client attaches keys of both to one
@@ -70,6 +71,15 @@ public record SplitStore(KvStore standalone, GossipStore gossip) implements KvSt
       gossip.follow(granted);
     }
     return answer;
+  }
+
+  @Override
+  public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
+    return standalone
+        .leaseKeys(lease)
+        .thenCombine(
+            gossip.leaseKeys(lease),
+            (own, shared) -> Stream.concat(own.stream(), shared.stream()).toList());
   }
 
   @Override

@@ -71,10 +71,7 @@ public final class RemoteFeature implements Feature, Served {
     server.respond(RemoteApi.EXECUTE, (asked, _) -> execute(asked));
     server.respond(
         RemoteApi.ASK, (asked, _) -> reading.inTurn(() -> RemoteApi.ASK.answer(ask(asked))));
-    server.serve(
-        RemoteApi.KEEP_ALIVE,
-        asked ->
-            new Answered(KvMessages.ANSWERS.encode(await(calls.keys().keepAlive(asked.lease())))));
+    server.serve(RemoteApi.KEEP_ALIVE, asked -> keepAlive(asked.lease()));
     server.stream(
         RemoteApi.WATCH,
         this::watch,
@@ -122,7 +119,7 @@ public final class RemoteFeature implements Feature, Served {
   private Answer execute(KvMutation mutation) throws RequestRefused {
     KvAnswer answer = null;
     try {
-      Server.require(calls.rights().refusal(mutation));
+      Server.require(calls.refusal(mutation));
       answer = await(calls.execute(mutation));
       return RemoteApi.EXECUTE.answer(new Executed(KvMessages.ANSWERS.encode(answer), null));
     } catch (CompletionException e) {
@@ -130,6 +127,11 @@ public final class RemoteFeature implements Feature, Served {
     } finally {
       CallAudit.mutation(AuditEntry.CURRENT.get(), mutation, answer);
     }
+  }
+
+  private Answered keepAlive(long lease) throws RequestRefused {
+    Server.require(await(calls.allowedKeys().leaseRefusal(lease)));
+    return new Answered(KvMessages.ANSWERS.encode(await(calls.keys().keepAlive(lease))));
   }
 
   private Answered ask(RemoteApi.Query asked) throws RequestRefused {

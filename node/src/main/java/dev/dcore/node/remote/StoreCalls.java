@@ -66,7 +66,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler) {
     return switch (call.kind()) {
       case EXECUTE -> {
         KvMutation mutation = KvMessages.MUTATIONS.decode(body);
-        require(rights.refusal(mutation));
+        require(refusal(mutation));
         yield execute(mutation).thenApply(KvMessages.ANSWERS::encode);
       }
       case ADD -> {
@@ -113,6 +113,16 @@ record StoreCalls(StoreFeature store, Scheduler scheduler) {
   CallRights rights() {
     return new CallRights(
         Pass.current(), key -> keys().ask(new KvQuery.Get(key, 0), ReadLevel.LINEARIZABLE).join());
+  }
+
+  /// Checks a command of [Pass#current]. Blocks to read the keys of a lease that it would revoke.
+  Refusal refusal(KvMutation mutation) {
+    Refusal refusal = rights().refusal(mutation);
+    long revoked =
+        mutation instanceof KvMutation.RevokeLease revoke
+            ? revoke.lease()
+            : mutation instanceof KvMutation.EndLeasePart part ? part.lease() : 0;
+    return refusal.isEmpty() && revoked != 0 ? allowedKeys().leaseRefusal(revoked).join() : refusal;
   }
 
   /// Executes a checked command. A new lease gets an id that belongs to [Pass#current].

@@ -5,6 +5,8 @@ import dev.dcore.kernel.access.Action;
 import dev.dcore.kernel.access.Kind;
 import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvChange;
@@ -26,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 public record AllowedKeys(KvStore store, Rights rights) {
   /// A page with more reads no further range, so that it is not much larger than the store's.
   private static final int PAGE_BYTES = 256 << 10;
+
+  private static final Refusal FOREIGN_KEYS =
+      new Refusal(
+          ErrorCode.PERMISSION_DENIED,
+          "the lease has keys that this token may not write, so it expires at its deadline: grant a new lease");
 
   /// Reads only the allowed parts of the range, so that neither the size of a page nor its `more`
   /// depends on other keys. The parts are read at one revision if the store is linearizable.
@@ -79,6 +86,26 @@ public record AllowedKeys(KvStore store, Rights rights) {
                             .filter(each -> rights.allowsLease(Action.READ, each.id()))
                             .toList())
                     : answer);
+  }
+
+  /// Returns why the holder of a lease may not renew or revoke it, or [Refusal#NONE]. Either
+  /// decides when the lease's keys are deleted, so it needs the right to write them all.
+  public CompletableFuture<Refusal> leaseRefusal(long lease) {
+    if (rights.allowsAll(Action.WRITE)) {
+      return CompletableFuture.completedFuture(Refusal.NONE);
+    }
+    return store
+        .leaseKeys(lease)
+        .exceptionallyCompose(
+            failure ->
+                ErrorCode.of(failure) == ErrorCode.UNSUPPORTED
+                    ? CompletableFuture.completedFuture(List.of())
+                    : CompletableFuture.failedFuture(failure))
+        .thenApply(
+            keys ->
+                keys.stream().allMatch(key -> rights.allows(Action.WRITE, key))
+                    ? Refusal.NONE
+                    : FOREIGN_KEYS);
   }
 
   /// Returns the smallest watch that has all allowed changes. Its updates need [#allowed].

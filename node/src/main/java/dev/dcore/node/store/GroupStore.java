@@ -5,6 +5,7 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.AttachedKeys;
 import dev.dcore.kernel.store.KeepAlive;
 import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
@@ -19,6 +20,7 @@ import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.base.Failures;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -89,7 +91,10 @@ public final class GroupStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
-    byte[] body = KvMessages.QUERIES.encode(query);
+    return ask(KvMessages.QUERIES.encode(query), level);
+  }
+
+  private CompletableFuture<KvAnswer> ask(byte[] body, ReadLevel level) {
     return closed
         ? refuse()
         : replica.ask(body, level, replica.timeout(), GroupStore::read, GroupStore::toStoreFailure);
@@ -101,6 +106,38 @@ public final class GroupStore implements KvStore {
     return closed
         ? refuse()
         : replica.askLeader(body, GroupStore::read, GroupStore::toStoreFailure);
+  }
+
+  /// A leader of release 0.4 does not know the query, but this node's replica does.
+  @Override
+  public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
+    CompletableFuture<List<byte[]>> keys =
+        leaseKeys(lease, ReadLevel.LINEARIZABLE, new ArrayList<>())
+            .exceptionallyCompose(
+                failure ->
+                    isUnknownQuery(failure)
+                        ? leaseKeys(lease, ReadLevel.FOLLOWER, new ArrayList<>())
+                        : CompletableFuture.failedFuture(failure));
+    return keys.exceptionallyCompose(
+        failure -> isUnknownQuery(failure) ? KvStore.super.leaseKeys(lease) : keys);
+  }
+
+  private static boolean isUnknownQuery(Throwable failure) {
+    return ErrorCode.of(failure) == ErrorCode.INVALID_ARGUMENT;
+  }
+
+  /// @param keys those of the earlier pages
+  private CompletableFuture<List<byte[]>> leaseKeys(
+      long lease, ReadLevel level, List<byte[]> keys) {
+    return ask(AttachedKeys.query(lease, keys.isEmpty() ? new byte[0] : keys.getLast()), level)
+        .thenCompose(
+            answer -> {
+              KvAnswer.Found page = (KvAnswer.Found) answer;
+              page.items().forEach(item -> keys.add(item.key()));
+              return page.more()
+                  ? leaseKeys(lease, level, keys)
+                  : CompletableFuture.completedFuture(keys);
+            });
   }
 
   @Override

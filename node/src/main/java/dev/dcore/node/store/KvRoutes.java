@@ -211,11 +211,13 @@ record KvRoutes(StoreFeature store) {
   }
 
   private KvApi.Granted keepAlive(KvApi.OfLease asked) throws RequestRefused {
+    Server.require(await(allowed().leaseRefusal(asked.lease())));
     Duration ttl = await(keys().keepAlive(asked.lease()));
     return new KvApi.Granted(store.origin(), LeaseId.of(asked.lease()), ttl.toMillis());
   }
 
   private KvApi.Revoked revokeLease(KvApi.OfLease asked) throws RequestRefused {
+    Server.require(await(allowed().leaseRefusal(asked.lease())));
     int deleted = await(keys().revokeLease(asked.lease())).keys();
     return new KvApi.Revoked(store.origin(), LeaseId.of(asked.lease()), deleted);
   }

@@ -1,0 +1,60 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import dev.dcore.kernel.store.mvcc.KvLayout;
+import dev.dcore.kernel.store.mvcc.LeaseKind;
+import dev.dcore.kernel.transport.MessageTable;
+import java.util.List;
+
+/// The query for one page of a lease's keys. It is not a [KvQuery], because programs switch over
+/// those. Replicas before release 0.5 reject it as unknown.
+///
+/// The answer is a [KvAnswer.Found] whose items have only their keys.
+@Internal
+public final class AttachedKeys {
+  /// Differs from the types of all other queries.
+  private static final int TYPE = 5;
+
+  /// Keeps a page of the longest native keys at about [KvState#ANSWER_BYTES_MAX].
+  private static final int PAGE_KEYS = 1_000;
+
+  private record Query(long lease, byte[] after) {}
+
+  private static final MessageTable.Typed<Query> QUERIES =
+      new MessageTable.Builder<Query>().plain(TYPE, "attached keys", Query.class).typed();
+
+  private AttachedKeys() {}
+
+  /// @param after the last key of the previous page; empty for the first page
+  public static byte[] query(long lease, byte[] after) {
+    return QUERIES.encode(new Query(lease, after));
+  }
+
+  static boolean isIn(byte[] query) {
+    return query.length > 0 && query[0] == TYPE;
+  }
+
+  static KvAnswer answer(byte[] query, StateReader state) throws UnknownQuery {
+    Query asked = QUERIES.decodeOrThrow(query, "a query", UnknownQuery::new);
+    List<KvItem> page =
+        list(asked, PAGE_KEYS, state).stream()
+            .map(key -> new KvItem(key, new byte[0], 0, 0, 0, asked.lease))
+            .toList();
+    return new KvAnswer.Found(state.position(), page, page.size() == PAGE_KEYS);
+  }
+
+  /// Returns all keys of a lease, for a store in the caller's own process.
+  public static List<byte[]> all(long lease, StateReader state) {
+    return list(new Query(lease, new byte[0]), Integer.MAX_VALUE, state);
+  }
+
+  private static List<byte[]> list(Query asked, int limit, StateReader state) {
+    LeaseKind kind = LeaseKind.NATIVE;
+    KeyRange rest = kind.allAttached(asked.lease).after(kind.attached(asked.lease, asked.after));
+    return state.list(rest, limit, Order.ASCENDING).stream()
+        .map(each -> KvLayout.keyOfAttached(each.key()))
+        .toList();
+  }
+}
