@@ -155,6 +155,21 @@ class AccessTest {
   }
 
   @Test
+  void aJoinTokenOutlivesItsMakersNewTokenButNotItsRole() throws Exception {
+    String token =
+        granted("inviter", "administer").post("/v1/tokens", "expires", 600_000).exact("token");
+    NodeBuilder guest = Node.builder().seeds(first.node().address().toString()).joinToken(token);
+
+    granted("inviter", "administer");
+    guest.name("guest").dataDirectory(directory.resolve("guest")).start().close();
+    granted("inviter", "operate");
+    guest.name("stranger").dataDirectory(directory.resolve("stranger"));
+
+    NodeFailed refused = assertThrows(NodeFailed.class, guest::start);
+    assertTrue(refused.getMessage().contains("does not know this join token"), refused::getMessage);
+  }
+
+  @Test
   void refusalNamesTheSchemeAndItsLetterCaseIsFree() throws Exception {
     assertEquals("Bearer realm=\"dcore\"", asked("wrong").getHeaderField("WWW-Authenticate"));
     assertEquals(200, asked("bEARER " + at(first, null).token()).getResponseCode());

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. a token of `dcore access grant`
 /// 2. the token of one of etcd's users, if authentication is enabled
 /// 3. a member's certificate
-/// 4. a certificate whose name has had rights by name
+/// 4. a certificate whose name was granted or revoked
 /// 5. the user that a certificate names, if authentication is enabled
 /// 6. if it is disabled, any connection that needs no password
 ///

@@ -182,6 +182,20 @@ class GrantsTest {
   }
 
   @Test
+  void aRoleBindsACertificateToo() throws Exception {
+    try (GrpcClient client = connectAs("grafana")) {
+      assertEquals("OK ", outcome(client, "", "KV/Put", "a"));
+
+      owner.post("/v1/access", "name", "grafana", "role", "read");
+      assertEquals("OK ", outcome(client, "", "KV/Range", "a"));
+      assertEquals(DENIED, outcome(client, "", "KV/Put", "a"));
+
+      owner.delete("/v1/access", "name", "grafana");
+      assertEquals(DENIED, outcome(client, "", "KV/Range", "a"));
+    }
+  }
+
+  @Test
   void aGrantBindsTheOpenConnectionOfACertificateWithItsName() throws Exception {
     try (GrpcClient client = connectAs("mail")) {
       assertEquals("OK ", outcome(client, "", "KV/Range", "ready"));

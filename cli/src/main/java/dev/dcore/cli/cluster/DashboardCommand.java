@@ -3,6 +3,8 @@ package dev.dcore.cli.cluster;
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
+import dev.dcore.io.identity.JoinToken;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
@@ -14,10 +16,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +28,12 @@ import picocli.CommandLine.Option;
     name = "dashboard",
     description = {
       "Shows a live view of the cluster in a browser.",
-      "Prints a URL that is valid for 12 hours, and opens it if a browser is available. "
+      "Prints a URL that is valid for 12 hours, or until this command's token ends, "
+          + "and opens it if a browser is available. "
           + "Share the URL only with people who may access the cluster."
     })
 public final class DashboardCommand extends AskingCommand {
-  /// A working day, and what comes after it.
+  /// With [#HOLDER], describes the grant for an agent before release 0.5.
   private static final Duration OPEN = Duration.ofHours(12);
 
   private static final String HOLDER = "dashboard-";
@@ -42,6 +42,7 @@ public final class DashboardCommand extends AskingCommand {
   /// Read by the browser alone: what is in the arguments of a process, every user can see.
   private static final String FILE = "dashboard.html";
 
+  private static final int NOT_FOUND = 404;
   private static final int FORBIDDEN = 403;
   private static final int CONFLICT = 409;
 
@@ -71,29 +72,40 @@ public final class DashboardCommand extends AskingCommand {
 
   /// A token that opens all agents, also after they have restarted.
   ///
-  /// @return null where agents have only tokens of their own, or where this command may not grant
+  /// @return null if the agent cannot create one, as in an insecure cluster
   private @Nullable String grant(Caller agent) throws IOException, CommandFailed {
-    byte[] random = new byte[HOLDER_BYTES];
-    new SecureRandom().nextBytes(random);
-    Role wanted = role;
     try {
-      for (SecurityApi.Holder each : agent.call(SecurityApi.LIST_ACCESS).access()) {
-        Instant ends = each.ends();
-        if (each.name().startsWith(HOLDER) && ends != null && ends.isBefore(Instant.now())) {
-          var _ = agent.call(SecurityApi.REVOKE_ACCESS, new SecurityApi.RevokeAccess(each.name()));
-        }
-      }
-      String name = HOLDER + HexFormat.of().formatHex(random);
-      var access =
-          new SecurityApi.GrantAccess(
-              name, wanted == null ? Role.ADMINISTER : wanted, List.of(), List.of(), OPEN);
-      return agent.call(SecurityApi.GRANT_ACCESS, access).token();
+      return derive(agent).token();
     } catch (AdminClient.Refused e) {
-      if (wanted != null || (e.status() != FORBIDDEN && e.status() != CONFLICT)) {
+      if (role != null || (e.status() != FORBIDDEN && e.status() != CONFLICT)) {
         throw e;
       }
+      System.err.println(
+          "warning: the URL holds this command's own token, and is valid until that token ends, because "
+              + Output.shown(String.valueOf(e.getMessage())));
       return null;
     }
+  }
+
+  private SecurityApi.Granted derive(Caller agent) throws IOException {
+    try {
+      return agent.call(SecurityApi.DASHBOARD_ACCESS, new SecurityApi.DashboardAccess(role));
+    } catch (AdminClient.Refused e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+    }
+    String name = HOLDER + JoinToken.random(HOLDER_BYTES);
+    Role wanted = role == null ? Role.ADMINISTER : role;
+    var granted =
+        agent.call(
+            SecurityApi.GRANT_ACCESS,
+            new SecurityApi.GrantAccess(name, wanted, List.of(), List.of(), OPEN));
+    System.err.println(
+        "warning: this agent runs an older release, so only `dcore access revoke "
+            + name
+            + "` ends the URL early");
+    return granted;
   }
 
   /// The token stands after the `#`, which browsers keep to themselves. Other agents follow, to

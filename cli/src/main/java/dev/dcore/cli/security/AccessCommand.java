@@ -43,7 +43,7 @@ public final class AccessCommand extends CommandGroup {
             + "also manage voters, keys, certificates and access. --read and --write instead limit "
             + "NAME to the keys, locks, queues, topics and other things whose names have a prefix. "
             + "The token is shown only once, "
-            + "and replaces any earlier token of NAME."
+            + "and replaces any earlier token of NAME. Client certificates with that name get the same rights."
       })
   static final class Grant extends AskingCommand {
     @Parameters(
@@ -88,9 +88,9 @@ public final class AccessCommand extends CommandGroup {
             "give a ROLE (read, operate or administer), or --read or --write");
       }
       var asked = new SecurityApi.GrantAccess(name, role, read, write, expires);
-      return output.line(
-          AgentCalls.callVerbatim(agents.any(), SecurityApi.GRANT_ACCESS, asked),
-          SecurityApi.Granted::token);
+      var granted = AgentCalls.callVerbatim(agents.any(), SecurityApi.GRANT_ACCESS, asked);
+      Output.shown(granted).warnings().forEach(each -> System.err.println("warning: " + each));
+      return output.line(granted, SecurityApi.Granted::token);
     }
   }
 
@@ -113,7 +113,7 @@ public final class AccessCommand extends CommandGroup {
       for (SecurityApi.Holder each : answer.access()) {
         rows.add(
             List.of(
-                each.name(),
+                each.maker() == null ? each.name() : each.name() + " (" + each.maker() + ")",
                 Output.orDash(each.role()),
                 Output.orDash(each.ends()),
                 prefixes(each.read()),
@@ -130,7 +130,12 @@ public final class AccessCommand extends CommandGroup {
   }
 
   /// `dcore access revoke`.
-  @Command(name = "revoke", description = "Revokes a token on all agents, almost immediately.")
+  @Command(
+      name = "revoke",
+      description = {
+        "Revokes a token on all agents, almost immediately.",
+        "Also ends the dashboard URLs and join tokens that NAME created, and the rights of client certificates with that name."
+      })
   static final class Revoke extends AskingCommand {
     @Parameters(
         index = "0",
@@ -144,7 +149,14 @@ public final class AccessCommand extends CommandGroup {
       return output.line(
           AgentCalls.callVerbatim(
               agents.any(), SecurityApi.REVOKE_ACCESS, new SecurityApi.RevokeAccess(name)),
-          answer -> answer.revoked() + " has no access any more");
+          Revoke::text);
+    }
+
+    private static String text(SecurityApi.RevokedAccess answer) {
+      return answer.remains().isEmpty()
+          ? answer.revoked() + " has no access any more"
+          : "the token of %s is revoked, but:\n  %s"
+              .formatted(answer.revoked(), String.join("\n  ", answer.remains()));
     }
   }
 }

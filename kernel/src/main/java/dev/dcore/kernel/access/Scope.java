@@ -1,6 +1,9 @@
 package dev.dcore.kernel.access;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The names that a right applies to, as users type them: `billing/` or `queues:billing/`.
@@ -29,6 +32,27 @@ public record Scope(@Nullable Kind kind, String prefix) {
     Kind named = kindIn(text);
     boolean qualified = named != null || text.startsWith(ALL);
     return new Scope(named, qualified ? text.substring(text.indexOf(':') + 1) : text);
+  }
+
+  /// Returns a warning if text that [#parse] accepts probably means something else. It is no error,
+  /// because names may have colons, commas and spaces.
+  public static Optional<String> warning(String text) {
+    String literal = "\"" + text + "\" is taken as one prefix of names: ";
+    if (text.contains(",") || text.contains("/ ") || text.contains("/;")) {
+      return Optional.of(literal + "give several prefixes one by one");
+    }
+    String prefix = parse(text).prefix;
+    if (!prefix.equals(prefix.strip())) {
+      return Optional.of(literal + "remove the space unless the names have it");
+    }
+    int colon = text.indexOf(':');
+    if (colon < 0 || !prefix.equals(text) || text.lastIndexOf('/', colon) >= 0) {
+      return Optional.empty();
+    }
+    String kinds = Stream.of(Kind.values()).map(Kind::toString).collect(Collectors.joining(", "));
+    return Optional.of(
+        "%s\"%s\" is none of the kinds %s; to mean names that begin like this, write %s%s"
+            .formatted(literal, text.substring(0, colon), kinds, ALL, text));
   }
 
   private static @Nullable Kind kindIn(String text) {

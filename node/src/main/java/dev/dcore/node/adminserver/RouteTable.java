@@ -330,6 +330,7 @@ public final class RouteTable extends Routes {
     }
     try (WriteTraces.Caller _ = WriteTraces.callBy(request.header("traceparent"))) {
       byte[] body = route.bodyStreamed ? new byte[0] : request.body(route.bodyBytesMax);
+      access.requireValid(holder); // The client decides how long the body takes.
       return route.whileLeaving
           ? route.handler.answer(request, body)
           : inFlight.answer(request, body, route.handler);

@@ -10,12 +10,14 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.admin.Role;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// An authenticated caller: who it is and what it may do. Its rights never change. A change of them
@@ -150,8 +152,7 @@ public final class Pass {
     return new Refusal(ErrorCode.PERMISSION_DENIED, sentence);
   }
 
-  // --------------------------------------------------------------------------------- the store's
-  // check
+  // ----------------------------------------------------------------------------- the store's check
 
   /// Runs work for this caller. The store refuses each linearizable request that the work sends
   /// *from this thread* with [ErrorCode#PERMISSION_DENIED], if the pass was withdrawn anywhere.
@@ -213,6 +214,27 @@ public final class Pass {
     }
     action.run();
     return () -> {};
+  }
+
+  /// As [#onWithdrawn], and also runs the action when the pass expires.
+  public Subscription onEnded(Scheduler clock, Runnable action) {
+    Subscription withdrawal = onWithdrawn(action);
+    if (ends == null) {
+      return withdrawal;
+    }
+    CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    var _ =
+        clock
+            .timeout(closed, Duration.between(clock.now(), ends))
+            .exceptionally(
+                _ -> {
+                  clock.execute(action);
+                  return false;
+                });
+    return () -> {
+      withdrawal.close();
+      closed.complete(true);
+    };
   }
 
   /// Invalidates the pass now, and runs its listeners on the scheduler's threads.

@@ -14,6 +14,7 @@ import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.base.Unfinished;
 import dev.dcore.node.context.Pass;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.monitoring.AgentMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -147,15 +148,21 @@ public final class Server {
     }
   }
 
-  /// As [Routes#await], for a long wait that completing its future ends. A withdrawal of the
-  /// caller's pass does that.
-  public static <T> T awaitUnlessWithdrawn(CompletableFuture<T> wait) throws RequestRefused {
+  /// As [Routes#await], for a long wait that completing its future ends. The withdrawal or expiry
+  /// of the caller's pass does that.
+  public static <T> T awaitUnlessWithdrawn(CompletableFuture<T> wait, Scheduler clock)
+      throws RequestRefused {
+    Pass pass = Pass.current();
     Runnable end =
         () ->
             wait.completeExceptionally(
                 new DcoreException(ErrorCode.PERMISSION_DENIED, AccessMachine.WITHDRAWN));
-    try (Subscription _ = Pass.current().onWithdrawn(end)) {
-      return Routes.await(wait);
+    try (Subscription _ = pass.onEnded(clock, end)) {
+      T result = Routes.await(wait);
+      if (!pass.isValid(clock)) { // The wall clock may have jumped.
+        throw new RequestRefused(403, AccessMachine.WITHDRAWN);
+      }
+      return result;
     }
   }
 

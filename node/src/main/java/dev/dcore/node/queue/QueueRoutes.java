@@ -85,7 +85,9 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
           }
         });
     List<Given> jobs =
-        Server.awaitUnlessWithdrawn(wanted).stream().map(QueueRoutes::given).toList();
+        Server.awaitUnlessWithdrawn(wanted, queues.scheduler()).stream()
+            .map(QueueRoutes::given)
+            .toList();
     return new Taken(store.origin(), take.queue(), jobs);
   }
 

@@ -37,6 +37,10 @@ public final class Queues {
     this.scheduler = scheduler;
   }
 
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
   /// The work on one job.
   @FunctionalInterface
   public interface Handler {

@@ -80,7 +80,8 @@ public final class Access {
     return pass.isValid(clock);
   }
 
-  private void requireValid(Pass pass) throws RequestRefused {
+  /// @throws RequestRefused unless the pass [is valid][#isValid]
+  public void requireValid(Pass pass) throws RequestRefused {
     if (!isValid(pass)) {
       boolean expired = pass.ends() != null && pass.ends().isBefore(clock.now());
       String why = expired ? " ended at " + pass.ends() : " was revoked";

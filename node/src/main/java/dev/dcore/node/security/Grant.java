@@ -23,26 +23,32 @@ import org.jspecify.annotations.Nullable;
 /// ```text
 /// ROLE HASH END                                 a role alone
 /// ROLE|- HASH END read=SCOPE… write=SCOPE…      rights by name; scopes are percent-encoded
+/// ROLE HASH END from=HASH                       derived from the token with that hash
 /// ```
 ///
 /// END may be `never`. Releases 0.2 and 0.3 ignore a line with more than three words, so they
-/// refuse a token with rights by name.
+/// refuse a token with rights by name. Release 0.4 likewise refuses a derived token.
 ///
 /// @param role null for a holder that has only rights by name
 /// @param write may also be read
 /// @param hash the token's SHA-256 in hexadecimal digits
 /// @param ends null for a token that does not expire
+/// @param source the hash of the token with which this one ends; null for an independent token
 record Grant(
     String name,
     @Nullable Role role,
     List<Scope> read,
     List<Scope> write,
     String hash,
-    @Nullable Instant ends) {
+    @Nullable Instant ends,
+    @Nullable String source) {
+  static final String DASHBOARD = "dashboard-";
+
   private static final String NEVER = "never";
   private static final String NO_ROLE = "-";
   private static final String READ = "read=";
   private static final String WRITE = "write=";
+  private static final String FROM = "from=";
 
   Grant {
     MemberName.require("a holder's name", name);
@@ -69,7 +75,12 @@ record Grant(
     try {
       List<Scope> read = new ArrayList<>();
       List<Scope> write = new ArrayList<>();
+      String source = null;
       for (String word : words.subList(3, words.size())) {
+        if (word.startsWith(FROM)) {
+          source = word.substring(FROM.length());
+          continue;
+        }
         if (!word.startsWith(READ) && !word.startsWith(WRITE)) {
           return null;
         }
@@ -83,7 +94,8 @@ record Grant(
           read,
           write,
           words.get(1),
-          words.get(2).equals(NEVER) ? null : Instant.parse(words.get(2)));
+          words.get(2).equals(NEVER) ? null : Instant.parse(words.get(2)),
+          source);
     } catch (IllegalArgumentException | DateTimeException _) {
       return null;
     }
@@ -95,7 +107,30 @@ record Grant(
     line.add(hash).add(ends == null ? NEVER : ends.toString());
     read.forEach(each -> line.add(READ + URLEncoder.encode(each.toString(), UTF_8)));
     write.forEach(each -> line.add(WRITE + URLEncoder.encode(each.toString(), UTF_8)));
+    if (source != null) {
+      line.add(FROM + source);
+    }
     return line.toString().getBytes(UTF_8);
+  }
+
+  boolean hasExpired(Instant now) {
+    return ends != null && ends.isBefore(now);
+  }
+
+  /// Whether `dcore dashboard` has made this grant. Up to release 0.4, that command chose the name
+  /// and asked for an ordinary grant.
+  boolean isForDashboard() {
+    return ends != null && !hasRightsByName() && isDashboardName(name);
+  }
+
+  static boolean isDashboardName(String name) {
+    return name.matches(DASHBOARD + "[0-9a-f]{8}");
+  }
+
+  /// Returns this grant, limited to the lifetime of another.
+  Grant derivedFrom(Grant maker) {
+    Instant until = ends == null || maker.hasExpired(ends) ? maker.ends : ends;
+    return new Grant(name, role, read, write, hash, until, maker.hash);
   }
 
   boolean hasRightsByName() {

@@ -10,6 +10,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.context.NodeContext;
@@ -18,21 +19,32 @@ import dev.dcore.node.endpoints.Server;
 import dev.dcore.node.store.StoreFeature;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Grants and revokes access. A change goes into the shared secrets, from which agents take their
 /// [Passes]. Its version then goes into the store's [AccessMachine], so that the store refuses the
 /// old pass even at an agent that has not heard of the change.
+///
+/// Every check that can refuse a change comes before its first effect.
 final class Grants {
   /// With some prefixes each, they fit into the secrets.
   private static final int GRANTS_MAX = 1_000;
 
+  /// The dashboard tokens of one holder. Any role can make them, and must not use up the grants.
+  private static final int DERIVED_MAX = 16;
+
+  private static final byte[] MARK = {'1'};
+
   /// Outlasts an election, and ends before the caller's own timeout.
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
+
+  /// Leaves the caller time for [#STORE_TIMEOUT].
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
 
   /// An administrator may replace its own token, and the store must still learn of that.
   private static final Pass AGENT = Pass.lasting(Access.OWNER, Role.ADMINISTER);
@@ -60,26 +72,101 @@ final class Grants {
   /// Grants what the holder has from now on, in place of what it had.
   void add(Grant grant) throws RequestRefused {
     List<Grant> others = list().stream().filter(each -> !each.name().equals(grant.name())).toList();
-    String entry = Passes.ABOUT + grant.name();
     SortedMap<String, byte[]> changes = roomAmong(others);
-    changes.put(entry, grant.value());
     if (grant.hasRightsByName()) {
       requireFits(grant, others);
-      requireUpgraded(entry + Passes.NAMED);
-      changes.put(entry + Passes.NAMED, new byte[] {'1'});
+      requireUpgraded();
     }
-    change(changes, entry);
+    replace(grant.name(), grant, changes);
+  }
+
+  /// Adds a dashboard's grant, which ends with that of [Pass#current]. It withdraws nothing that a
+  /// caller relies on, so it needs neither a majority nor a writable disk.
+  ///
+  /// @return the grant as it was stored
+  Grant derive(Grant wanted) throws RequestRefused {
+    List<Grant> all = list();
+    Grant maker = passes.grantOf(Pass.current()).orElse(null);
+    if (maker == null && !Pass.current().name().equals(Access.OWNER)) {
+      throw new RequestRefused(403, AccessMachine.WITHDRAWN);
+    }
+    if (maker != null && maker.source() != null) {
+      throw new RequestRefused(403, "a dashboard's token cannot create another");
+    }
+    Grant grant = maker == null ? wanted : wanted.derivedFrom(maker);
+    SortedMap<String, byte[]> changes = roomAmong(all);
+    Instant now = context.scheduler().now();
+    Secrets stored = read();
+    Stream.concat(
+            Passes.storedIn(stored).stream()
+                .filter(each -> each.isForDashboard() && each.hasExpired(now)),
+            all.stream()
+                .filter(each -> each.source() != null && each.source().equals(grant.source()))
+                .sorted(
+                    Comparator.comparingLong(
+                            (Grant each) -> stored.version(Passes.ABOUT + each.name()))
+                        .reversed())
+                .skip(DERIVED_MAX - 1))
+        .forEach(each -> changes.put(Passes.ABOUT + each.name(), SharedSecrets.NONE));
+    changes.put(Passes.ABOUT + grant.name(), grant.value());
+    change(changes);
+    return grant;
   }
 
   /// Also completes a revocation that failed in the store, although the name is then unknown.
-  void remove(String name) throws RequestRefused {
-    boolean known = list().stream().anyMatch(each -> each.name().equals(name));
+  ///
+  /// @return the access that remains, in sentences
+  List<String> remove(String name) throws RequestRefused {
+    Grant known = list().stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
     String entry = Passes.ABOUT + name;
-    if (known || (!name.contains("/") && version(entry) > 0)) {
-      change(new TreeMap<>(Map.of(entry, SharedSecrets.NONE)), entry);
+    Secrets before = read();
+    boolean bound = before.get(entry + Passes.NAMED) != null;
+    String unknown = "no access was granted to \"" + Server.cut(name) + "\"";
+    if (name.contains("/") || (before.version(entry) == 0 && !bound)) {
+      throw new RequestRefused(
+          404,
+          unknown + "; to withdraw a client certificate with that name, use dcore certs revoke");
     }
-    if (!known) {
-      throw new RequestRefused(404, "no access was granted to \"" + Server.cut(name) + "\"");
+    replace(name, null, new TreeMap<>());
+    // After a revocation by release 0.4, this one has withdrawn the name's certificates.
+    if (known == null && (bound || Grant.isDashboardName(name))) {
+      throw new RequestRefused(404, unknown);
+    }
+    return new Leftovers(context, store)
+        .of(name, known != null && known.source() == null && known.role() == Role.ADMINISTER);
+  }
+
+  /// Writes a name's grant, and ends what came from its earlier rights: the rights of its
+  /// certificates, and its join tokens unless it still administers.
+  ///
+  /// @param next null to revoke
+  /// @param changes others to make at the same time
+  private void replace(String name, @Nullable Grant next, SortedMap<String, byte[]> changes)
+      throws RequestRefused {
+    confirmCaller();
+    String entry = Passes.ABOUT + name;
+    changes.put(entry, next == null ? SharedSecrets.NONE : next.value());
+    if (next == null || next.role() != Role.ADMINISTER) {
+      changes.putAll(Issuance.withoutTokensOf(name, read()));
+    }
+    boolean binds = next != null || !Grant.isDashboardName(name);
+    if (binds) {
+      changes.put(entry + Passes.NAMED, MARK);
+    }
+    change(changes);
+    record(entry, binds);
+  }
+
+  /// Refuses [Pass#current] if the store knows of a withdrawal that this agent has missed. A store
+  /// without a majority refuses nobody, because an administrator may have to repair it.
+  void confirmCaller() throws RequestRefused {
+    byte[] guard = Pass.currentGuard();
+    if (guard != null) {
+      var outdated =
+          Pass.none(() -> store.homeReplica().ask(guard, ReadLevel.LINEARIZABLE, CONFIRM_TIMEOUT));
+      if (await(outdated.handle((reason, failure) -> failure == null && reason.length > 0))) {
+        throw new RequestRefused(403, AccessMachine.WITHDRAWN);
+      }
     }
   }
 
@@ -90,7 +177,7 @@ final class Grants {
       // Until now they stayed, so that their holders learn why they are refused.
       Instant now = context.scheduler().now();
       others.stream()
-          .filter(each -> each.ends() != null && each.ends().isBefore(now))
+          .filter(each -> each.hasExpired(now))
           .forEach(each -> removals.put(Passes.ABOUT + each.name(), SharedSecrets.NONE));
     }
     if (others.size() - removals.size() >= GRANTS_MAX) {
@@ -118,9 +205,9 @@ final class Grants {
   }
 
   /// An older agent would refuse the token, and let the name's certificates do everything. The
-  /// store knows of older replicas that are down, and from now on refuses those certificates' old
-  /// passes.
-  private void requireUpgraded(String subject) throws RequestRefused {
+  /// store knows of older replicas that are down, and is asked with a subject on which no pass
+  /// relies.
+  private void requireUpgraded() throws RequestRefused {
     String needs = "rights by name need release 0.4 or later on all agents";
     List<String> older = await(context.ask(new SecretSharing.FindOlder()));
     if (!older.isEmpty()) {
@@ -128,7 +215,7 @@ final class Grants {
           409, ErrorCode.UNSUPPORTED, needs + ": upgrade " + String.join(", ", older));
     }
     try {
-      var _ = advance(subject, 1);
+      var _ = advance(Passes.ABOUT, 1);
     } catch (RequestRefused e) {
       throw e.code() == ErrorCode.UNSUPPORTED
           ? new RequestRefused(409, e.code(), needs + ", but " + e.sentence())
@@ -136,14 +223,23 @@ final class Grants {
     }
   }
 
-  private void change(SortedMap<String, byte[]> changes, String entry) throws RequestRefused {
+  private void change(SortedMap<String, byte[]> changes) throws RequestRefused {
     String refusal = await(context.ask(new SecretSharing.Change(changes)));
     if (!refusal.isEmpty()) {
       throw new RequestRefused(409, refusal);
     }
+  }
+
+  /// The store comes first, so that it learns of a withdrawal even if this agent's disk is full.
+  ///
+  /// @param binds whether the change also ends the passes that certificates had without a grant
+  private void record(String entry, boolean binds) throws RequestRefused {
     try {
-      requireSecured().awaitSaved();
-      record(entry);
+      try {
+        recordInStore(entry, binds);
+      } finally {
+        requireSecured().awaitSaved();
+      }
     } catch (NodeFailed e) {
       throw new RequestRefused(500, String.valueOf(e.getMessage()));
     }
@@ -151,11 +247,14 @@ final class Grants {
 
   /// A grant that looks like the name's first needs the store too: this agent may have missed an
   /// earlier one, whose holder still uses other agents.
-  private void record(String entry) throws RequestRefused, NodeFailed {
-    long written = version(entry);
+  private void recordInStore(String entry, boolean binds) throws RequestRefused {
+    long written = read().version(entry);
     long recorded;
     try {
       recorded = advance(entry, written);
+      if (binds) {
+        var _ = advance(entry + Passes.NAMED, 1);
+      }
     } catch (RequestRefused e) {
       // A store with older replicas checks no versions.
       if (e.code() != ErrorCode.UNSUPPORTED) {
@@ -170,7 +269,6 @@ final class Grants {
     if (recorded > written) {
       // This agent had missed a change, which must not win over this later one.
       var _ = await(context.ask(new SecretSharing.Raise(entry, written, recorded)));
-      requireSecured().awaitSaved();
     }
   }
 
@@ -185,8 +283,8 @@ final class Grants {
     return Bytes.getLong(await(AGENT.call(() -> store.homeReplica().submit(command, timeout))), 0);
   }
 
-  private long version(String entry) throws RequestRefused {
-    return await(context.ask(new SecretSharing.Read())).version(entry);
+  private Secrets read() throws RequestRefused {
+    return await(context.ask(new SecretSharing.Read()));
   }
 
   private SharedSecrets requireSecured() throws RequestRefused {

@@ -20,12 +20,14 @@ import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.audit.IssuedCertificates;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Pass;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -185,10 +187,27 @@ public final class Issuance {
                 changes.put(JoinToken.ABOUT + id, SharedSecrets.NONE);
               }
             });
-    String kept = token.kept(context.scheduler().now().plus(valid));
-    changes.put(JoinToken.ABOUT + token.id(), Bytes.utf8(kept));
+    Instant ends = context.scheduler().now().plus(valid);
+    String entry = JoinToken.ABOUT + token.id();
+    changes.put(entry, Bytes.utf8(token.kept(ends)));
+    // The maker's entry looks like a token that no secret matches, so every release clears it.
+    Pass.find()
+        .filter(maker -> !maker.name().equals(Access.OWNER))
+        .ifPresent(maker -> changes.put(entry + "/" + maker.name(), Bytes.utf8("- " + ends)));
     secrets.change(changes);
     return token.toString();
+  }
+
+  /// Returns the changes that end the join tokens which a holder has created.
+  static SortedMap<String, byte[]> withoutTokensOf(String holder, Secrets secrets) {
+    SortedMap<String, byte[]> changes = new TreeMap<>();
+    for (String each : secrets.all(JoinToken.ABOUT).keySet()) {
+      if (each.endsWith("/" + holder)) {
+        changes.put(JoinToken.ABOUT + each, SharedSecrets.NONE);
+        changes.put(JoinToken.ABOUT + each.substring(0, each.indexOf('/')), SharedSecrets.NONE);
+      }
+    }
+    return changes;
   }
 
   /// Answers a request for a certificate.

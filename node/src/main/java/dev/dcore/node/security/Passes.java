@@ -10,6 +10,8 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// This agent's copy of the cluster's grants: finds the [Pass] of a token, a password or a
@@ -29,17 +32,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// access/NAME         a Grant
-/// access/NAME/named   NAME has had rights by name, so its certificates have only what is granted
+/// access/NAME/named   NAME was granted or revoked, so its certificates have only what is granted
 /// ```
+///
+/// Release 0.4 wrote the second entry only for rights by name. A derived grant counts only while
+/// its source does, and its pass has the name of the source's holder.
 public final class Passes {
   static final String ABOUT = "access/";
   static final String NAMED = "/named";
 
-  private record Held(Grant grant, long version, Pass pass) {}
+  /// @param premises the versions of the grant and of its source
+  private record Held(Grant grant, List<Premise> premises, Pass pass) {}
 
   /// @param named the names with the entry [#NAMED]
   private record Copy(
-      SortedMap<String, Held> byName, Map<String, Pass> byHash, Set<String> named) {}
+      SortedMap<String, Held> byName, Map<String, Held> byHash, Set<String> named) {}
 
   private final NodeContext context;
   private final boolean guarded;
@@ -76,7 +83,7 @@ public final class Passes {
   public Optional<Pass> ofToken(String token) {
     Copy now = copy;
     // The time that this takes can reveal only a hash, from which no token follows.
-    return Optional.ofNullable(now == null ? null : now.byHash.get(hash(token)));
+    return Optional.ofNullable(now == null ? null : now.byHash.get(hash(token))).map(Held::pass);
   }
 
   /// As [#ofToken], for an API that takes a name and a password. The token is the password.
@@ -89,7 +96,7 @@ public final class Passes {
     return password.strip().startsWith(Tokens.GRANTED);
   }
 
-  /// Finds the holder of a client certificate, if its name has ever had rights by name. After a
+  /// Finds the holder of a client certificate, if its name was ever granted or revoked. After a
   /// revocation the pass allows nothing, so that a certificate never gains rights that way.
   ///
   /// @return empty for any other name; a pass for it needs [#unnamed], and [#onChange] ends it
@@ -103,7 +110,7 @@ public final class Passes {
         held == null ? new Pass(commonName, null, Rights.NONE, List.of(), null) : held.pass);
   }
 
-  /// Returns the premise that a name has never had rights by name.
+  /// Returns the premise that a name was never granted or revoked.
   public static Premise unnamed(String commonName) {
     return new Premise(ABOUT + commonName + NAMED, 0);
   }
@@ -116,8 +123,26 @@ public final class Passes {
 
   /// All grants, by name.
   List<Grant> grants() {
+    return held().map(Held::grant).toList();
+  }
+
+  private Stream<Held> held() {
     Copy now = copy;
-    return now == null ? List.of() : now.byName.values().stream().map(Held::grant).toList();
+    return now == null ? Stream.empty() : now.byName.values().stream();
+  }
+
+  /// Finds the grant behind a pass; empty for the agent's own pass, and for a withdrawn one.
+  Optional<Grant> grantOf(Pass pass) {
+    return held().filter(held -> held.pass.equals(pass)).map(Held::grant).findFirst();
+  }
+
+  /// Reads all stored grants, including the derived ones whose source is gone. Sources come first.
+  static List<Grant> storedIn(Secrets secrets) {
+    return secrets.all(ABOUT).entrySet().stream()
+        .filter(entry -> !entry.getKey().endsWith(NAMED))
+        .flatMap(entry -> Stream.ofNullable(Grant.parse(entry.getKey(), entry.getValue())))
+        .sorted(Comparator.comparing(grant -> grant.source() != null))
+        .toList();
   }
 
   static String hash(String token) {
@@ -127,20 +152,19 @@ public final class Passes {
   private void onSecrets(Secrets secrets) {
     Copy before = copy;
     SortedMap<String, Held> old = before == null ? new TreeMap<>() : before.byName;
-    SortedMap<String, byte[]> entries = secrets.all(ABOUT);
     SortedMap<String, Held> byName = new TreeMap<>();
-    Map<String, Pass> byHash = new HashMap<>();
-    entries.forEach(
-        (name, value) -> {
-          Grant grant = Grant.parse(name, value);
-          if (grant != null) {
-            Held held = held(grant, secrets.version(ABOUT + name), old.get(name));
-            byName.put(name, held);
-            byHash.put(grant.hash(), held.pass);
-          }
-        });
+    Map<String, Held> byHash = new HashMap<>();
+    for (Grant grant : storedIn(secrets)) {
+      Held source = byHash.get(grant.source());
+      if (grant.source() == null || source != null) {
+        Held held =
+            held(grant, secrets.version(ABOUT + grant.name()), source, old.get(grant.name()));
+        byName.put(grant.name(), held);
+        byHash.put(grant.hash(), held);
+      }
+    }
     Set<String> named =
-        entries.keySet().stream()
+        secrets.all(ABOUT).keySet().stream()
             .filter(each -> each.endsWith(NAMED))
             .map(each -> each.substring(0, each.length() - NAMED.length()))
             .collect(Collectors.toSet());
@@ -156,15 +180,17 @@ public final class Passes {
     }
   }
 
-  private Held held(Grant grant, long version, @Nullable Held before) {
-    if (before != null && before.version == version && before.grant.equals(grant)) {
+  private Held held(Grant grant, long version, @Nullable Held source, @Nullable Held before) {
+    List<Premise> premises = new ArrayList<>(source == null ? List.of() : source.premises);
+    premises.add(new Premise(ABOUT + grant.name(), version));
+    if (before != null && before.premises.equals(premises) && before.grant.equals(grant)) {
       return before;
     }
-    List<Premise> premises =
-        guarded ? List.of(new Premise(ABOUT + grant.name(), version)) : List.of();
+    String holder = source == null ? grant.name() : source.grant.name();
     return new Held(
         grant,
-        version,
-        new Pass(grant.name(), grant.role(), grant.rights(), premises, grant.ends()));
+        premises,
+        new Pass(
+            holder, grant.role(), grant.rights(), guarded ? premises : List.of(), grant.ends()));
   }
 }

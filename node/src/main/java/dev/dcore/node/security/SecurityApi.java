@@ -42,6 +42,17 @@ public final class SecurityApi {
           .needs(ADMINISTER)
           .refuses(404, "This name has no token.");
 
+  public static final Endpoint<DashboardAccess, Granted> DASHBOARD_ACCESS =
+      Endpoint.post(
+              "/v1/access/dashboard",
+              "Creates a token that ends after 12 hours, or earlier with the caller's own.")
+          .takes(DashboardAccess.class)
+          .returns(Granted.class)
+          .needs(Role.READ);
+
+  public record DashboardAccess(
+      @Param("At most the caller's role, which is the default.") @Nullable Role role) {}
+
   public record Holders(List<Holder> access) {}
 
   public record Holder(
@@ -51,7 +62,12 @@ public final class SecurityApi {
       @Field(value = "The prefixes that it may read.", optional = true, since = "0.4")
           List<String> read,
       @Field(value = "The prefixes that it may read and write.", optional = true, since = "0.4")
-          List<String> write) {}
+          List<String> write,
+      @Field(
+              value = "For a dashboard's token, the holder with whose token it ends.",
+              optional = true,
+              since = "0.5")
+          @Nullable String maker) {}
 
   public record GrantAccess(
       @Param("The person or program that holds the token.") String name,
@@ -67,11 +83,19 @@ public final class SecurityApi {
 
   public record Granted(
       @Field(flat = true) Holder holder,
-      @Field("The token. It is returned only once.") String token) {}
+      @Field("The token. It is returned only once.") String token,
+      @Field(value = "About prefixes that are probably mistyped.", optional = true, since = "0.5")
+          List<String> warnings) {}
 
   public record RevokeAccess(String name) {}
 
-  public record RevokedAccess(@Field("The holder's name.") String revoked) {}
+  public record RevokedAccess(
+      @Field("The holder's name.") String revoked,
+      @Field(
+              value = "The access that the name still has, in sentences.",
+              optional = true,
+              since = "0.5")
+          List<String> remains) {}
 
   public static final Endpoint<None, CertificateList> CERTIFICATES =
       Endpoint.get("/v1/certificates", "Lists the certificates of current and former members.")

@@ -2,12 +2,15 @@ package dev.dcore.node.security;
 
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.io.identity.Authority;
+import dev.dcore.io.identity.JoinToken;
 import dev.dcore.kernel.access.Scope;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Security;
+import dev.dcore.node.admin.Role;
 import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.endpoints.Server;
 import dev.dcore.node.security.SecurityApi.Admit;
@@ -35,9 +38,15 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Serves [SecurityApi].
 final class SecurityRoutes {
+  /// Covers a long working day.
+  private static final Duration DASHBOARD_TTL = Duration.ofHours(12);
+
+  private static final int DASHBOARD_NAME_BYTES = 4;
+
   private final NodeContext context;
   private final SecurityFeature feature;
   private final Grants grants;
@@ -49,9 +58,8 @@ final class SecurityRoutes {
   }
 
   void serve(Server server) {
-    server.serve(
-        SecurityApi.LIST_ACCESS,
-        _ -> new Holders(grants.list().stream().map(SecurityRoutes::holder).toList()));
+    server.serve(SecurityApi.LIST_ACCESS, _ -> holders(grants.list()));
+    server.serve(SecurityApi.DASHBOARD_ACCESS, this::dashboardAccess);
     server.serve(SecurityApi.GRANT_ACCESS, this::grantAccess);
     server.serve(SecurityApi.REVOKE_ACCESS, this::revokeAccess);
     serve(server, SecurityApi.CERTIFICATES, _ -> certificates());
@@ -75,11 +83,13 @@ final class SecurityRoutes {
   }
 
   /// Serves an operation that needs credentials.
-  private static <Q, A> void serve(
-      Server server, Endpoint<Q, A> endpoint, Server.Handler<Q, A> handler) {
+  private <Q, A> void serve(Server server, Endpoint<Q, A> endpoint, Server.Handler<Q, A> handler) {
     server.serve(
         endpoint,
         asked -> {
+          if (endpoint.need().role() == Role.ADMINISTER) {
+            grants.confirmCaller();
+          }
           try {
             return handler.answer(asked);
           } catch (NodeFailed e) {
@@ -94,9 +104,19 @@ final class SecurityRoutes {
     return feature.handle();
   }
 
-  private static Holder holder(Grant grant) {
+  private static Holders holders(List<Grant> all) {
+    return new Holders(all.stream().map(each -> holder(each, all)).toList());
+  }
+
+  private static Holder holder(Grant grant, List<Grant> all) {
+    String maker =
+        all.stream()
+            .filter(each -> each.hash().equals(grant.source()))
+            .map(Grant::name)
+            .findFirst()
+            .orElse(null);
     return new Holder(
-        grant.name(), grant.role(), grant.ends(), texts(grant.read()), texts(grant.write()));
+        grant.name(), grant.role(), grant.ends(), texts(grant.read()), texts(grant.write()), maker);
   }
 
   private static List<String> texts(List<Scope> scopes) {
@@ -119,10 +139,20 @@ final class SecurityRoutes {
             scopes(asked.read()),
             scopes(asked.write()),
             Passes.hash(token),
-            ends);
-    audit(holder(grant));
-    grants.add(grant);
-    return new Granted(holder(grant), token);
+            ends,
+            null);
+    audit(holder(grant, List.of()));
+    if (grant.isForDashboard() && DASHBOARD_TTL.equals(expires)) {
+      grant = grants.derive(grant);
+    } else {
+      grants.add(grant);
+    }
+    List<String> warnings =
+        Stream.concat(asked.read().stream(), asked.write().stream())
+            .distinct()
+            .flatMap(each -> Scope.warning(each).stream())
+            .toList();
+    return new Granted(holder(grant, grants.list()), token, warnings);
   }
 
   private static void audit(Holder given) {
@@ -133,9 +163,16 @@ final class SecurityRoutes {
     given.write().forEach(prefix -> entry.detail("write", prefix));
   }
 
+  private Granted dashboardAccess(SecurityApi.DashboardAccess asked) throws RequestRefused {
+    Role role = asked.role() == null ? Objects.requireNonNull(Pass.current().role()) : asked.role();
+    Server.require(Pass.current().refusal(role));
+    String name = Grant.DASHBOARD + JoinToken.random(DASHBOARD_NAME_BYTES);
+    AuditEntry.CURRENT.get().name(name);
+    return grantAccess(new GrantAccess(name, role, List.of(), List.of(), DASHBOARD_TTL));
+  }
+
   private RevokedAccess revokeAccess(RevokeAccess asked) throws RequestRefused {
-    grants.remove(asked.name());
-    return new RevokedAccess(asked.name());
+    return new RevokedAccess(asked.name(), grants.remove(asked.name()));
   }
 
   private CertificateList certificates() throws NodeFailed {

@@ -91,7 +91,7 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
             var _ = wanted.thenCompose(page -> topics.discard(progress, page));
           }
         });
-    Page page = Server.awaitUnlessWithdrawn(wanted);
+    Page page = Server.awaitUnlessWithdrawn(wanted, topics.scheduler());
     try {
       return new ReadPage(
           store.origin(),
@@ -133,7 +133,7 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
     Cursor cursor = new Cursor(name(scan.topic()), scan.from(), scan.number(), 0);
     CompletableFuture<Page> wanted = topics.scan(cursor, scan.waitTime(), page -> page);
     request.onAbandoned(scan.waitTime().isPositive(), () -> wanted.complete(NO_PAGE));
-    Page page = Server.awaitUnlessWithdrawn(wanted);
+    Page page = Server.awaitUnlessWithdrawn(wanted, topics.scheduler());
     return new ScanPage(
         store.origin(), scan.topic(), messages(page, request), page.born(), page.afterRestore());
   }

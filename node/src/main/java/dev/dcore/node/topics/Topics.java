@@ -61,6 +61,10 @@ public final class Topics {
     this.scheduler = scheduler;
   }
 
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
   /// One request for a page.
   @FunctionalInterface
   private interface Read {

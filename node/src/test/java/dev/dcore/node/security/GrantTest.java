@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class GrantTest {
   @Test
   void aRoleAloneIsStoredAsReleasesStoredIt() {
-    Grant grant = new Grant("alice", Role.READ, List.of(), List.of(), "ab", null);
+    Grant grant = new Grant("alice", Role.READ, List.of(), List.of(), "ab", null, null);
     assertEquals("read ab never", new String(grant.value(), UTF_8));
     assertEquals(grant, Grant.parse("alice", grant.value()));
   }
@@ -22,7 +22,7 @@ class GrantTest {
   @Test
   void releasedAgentsIgnoreRightsByName() {
     List<Scope> scopes = List.of(Scope.parse("queues:a b+ü="));
-    Grant grant = new Grant("billing", Role.READ, List.of(), scopes, "ab", null);
+    Grant grant = new Grant("billing", Role.READ, List.of(), scopes, "ab", null, null);
     assertNotEquals(3, new String(grant.value(), UTF_8).split(" ", -1).length);
     assertEquals(grant, Grant.parse("billing", grant.value()));
   }

@@ -1,0 +1,92 @@
+package dev.dcore.node.security;
+
+import dev.dcore.kernel.access.AccessMachine;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Pass;
+import dev.dcore.node.store.StoreFeature;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Finds the access that a name keeps after its grant was revoked, so that the answer to a
+/// revocation never claims too much.
+record Leftovers(NodeContext context, StoreFeature store) {
+  /// Reachable members answer within milliseconds. With the store's timeout, it still ends before
+  /// the caller's.
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /// Returns one sentence for each kind of access that remains.
+  ///
+  /// @param administered whether the name had the role `administer`
+  List<String> of(String name, boolean administered) {
+    CompletableFuture<List<String>> agents = unconfirmed();
+    List<String> left = new ArrayList<>(etcdUser(name).join());
+    if (context.members().stream().anyMatch(each -> each.name().equals(name))) {
+      left.add("the member " + name + " keeps all rights: see dcore certs revoke");
+    }
+    if (administered) {
+      left.add(
+          "any access that %s gave to other names stays: see dcore audit --who %s"
+              .formatted(name, name));
+    }
+    left.addAll(agents.join());
+    return left;
+  }
+
+  private CompletableFuture<List<String>> etcdUser(String name) {
+    if (!store.sharesMachines()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    byte[] query = NamedMachines.request(AccessMachine.NAME, AccessMachine.readAccounts());
+    String stays = " keeps its password and roles: see etcdctl user delete";
+    return Pass.none(
+            () ->
+                store
+                    .homeReplica()
+                    .ask(
+                        query,
+                        ReadLevel.LINEARIZABLE,
+                        TIMEOUT,
+                        AccessMachine.Stored::decode,
+                        failure -> failure))
+        .handle(
+            (stored, failure) ->
+                failure != null
+                    ? List.of("any etcd user named " + name + stays)
+                    : stored
+                        .accounts()
+                        .user(name)
+                        .map(_ -> "the etcd user " + name + stays)
+                        .stream()
+                        .toList());
+  }
+
+  /// A dead member may only be cut off, and still serve clients.
+  private CompletableFuture<List<String>> unconfirmed() {
+    return context
+        .ask(new SecretSharing.Compare(), TIMEOUT)
+        .handle(
+            (holders, failure) -> {
+              List<String> silent = new ArrayList<>();
+              context.members().stream()
+                  .filter(each -> each.state() == MemberState.DEAD)
+                  .forEach(each -> silent.add(each.name()));
+              if (failure == null) {
+                holders.stream()
+                    .filter(each -> each.secrets() == null)
+                    .forEach(each -> silent.add(each.member().name()));
+              }
+              if (failure == null && silent.isEmpty()) {
+                return List.of();
+              }
+              return List.of(
+                  (failure == null ? String.join(", ", silent) : "some agents")
+                      + " did not confirm the revocation: until an agent hears of it, it accepts the token for all but linearizable calls to the Raft store");
+            });
+  }
+}
