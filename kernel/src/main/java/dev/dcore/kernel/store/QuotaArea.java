@@ -3,12 +3,14 @@ package dev.dcore.kernel.store;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.kernel.store.mvcc.FrameworkKeys;
 import dev.dcore.kernel.store.mvcc.KeySpace;
 import dev.dcore.kernel.store.mvcc.KvLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.function.ToLongFunction;
 
@@ -22,6 +24,9 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
   /// not grow the usage, so a full quota does not keep a failing instance listed as healthy.
   private static final int SERVICE_BYTES_MIN = 4 << 10;
 
+  /// The same for the last run of a scheduled method, so that a full quota stops no schedule.
+  private static final int RUN_BYTES_MIN = 1 << 10;
+
   /// What a resource or its type counts. It is constant, so that a full quota prevents no failover.
   private static final int RESOURCE_BYTES = 4 << 10;
 
@@ -33,14 +38,12 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
     String escaped = NamedRules.escaped(prefix);
     areas.add(new QuotaArea(data("dcore/config/" + escaped), QuotaArea::keyBytes));
     if (version >= QuotaLedger.TEAMS_VERSION) {
-      areas.add(gossipedSettings(prefix));
+      areas.addAll(addedForTeams(prefix));
     }
     for (String directory : NamedRules.PRIMITIVES) {
       areas.add(new QuotaArea(data("dcore/" + directory + "/" + escaped), QuotaArea::keyBytes));
     }
-    areas.add(
-        new QuotaArea(
-            data("dcore/service/" + prefix), each -> Math.max(SERVICE_BYTES_MIN, keyBytes(each))));
+    areas.add(reserved("service/" + prefix, SERVICE_BYTES_MIN));
     for (String directory : List.of("dcore/resource/at/", "dcore/resource/type/")) {
       areas.add(new QuotaArea(data(directory + prefix), _ -> RESOURCE_BYTES));
     }
@@ -64,9 +67,29 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
     return areas;
   }
 
-  /// Only gossip keeps settings there, but a right on settings allows those keys in every store.
-  static QuotaArea gossipedSettings(String prefix) {
-    return new QuotaArea(data("dcore/setting/" + NamedRules.escaped(prefix)), QuotaArea::keyBytes);
+  /// Returns the areas that count from [QuotaLedger#TEAMS_VERSION] on. Only gossip keeps settings
+  /// below `dcore/setting/`, but a right on settings allows those keys in every store.
+  static List<QuotaArea> addedForTeams(String prefix) {
+    String escaped = NamedRules.escaped(prefix);
+    List<String> starts = new ArrayList<>(List.of("setting/" + escaped));
+    starts.addAll(FrameworkKeys.ofSchedules(prefix, escaped));
+    starts.addAll(FrameworkKeys.ofVertx(prefix));
+    // The locks of a prefix such as `v` already include those of Vert.x.
+    NamedRules.PRIMITIVES.forEach(
+        kind -> starts.removeIf(it -> it.startsWith(kind + "/" + escaped)));
+    List<QuotaArea> areas = new ArrayList<>();
+    for (String start : starts) {
+      areas.add(reserved(start, start.startsWith("scheduled-run/") ? RUN_BYTES_MIN : 0));
+    }
+    String service = prefix.toLowerCase(Locale.ROOT);
+    if (!service.equals(prefix)) {
+      areas.add(reserved("service/" + service, SERVICE_BYTES_MIN));
+    }
+    return areas;
+  }
+
+  private static QuotaArea reserved(String start, int bytesMin) {
+    return new QuotaArea(data("dcore/" + start), each -> Math.max(bytesMin, keyBytes(each)));
   }
 
   boolean contains(byte[] key) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Only an index of the prefixes is in memory, and it is rebuilt from the [QuotaMachine]'s records.
 /// Without quotas, a command reads and writes nothing more.
 final class QuotaLedger {
-  /// The version of the store's commands from which [QuotaArea#gossipedSettings] count, leases of
+  /// The version of the store's commands from which [QuotaArea#addedForTeams] count, leases of
   /// etcd's API have owners, and no [LeaseAllowance] refuses to release a lock.
   static final int TEAMS_VERSION = 6;
 
@@ -34,8 +34,8 @@ final class QuotaLedger {
 
   private final @Nullable QuotaMachine machine;
 
-  /// The areas of all quotas, by their start. No two have the same.
-  private final TreeMap<byte[], Indexed> index = new TreeMap<>(Arrays::compareUnsigned);
+  /// The areas of all quotas, by their start. Quotas such as `A/` and `a/` share some.
+  private final TreeMap<byte[], List<Indexed>> index = new TreeMap<>(Arrays::compareUnsigned);
 
   /// Up to date only while there are quotas.
   private final LeaseAllowance leases = new LeaseAllowance();
@@ -69,20 +69,21 @@ final class QuotaLedger {
     }
   }
 
-  /// Adds what [#TEAMS_VERSION] begins to count to the existing quotas. That area is normally
-  /// empty, so one step counts it.
+  /// Adds what [#TEAMS_VERSION] begins to count to the existing quotas. No team could make ordinary
+  /// use of those areas before, so they are small enough for one step.
   void upgrade(StateWriter state) {
     for (Quota quota : QuotaMachine.all(state.before().of(QUOTAS))) {
-      QuotaArea area = QuotaArea.gossipedSettings(quota.prefix());
       long[] found = {0};
-      state.walk(
-          KeyRange.ofPrefix(area.start()),
-          Order.ASCENDING,
-          Integer.MAX_VALUE,
-          each -> {
-            found[0] += quota.hasCounted(each.key()) ? bytes(area, each) : 0;
-            return true;
-          });
+      for (QuotaArea area : QuotaArea.addedForTeams(quota.prefix())) {
+        state.walk(
+            KeyRange.ofPrefix(area.start()),
+            Order.ASCENDING,
+            Integer.MAX_VALUE,
+            each -> {
+              found[0] += quota.hasCounted(each.key()) ? bytes(area, each) : 0;
+              return true;
+            });
+      }
       add(quota, found[0], state);
       index(quota.prefix(), true, TEAMS_VERSION);
     }
@@ -101,9 +102,11 @@ final class QuotaLedger {
   private void index(String prefix, boolean exists, int version) {
     for (QuotaArea area :
         Invariant.present(machine, "quotas have a machine").areas(prefix, version)) {
+      List<Indexed> sharing = index.computeIfAbsent(area.start(), _ -> new ArrayList<>());
+      sharing.removeIf(each -> each.prefix.equals(prefix));
       if (exists) {
-        index.put(area.start(), new Indexed(prefix, area));
-      } else {
+        sharing.add(new Indexed(prefix, area));
+      } else if (sharing.isEmpty()) {
         index.remove(area.start());
       }
     }
@@ -178,9 +181,9 @@ final class QuotaLedger {
     List<Indexed> areas = new ArrayList<>();
     for (var floor = index.floorEntry(key); floor != null; ) {
       byte[] start = floor.getKey();
-      boolean contains = floor.getValue().area.contains(key);
+      boolean contains = floor.getValue().getFirst().area.contains(key);
       if (contains) {
-        areas.add(floor.getValue());
+        areas.addAll(floor.getValue());
       }
       int length = contains ? start.length - 1 : Arrays.mismatch(start, key);
       floor = index.floorEntry(Arrays.copyOf(key, length));

@@ -10,7 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.access.Action;
+import dev.dcore.kernel.access.Kind;
 import dev.dcore.kernel.access.Rights;
+import dev.dcore.kernel.access.Scope;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -18,11 +21,14 @@ import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.keys.KeyEdits;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.store.QuotaMachine.SetLimit;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.kernel.topic.TopicCommand;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -165,6 +171,31 @@ class QuotaTest {
     refused(put("dcore/setting/a%2F2", 1));
     passes(keys(KvOp.Delete.of(utf8("dcore/setting/a%2F1"))));
     assertEquals(0, store.quotas().getFirst().usedBytes());
+  }
+
+  @Test
+  void everyKeyThatARightAllowsCountsOnceForItsQuota() {
+    upgrade();
+    List<String> prefixes = List.of("A/", "a/", "s", "scheduled/a/", "v");
+    prefixes.forEach(prefix -> passes(quota(new SetLimit(prefix, 1 << 20))));
+    for (String prefix : prefixes) {
+      Scope scope = new Scope(null, prefix);
+      Rights rights =
+          new Rights.Builder().names(Action.READ, scope).names(Action.WRITE, scope).build();
+      List<byte[]> starts = new ArrayList<>(List.of(utf8("dcore/lock/vertx:v")));
+      rights.readable(Kind.KEYS, KeyRange.ALL).forEach(range -> starts.add(range.from()));
+      starts.removeIf(key -> !rights.allows(Action.WRITE, key));
+      assertTrue(starts.size() > 10, prefix);
+      for (byte[] key : starts) {
+        passes(keys(new KvOp.Put(key, new byte[5_000])));
+        assertEquals(
+            5_128 + key.length,
+            store.quotas().getFirst().usedBytes(),
+            new String(key, StandardCharsets.UTF_8));
+        passes(keys(KvOp.Delete.of(key)));
+      }
+      passes(quota(new QuotaMachine.Remove(prefix)));
+    }
   }
 
   @Test
