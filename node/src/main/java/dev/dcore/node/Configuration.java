@@ -109,7 +109,8 @@ public class Configuration implements AutoCloseable {
     return opened().set(key, value, by);
   }
 
-  /// Deletes the value of a key, so that programs fall back to their defaults.
+  /// Deletes the value of a key, so that programs fall back to their defaults. If the store or a
+  /// quota is full, this also removes the key's history.
   ///
   /// @param by as for [#set(String, byte\[\], String)]
   /// @return the change, or empty if the key had no value

@@ -186,6 +186,8 @@ final class ClusterScenario {
     n1.ask("GET /v1/config/list");
     dcore.run("config delete limit");
     n1.ask("DELETE /v1/config?key=large&by=ann");
+    dcore.run("config purge limit");
+    n1.ask("DELETE /v1/config/history?key=large");
   }
 
   private void messages(Feed subscriber) throws Exception {

@@ -41,11 +41,12 @@ import picocli.CommandLine.Parameters;
       ConfigCommand.ListKeys.class,
       ConfigCommand.History.class,
       ConfigCommand.Rollback.class,
-      ConfigCommand.Delete.class
+      ConfigCommand.Delete.class,
+      ConfigCommand.Purge.class
     })
 public final class ConfigCommand extends CommandGroup {
   ConfigCommand() {
-    super("choose a command: set, get, list, history, rollback or delete");
+    super("choose a command: set, get, list, history, rollback, delete or purge");
   }
 
   /// A command that any agent answers.
@@ -235,7 +236,8 @@ public final class ConfigCommand extends CommandGroup {
       name = "delete",
       description = {
         "Unsets a key, so that programs use their defaults.",
-        "Exits 1 if the key is not set. Undo it with `dcore config rollback`."
+        "Exits 1 if the key is not set. Undo it with `dcore config rollback`.",
+        "If the store or a quota is full, it also removes the key's history, and cannot be undone."
       })
   static final class Delete extends OfKey {
     @Override
@@ -243,6 +245,27 @@ public final class ConfigCommand extends CommandGroup {
       return output.line(
           ask(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user())),
           _ -> "deleted " + ShownText.of(key));
+    }
+  }
+
+  /// `dcore config purge`.
+  @Command(
+      name = "purge",
+      description = {
+        "Removes a key's history for good, to free its space.",
+        "The current value stays."
+      })
+  static final class Purge extends OfKey {
+    @Override
+    public Integer call() throws CommandFailed, InterruptedException {
+      return output.line(
+          ask(ConfigurationApi.PURGE, new ConfigurationApi.Key(key)),
+          done ->
+              "removed %s %s of %s"
+                  .formatted(
+                      done.removed(),
+                      done.removed() == 1 ? "change" : "changes",
+                      ShownText.of(key)));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.configuration;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -10,6 +11,9 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +23,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One key of the configuration, as a program knows it, and what the program does about it.
+///
+/// A change takes several writes, and a full store or quota may refuse any that grows the key. One
+/// write that shrinks the key then ends the change: a deletion takes effect and drops the history,
+/// and any other change is withdrawn without a trace.
 final class ConfigurationKey {
   /// Changes whose values are kept: enough to find a mistake of last week, and few to read for a
   /// program that starts.
@@ -35,6 +43,17 @@ final class ConfigurationKey {
 
   private static final String PROPOSE = "/propose";
   private static final String JUDGE = "/judge";
+  private static final String JOIN = "/join";
+  private static final String DECIDE = "/decide";
+  private static final String SHRINK = "/shrink";
+
+  /// The id in a program's first verdict. No change has it. Unlike 0, it takes as many bytes as a
+  /// real id, so accepting a change needs no room.
+  private static final long NO_CHANGE = Long.MIN_VALUE;
+
+  /// How much longer the author of a deletion may be than that of the value. It is stored twice,
+  /// and must fit in what the key of an empty value frees.
+  private static final int AUTHOR_GROWTH_BYTES_MAX = 48;
 
   /// The era of a proposal that is not fenced.
   static final long ANY_ERA = -1;
@@ -69,6 +88,18 @@ final class ConfigurationKey {
   private long attempted;
 
   private int attempts;
+
+  /// The revision of the state that the last attempt required.
+  private long attemptedRevision;
+
+  /// The id of this program's deletion for whose proposal the store had no room.
+  private long unproposable;
+
+  /// The id of the change whose decision was written last.
+  private long deciding;
+
+  /// Why the store had no room for that decision; null if it had.
+  private @Nullable String noRoom;
 
   /// The id of the proposed change that it was asked to judge.
   private long judging;
@@ -177,6 +208,10 @@ final class ConfigurationKey {
     new LinkedHashMap<>(proposals).forEach((each, era) -> propose(each, era, writes));
     if (state.proposed().number() != 0 && !observes) {
       decide(nowNanos, writes);
+    } else {
+      // A change that another program has withdrawn may be proposed again.
+      seen = 0;
+      noRoom = null;
     }
   }
 
@@ -189,9 +224,9 @@ final class ConfigurationKey {
       joined = true;
     } else if (verdicts.containsKey(lease)) {
       Write write = new Write();
-      write.to(writes, name + "/join", state.judgedBy(write.living));
+      write.to(writes, name + JOIN, state.judgedBy(write.living));
     } else if (lease != 0) {
-      write(writes, 0, new Verdict(member, 0, ""));
+      write(writes, 0, new Verdict(member, NO_CHANGE, ""));
     }
   }
 
@@ -253,18 +288,31 @@ final class ConfigurationKey {
           wanted,
           ErrorCode.INDETERMINATE,
           "there were too many other changes, or the store was restored");
-    } else if (state.inEra(era).decided() == wanted.after()
-        && state.proposed().number() == 0
-        && writes.free(name + PROPOSE)) {
-      attempts = attempted == wanted.id() ? attempts + 1 : 1;
-      attempted = wanted.id();
-      Write write = new Write();
-      if (!wanted.deletes()) {
-        write.steps.add(new KvOp.Put(ConfigurationKeys.value(name, number), wanted.value()));
+    } else if (state.inEra(era).decided() == wanted.after() && state.proposed().number() == 0) {
+      if (noRoom != null && deciding == wanted.id()) {
+        fail(wanted, ErrorCode.STORE_FULL, noRoom);
+      } else if (writes.free(name + PROPOSE)) {
+        attempt(wanted, era, writes);
       }
-      write.to(
-          writes, name + PROPOSE, state.inEra(era).propose(wanted.change(), write.living), era);
     }
+  }
+
+  private void attempt(Proposal wanted, long era, Duty.Writes writes) {
+    // An attempt that required an earlier revision can no longer succeed.
+    boolean outdated = attemptedRevision != 0 && revision > attemptedRevision;
+    attempts = attempted == wanted.id() && !outdated ? attempts + 1 : 1;
+    attempted = wanted.id();
+    attemptedRevision = revision;
+    Write write = new Write();
+    Change change = wanted.change();
+    if (!wanted.deletes()) {
+      write.steps.add(new KvOp.Put(ConfigurationKeys.value(name, change.number()), wanted.value()));
+    }
+    KeyState next =
+        unproposable == wanted.id()
+            ? deleteWithHistory(change, write.steps)
+            : state.inEra(era).propose(change, write.living);
+    write.to(writes, name + PROPOSE, next, era);
   }
 
   /// Of what is not known the state will tell. The same is true of an attempt before this one.
@@ -272,14 +320,44 @@ final class ConfigurationKey {
     if (code == ErrorCode.PERMISSION_DENIED && subject.equals(name + JUDGE)) {
       observe();
     }
+    if (code == ErrorCode.STORE_FULL) {
+      onNoRoom(subject, reason);
+    }
     if (!code.indeterminate() && subject.equals(name + PROPOSE)) {
       for (Proposal each : List.copyOf(proposals.keySet())) {
         if (each.id() == attempted) {
-          forget(each);
-          listener.failed(each, attempts > 1 ? ErrorCode.INDETERMINATE : code, reason);
+          onRefused(each, code, reason);
         }
       }
     }
+  }
+
+  private void onNoRoom(String subject, String reason) {
+    if (subject.equals(name + DECIDE)) {
+      noRoom = reason;
+    } else if (subject.equals(name + SHRINK)) {
+      noRoom = null; // The disk is full, so shrinking does not help.
+    } else if (!joined && (subject.equals(name + JUDGE) || subject.equals(name + JOIN))) {
+      // The program uses the stored value, and judges changes once there is room.
+      joined = true;
+      listener.observes(name);
+    }
+  }
+
+  private void onRefused(Proposal wanted, ErrorCode code, String reason) {
+    if (code == ErrorCode.STORE_FULL
+        && isDeletion(wanted.change())
+        && unproposable != wanted.id()) {
+      unproposable = wanted.id();
+      attempts--;
+    } else {
+      fail(wanted, code, reason);
+    }
+  }
+
+  private void fail(Proposal each, ErrorCode code, String reason) {
+    forget(each);
+    listener.failed(each, attempts > 1 ? ErrorCode.INDETERMINATE : code, reason);
   }
 
   private void decide(long nowNanos, Duty.Writes writes) {
@@ -293,6 +371,14 @@ final class ConfigurationKey {
       writes.wakeAt(seenNanos + PATIENCE_NANOS);
       return;
     }
+    if (noRoom != null && deciding == proposed.id()) {
+      shrink(proposed, writes);
+      return;
+    }
+    if (writes.free(name + DECIDE)) {
+      deciding = proposed.id();
+      noRoom = null;
+    }
     Write write = new Write();
     Change decided = verdict(proposed, write.living, nowNanos >= seenNanos + ANSWER_NANOS);
     if (decided != null) {
@@ -301,9 +387,9 @@ final class ConfigurationKey {
               ConfigurationKeys.past(name, decided.number()), Change.CODEC.encode(decided)));
       KeyState next = state.decide(decided, write.living);
       forgetOld(next, write.steps);
-      write.to(writes, name + "/decide", next);
+      write.to(writes, name + DECIDE, next);
     } else if (write.isFull()) {
-      write.to(writes, name + "/decide", state.judgedBy(write.living));
+      write.to(writes, name + DECIDE, state.judgedBy(write.living));
     } else {
       writes.wakeAt(seenNanos + ANSWER_NANOS);
     }
@@ -337,11 +423,61 @@ final class ConfigurationKey {
         .skip(KEPT - 1)
         .filter(number -> number != next.current().number())
         .limit(KEPT)
-        .forEach(
-            number -> {
-              steps.add(KvOp.Delete.of(ConfigurationKeys.past(name, number)));
-              steps.add(KvOp.Delete.of(ConfigurationKeys.value(name, number)));
-            });
+        .forEach(number -> erase(number, steps));
+  }
+
+  private void erase(long number, List<KvOp> steps) {
+    steps.add(KvOp.Delete.of(ConfigurationKeys.past(name, number)));
+    steps.add(KvOp.Delete.of(ConfigurationKeys.value(name, number)));
+  }
+
+  // ---------------------------------------------------------------------------------- without room
+
+  /// A rollback to a deletion is none: its user relies on the history.
+  private static boolean isDeletion(Change change) {
+    return change.deletes() && change.restores() == 0;
+  }
+
+  /// Ends a proposed change whose decision does not fit.
+  private void shrink(Change proposed, Duty.Writes writes) {
+    Write write = new Write();
+    if (isDeletion(proposed)) {
+      write.to(writes, name + SHRINK, deleteWithHistory(proposed, write.steps));
+      return;
+    }
+    erase(proposed.number(), write.steps);
+    if (past.isEmpty() && state.current().number() == 0 && state.judges().isEmpty()) {
+      write.steps.add(KvOp.Delete.of(ConfigurationKeys.state(name)));
+      writes.write(name + SHRINK, new KvMutation.Txn(write.compares, write.steps, List.of()));
+    } else {
+      write.to(writes, name + SHRINK, state.propose(Change.NONE, state.judges()));
+    }
+  }
+
+  /// Replaces the history by a deletion, which needs no verdict because no program refuses one.
+  private KeyState deleteWithHistory(Change wanted, List<KvOp> steps) {
+    String by = wanted.by();
+    ByteBuffer room =
+        ByteBuffer.allocate(Bytes.utf8(state.current().by()).length + AUTHOR_GROWTH_BYTES_MAX);
+    CharBuffer fitted = CharBuffer.wrap(by);
+    var _ = StandardCharsets.UTF_8.newEncoder().encode(fitted, room, true);
+    Change deletion =
+        new Change(
+            wanted.number(),
+            wanted.id(),
+            by.substring(0, fitted.position()),
+            wanted.atMillis(),
+            true,
+            0,
+            "",
+            "");
+    past.headMap(deletion.number()).keySet().stream()
+        .limit(2 * KEPT)
+        .forEach(number -> erase(number, steps));
+    steps.add(
+        new KvOp.Put(
+            ConfigurationKeys.past(name, deletion.number()), Change.CODEC.encode(deletion)));
+    return state.decide(deletion, state.judges());
   }
 
   /// A write of the key's state, if that is as it is known. It also enters new judges, and takes

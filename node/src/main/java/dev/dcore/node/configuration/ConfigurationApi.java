@@ -16,7 +16,8 @@ public final class ConfigurationApi {
   /// As for any value in the store.
   public static final int VALUE_BYTES_MAX = 512 << 10;
 
-  static final String BY = "The author to record in the history. It is not verified.";
+  static final String BY =
+      "The author to record in the history, after the token's holder. It is not verified.";
   private static final String NO_VALUE = "The key is not set.";
   private static final String REFUSED =
       "A member rejected the change, or a concurrent change came first.";
@@ -62,6 +63,13 @@ public final class ConfigurationApi {
           .refuses(409, REFUSED)
           .needs(Need.write(Kind.SETTINGS, Rollback::key).confirmed());
 
+  public static final Endpoint<Key, Purged> PURGE =
+      Endpoint.delete("/v1/config/history", "Removes the earlier values of a key for good.")
+          .takes(Key.class)
+          .returns(Purged.class)
+          .refuses(409, "A concurrent change came first.")
+          .needs(Need.write(Kind.SETTINGS, Key::key).confirmed());
+
   private ConfigurationApi() {}
 
   public record Key(String key) {}
@@ -106,6 +114,9 @@ public final class ConfigurationApi {
                       + "values up to 1 MiB in total; a history includes them for the newest "
                       + "changes.")
           boolean cut) {}
+
+  public record Purged(
+      String name, String key, @Field("How many changes were removed.") int removed) {}
 
   public record Keys(String name, List<Listed> keys) {}
 

@@ -18,7 +18,7 @@ public final class ConfigurationFeature implements Feature, Served {
 
   // Guarded by this.
   private @Nullable LinearizableStore session;
-  private @Nullable Configuration configuration;
+  private @Nullable VersionedConfiguration configuration;
 
   /// @param gossips whether settings replicate by gossip
   public ConfigurationFeature(Sessions sessions, Scheduler scheduler, BooleanSupplier gossips) {
@@ -30,7 +30,11 @@ public final class ConfigurationFeature implements Feature, Served {
   /// The same object each time, until its user closes it.
   ///
   /// @throws IllegalStateException after the stop
-  public synchronized Configuration configuration() {
+  public Configuration configuration() {
+    return versioned();
+  }
+
+  synchronized VersionedConfiguration versioned() {
     LinearizableStore current = sessions.get(Sessions.Purpose.CONFIGURATION);
     if (configuration == null || !current.equals(session)) {
       session = current;

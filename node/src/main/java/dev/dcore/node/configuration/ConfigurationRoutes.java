@@ -6,6 +6,7 @@ import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.access.Kind;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.node.Configuration;
+import dev.dcore.node.audit.Actor;
 import dev.dcore.node.base.Names;
 import dev.dcore.node.configuration.ConfigurationApi.ChangeInfo;
 import dev.dcore.node.configuration.ConfigurationApi.Changed;
@@ -49,15 +50,24 @@ final class ConfigurationRoutes {
     server.serve(ConfigurationApi.LIST, (_, request) -> list(request));
     server.serve(ConfigurationApi.HISTORY, this::history);
     server.serve(ConfigurationApi.ROLLBACK, this::rollback);
+    server.serve(
+        ConfigurationApi.PURGE,
+        asked -> new ConfigurationApi.Purged(member, asked.key(), writable().purge(asked.key())));
   }
 
-  private Configuration writable() throws RequestRefused, InterruptedException {
-    return Server.beforeWriting(feature::configuration);
+  private VersionedConfiguration writable() throws RequestRefused, InterruptedException {
+    return Server.beforeWriting(feature::versioned);
   }
 
-  /// Who asked for a change, as far as the client says, and the member that was asked.
+  /// The holder of a granted token, the author that the client claims, and the member that was
+  /// asked.
   private String by(@Nullable String client) {
-    return client == null ? member : Names.require("by", client) + " at " + member;
+    String author = client == null ? null : Names.require("by", client);
+    String holder = Pass.current().name();
+    if (!holder.equals(Actor.OWNER)) {
+      author = author == null || author.equals(holder) ? holder : holder + " (" + author + ")";
+    }
+    return author == null ? member : author + " at " + member;
   }
 
   private Changed changed(String key, Change change) {

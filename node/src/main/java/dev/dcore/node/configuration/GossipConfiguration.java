@@ -161,15 +161,28 @@ public final class GossipConfiguration extends VersionedConfiguration {
 
   private void forgetOld(String key) throws InterruptedException {
     try {
-      List<Version> all = history(key);
-      if (all.size() > KEPT) {
-        byte[] oldestKept = keyOf(key, all.get(all.size() - KEPT).change());
-        KvMutation delete = new KvOp.Delete(new KeyRange(Bytes.utf8(prefix(key)), oldestKept));
-        var _ = StoreCalls.await(keys.execute(delete), KvAnswer.Deleted.class);
-      }
+      int _ = keepNewest(key, KEPT);
     } catch (KvStoreFailed _) {
       // The change is in effect, and the next one shortens the history.
     }
+  }
+
+  /// A deletion stays too, because it must win over earlier changes that have not arrived yet.
+  @Override
+  int purge(String key) throws KvStoreFailed, InterruptedException {
+    return keepNewest(key, 1);
+  }
+
+  /// @return the number of removed changes
+  private int keepNewest(String key, int kept) throws KvStoreFailed, InterruptedException {
+    List<Version> all = history(key);
+    int removed = Math.max(0, all.size() - kept);
+    if (removed > 0) {
+      byte[] oldestKept = keyOf(key, all.get(removed).change());
+      KvMutation delete = new KvOp.Delete(new KeyRange(Bytes.utf8(prefix(key)), oldestKept));
+      var _ = StoreCalls.await(keys.execute(delete), KvAnswer.Deleted.class);
+    }
+    return removed;
   }
 
   @Override

@@ -7,7 +7,12 @@ import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.ConfigurationKeys;
 import dev.dcore.kernel.configuration.KeyState;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
@@ -19,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The configuration in a linearizable store, read and changed through one session.
 public final class StoredConfiguration extends VersionedConfiguration {
@@ -135,6 +141,43 @@ public final class StoredConfiguration extends VersionedConfiguration {
       String by)
       throws KvStoreFailed, InterruptedException {
     return session.propose(key, state, deletes, restores, value, typed, by);
+  }
+
+  /// Nothing remains of a deleted key that no program uses, so its numbers begin again.
+  @Override
+  int purge(String key) throws KvStoreFailed, InterruptedException {
+    byte[] stateKey = ConfigurationKeys.state(check(key));
+    Optional<KvItem> stored = StoreCalls.get(keys, stateKey);
+    if (stored.isEmpty()) {
+      return 0;
+    }
+    KeyState state = decode(KeyState.CODEC, stored.get(), KeyState.NONE);
+    List<ConfigurationKeys> below =
+        StoreCalls.list(keys, ConfigurationKeys.below(key).from()).stream()
+            .flatMap(item -> Stream.ofNullable(ConfigurationKeys.parse(item.key())))
+            .toList();
+    boolean unused =
+        !state.current().hasValue()
+            && state.proposed().number() == 0
+            && below.stream().allMatch(each -> each.isPast() || each.isValue());
+    List<KvOp> steps = new ArrayList<>();
+    int changes = 0;
+    for (ConfigurationKeys each : below) {
+      if (each.isPast() && (unused || each.number() != state.current().number())) {
+        steps.add(KvOp.Delete.of(ConfigurationKeys.past(key, each.number())));
+        steps.add(KvOp.Delete.of(ConfigurationKeys.value(key, each.number())));
+        changes++;
+      }
+    }
+    if (unused) {
+      steps.add(KvOp.Delete.of(stateKey));
+    }
+    List<KvCompare> unchanged = List.of(KvCompare.revisionIs(stateKey, stored.get().revision()));
+    KvMutation purge = new KvMutation.Txn(unchanged, steps, List.of());
+    if (!StoreCalls.await(keys.execute(purge), KvAnswer.Decided.class).succeeded()) {
+      throw new KvStoreFailed(ErrorCode.CONFLICT, "\"" + key + "\" is being changed; try again");
+    }
+    return changes;
   }
 
   @Override

@@ -44,6 +44,11 @@ public abstract class VersionedConfiguration extends Configuration {
       String by)
       throws KvStoreFailed, InterruptedException;
 
+  /// Removes a key's history, except for the change that is in effect.
+  ///
+  /// @return the number of removed changes
+  abstract int purge(String key) throws KvStoreFailed, InterruptedException;
+
   String member() {
     return member;
   }
