@@ -28,7 +28,7 @@ public abstract class MemberAggregates extends Aggregates {
   /// @param name 1 to 200 characters
   /// @param value called once a second on its own virtual thread. While it throws, this member has
   ///   no share in the aggregate. While it blocks, its last value counts and grows older
-  /// @throws IllegalStateException if the cluster already has 32 other names, or the node is
+  /// @throws IllegalStateException if the cluster already has 128 other names, or the node is
   ///   stopped
   public abstract Subscription publish(String name, DoubleSupplier value);
 

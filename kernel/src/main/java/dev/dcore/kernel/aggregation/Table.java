@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 /// All that a set of members publishes, by name. Immutable.
 public record Table(NavigableMap<String, Series> series) {
   /// Every name travels in every reply. Beyond this many, the first in alphabetical order stay.
-  public static final int NAMES_MAX = 32;
+  public static final int NAMES_MAX = 128;
 
   public static final Table EMPTY = new Table(new TreeMap<>());
 

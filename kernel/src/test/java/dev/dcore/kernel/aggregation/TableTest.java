@@ -75,7 +75,7 @@ class TableTest {
   void theNamesThatSurviveTheLimitAreComplete() {
     Table even = Table.EMPTY;
     Table all = Table.EMPTY;
-    for (int i = 10; i < 60; i++) {
+    for (int i = 100; i < 120 + Table.NAMES_MAX; i++) {
       all = all.plus(table("n" + i, Map.of(), 1));
       even = i % 2 == 0 ? even.plus(table("n" + i, Map.of(), 1)) : even;
     }

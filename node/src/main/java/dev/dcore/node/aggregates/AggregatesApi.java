@@ -33,7 +33,7 @@ public final class AggregatesApi {
           .returns(Changed.class)
           .idempotent()
           .needs(Need.write(Kind.AGGREGATES, Publish::name))
-          .refuses(409, "The cluster already has 32 other names.");
+          .refuses(409, "The cluster already has 128 other names, or the team 32.");
 
   public static final Endpoint<Withdraw, Changed> WITHDRAW =
       Endpoint.delete("/v1/aggregate", "Withdraws this agent's share of an aggregate.")

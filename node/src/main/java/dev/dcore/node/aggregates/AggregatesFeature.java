@@ -75,7 +75,7 @@ public final class AggregatesFeature implements Feature, Served {
     Summary number = number(asked.value());
     boolean existed = aggregates.publishes(asked.name());
     try {
-      Subscription _ = aggregates.publish(asked.name(), () -> number, asked.ttl());
+      Subscription _ = aggregates.publish(asked.name(), () -> number, asked.ttl(), Pass.current());
     } catch (LocalAggregates.TooManyNames e) {
       throw new RequestRefused(CONFLICT, ErrorCode.LIMIT_EXCEEDED, String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,8 @@
 package dev.dcore.node.aggregates;
 
+import dev.dcore.kernel.access.Action;
+import dev.dcore.kernel.access.Kind;
+import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.aggregation.Aggregation;
 import dev.dcore.kernel.aggregation.Summary;
 import dev.dcore.kernel.aggregation.Table;
@@ -8,7 +11,9 @@ import dev.dcore.node.Aggregate;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.MemberAggregates;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.admin.Role;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Pass;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +36,12 @@ import org.slf4j.LoggerFactory;
 /// protocol, so a supplier that blocks delays only its own name. Thread-safe.
 public final class LocalAggregates extends MemberAggregates {
   private static final Logger LOG = LoggerFactory.getLogger(LocalAggregates.class);
+
+  /// The share of the cluster's names that one team can take.
+  private static final int TEAM_NAMES_MAX = Table.NAMES_MAX / 4;
+
+  /// Publishes for the member's own program.
+  private static final Pass PROGRAM = Pass.lasting("this member", Role.OPERATE);
 
   private final NodeContext context;
 
@@ -64,13 +75,13 @@ public final class LocalAggregates extends MemberAggregates {
   @Override
   public Subscription publish(String name, DoubleSupplier value) {
     Objects.requireNonNull(value, "the supplier is null");
-    return publish(name, () -> Summary.of(value.getAsDouble()), null);
+    return publish(name, () -> Summary.of(value.getAsDouble()), null, PROGRAM);
   }
 
   @Override
   public Histogram histogram(String name, Duration window) {
     SlidingWindow values = new SlidingWindow(window, context.scheduler()::nanoTime);
-    Subscription publication = publish(name, values::summary, null);
+    Subscription publication = publish(name, values::summary, null, PROGRAM);
     return new Histogram() {
       @Override
       public void accept(double value) {
@@ -85,9 +96,10 @@ public final class LocalAggregates extends MemberAggregates {
   }
 
   /// @param ttl null to publish until the subscription is closed
-  Subscription publish(String name, Supplier<Summary> source, @Nullable Duration ttl) {
-    Publication publication = new Publication(Results.requireName(name), source, ttl);
-    Set<String> names = new TreeSet<>(Set.of(name));
+  /// @param by the publication ends when this pass is withdrawn or expires
+  Subscription publish(String name, Supplier<Summary> source, @Nullable Duration ttl, Pass by) {
+    Publication publication = new Publication(Results.requireName(name), source, ttl, by);
+    Set<String> names = new TreeSet<>();
     try {
       names.addAll(context.ask(new Aggregation.Read()).join().series().keySet());
     } catch (CompletionException e) {
@@ -96,8 +108,8 @@ public final class LocalAggregates extends MemberAggregates {
     synchronized (this) {
       context.orderlyStop().requireRunning();
       names.addAll(publications.keySet());
-      if (names.size() > Table.NAMES_MAX && !publications.containsKey(name)) {
-        throw new TooManyNames();
+      if (!names.contains(name)) {
+        requireRoom(names, by);
       }
       Publication replaced = publications.put(name, publication);
       if (replaced != null) {
@@ -106,6 +118,18 @@ public final class LocalAggregates extends MemberAggregates {
     }
     context.scheduler().start("dcore-aggregate", publication::run);
     return publication;
+  }
+
+  private static void requireRoom(Set<String> names, Pass by) {
+    if (names.size() >= Table.NAMES_MAX) {
+      throw new TooManyNames("the cluster", Table.NAMES_MAX);
+    }
+    Rights rights = by.rights();
+    long own =
+        names.stream().filter(it -> rights.allows(Action.WRITE, Kind.AGGREGATES, it)).count();
+    if (own >= TEAM_NAMES_MAX && !rights.allowsAll(Action.WRITE)) {
+      throw new TooManyNames(by.name(), own);
+    }
   }
 
   synchronized boolean publishes(String name) {
@@ -125,12 +149,12 @@ public final class LocalAggregates extends MemberAggregates {
     List.copyOf(publications.values()).forEach(Publication::close);
   }
 
-  /// A new name would push another out of the cluster's table.
+  /// A new name would push another out of the cluster's table, or exceed a team's share.
   static final class TooManyNames extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    TooManyNames() {
-      super("the cluster already has " + Table.NAMES_MAX + " aggregates: withdraw one first");
+    TooManyNames(String who, long names) {
+      super(who + " already has " + names + " aggregates: withdraw one first");
     }
   }
 
@@ -139,13 +163,15 @@ public final class LocalAggregates extends MemberAggregates {
     private final Supplier<Summary> source;
     private final long begunNanos = context.scheduler().nanoTime();
     private final long ttlNanos;
+    private final Pass by;
     private final Semaphore closed = new Semaphore(0);
 
     /// Whether the last sample threw. Confined to the sampling thread.
     private boolean failing;
 
-    Publication(String name, Supplier<Summary> source, @Nullable Duration ttl) {
+    Publication(String name, Supplier<Summary> source, @Nullable Duration ttl, Pass by) {
       this.name = name;
+      this.by = by;
       this.source = source;
       this.ttlNanos = ttl == null ? Long.MAX_VALUE : TimeUnit.NANOSECONDS.convert(ttl);
     }
@@ -154,7 +180,8 @@ public final class LocalAggregates extends MemberAggregates {
       try {
         for (long pauseNanos = 0;
             !closed.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)
-                && context.scheduler().nanoTime() - begunNanos < ttlNanos;
+                && context.scheduler().nanoTime() - begunNanos < ttlNanos
+                && by.isValid(context.scheduler());
             pauseNanos = Aggregation.ROUND.toNanos()) {
           Summary sample = sample();
           synchronized (LocalAggregates.this) {

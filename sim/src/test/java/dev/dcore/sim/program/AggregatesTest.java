@@ -109,7 +109,7 @@ final class AggregatesTest {
       replaced.close();
       assertEquals(2, aggregates.get("load").orElseThrow().sum());
 
-      for (int i = 1; i < 32; i++) {
+      for (int i = 1; i < 128; i++) {
         Subscription _ = aggregates.publish("n" + i, () -> 0);
       }
       assertThrows(IllegalStateException.class, () -> aggregates.publish("more", () -> 0));
