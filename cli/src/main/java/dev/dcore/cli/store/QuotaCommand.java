@@ -62,11 +62,18 @@ public final class QuotaCommand extends CommandGroup {
   }
 
   /// `dcore quota list`.
-  @Command(name = "list", description = "Lists the quotas with their usage.")
+  @Command(
+      name = "list",
+      description = {
+        "Lists the quotas with their usage.",
+        "It also shows who has leases that hold no data. A team sees only its own usage."
+      })
   static final class ListQuotas extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.lines(agents.callStore(QuotaApi.LIST, None.NONE), ListQuotas::text);
+      return output.lines(
+          agents.callStore(QuotaApi.LIST, None.NONE),
+          listed -> text(listed) + leases(listed.leases()));
     }
 
     private static String text(QuotaApi.Quotas listed) {
@@ -77,6 +84,20 @@ public final class QuotaCommand extends CommandGroup {
         rows.add(List.of(each.prefix(), used, Output.bytes(each.limitBytes())));
       }
       return listed.quotas().isEmpty() ? "no quotas found\n" : Output.table(rows);
+    }
+
+    private static String leases(List<QuotaApi.Allowance> all) {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("LEASES OF", "API", "USED", "LIMIT"));
+      for (QuotaApi.Allowance each : all) {
+        rows.add(
+            List.of(
+                each.holder(),
+                each.etcd() ? "etcd" : "native",
+                Output.bytes(each.usedBytes()),
+                Output.bytes(each.limitBytes())));
+      }
+      return all.isEmpty() ? "" : "\n" + Output.table(rows);
     }
   }
 

@@ -84,6 +84,13 @@ public enum Alert {
       of(Metric.STORE_HELD).per(Metric.STORE_LIMIT).above(0.95),
       "the store is full, and refuses new data",
       "delete keys (`dcore kv delete --prefix P`), or restart all agents with more `--memory`"),
+  /// Only a warning, because the cluster is healthy: procedures that wait for `doctor` continue.
+  QUOTA_FULL(
+      WARNING,
+      0,
+      of(Metric.STORE_QUOTA_USED).per(Metric.STORE_QUOTA_LIMIT).above(0.9),
+      "a quota is more than 90 % full, and a full quota refuses new data",
+      "find it with `dcore quota list`, then delete data under its prefix, or raise it"),
   STORE_STOPPED(
       CRITICAL,
       0,
@@ -226,18 +233,22 @@ public enum Alert {
           + (limit == Math.rint(limit) ? Long.toString((long) limit) : Double.toString(limit));
     }
 
+    /// As in PromQL, a sample is divided by the one with the same labels.
+    private double divisor(Sample dividend, List<Sample> samples) {
+      return per == null
+          ? 1
+          : samples.stream()
+              .filter(each -> each.series().equals(per.series()))
+              .filter(each -> each.labels().equals(dividend.labels()))
+              .mapToDouble(Sample::value)
+              .findFirst()
+              .orElse(Double.NaN);
+    }
+
     OptionalDouble worst(List<Sample> samples) {
-      double divisor =
-          per == null
-              ? 1
-              : samples.stream()
-                  .filter(each -> each.series().equals(per.series()))
-                  .mapToDouble(Sample::value)
-                  .findFirst()
-                  .orElse(Double.NaN);
       return samples.stream()
           .filter(this::isOf)
-          .mapToDouble(each -> each.value() / divisor)
+          .mapToDouble(each -> each.value() / divisor(each, samples))
           .filter(value -> above ? value > limit : value < limit)
           .reduce(above ? Math::max : Math::min);
     }

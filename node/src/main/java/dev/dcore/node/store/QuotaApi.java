@@ -3,6 +3,7 @@ package dev.dcore.node.store;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.base.Field;
 import dev.dcore.node.endpoints.Endpoint;
+import dev.dcore.node.endpoints.Need;
 import dev.dcore.node.endpoints.None;
 import dev.dcore.node.endpoints.Param;
 import dev.dcore.node.store.StoreApi.Origin;
@@ -11,9 +12,9 @@ import java.util.List;
 /// Declares the HTTP operations on quotas.
 public final class QuotaApi {
   public static final Endpoint<None, Quotas> LIST =
-      Endpoint.get("/v1/quota", "Lists the quotas with their usage.")
+      Endpoint.get("/v1/quota", "Lists the quotas and the allowances of leases, with their usage.")
           .returns(Quotas.class)
-          .needs(Role.READ);
+          .needs(Need.checkedByHandler(Role.READ, "own quotas"));
 
   public static final Endpoint<SetQuota, Changed> SET =
       Endpoint.put(
@@ -47,7 +48,19 @@ public final class QuotaApi {
       @Field("Whether existing data is still being counted, so that the usage is too low.")
           boolean counting) {}
 
-  public record Quotas(@Field(flat = true) Origin origin, List<QuotaUsage> quotas) {}
+  public record Allowance(
+      @Field(
+              "The holder or etcd user. Of a revoked holder, how its lease IDs begin in hexadecimal.")
+          String holder,
+      @Field("Whether it is for etcd's API, and not the native one.") boolean etcd,
+      long limitBytes,
+      long usedBytes) {}
+
+  public record Quotas(
+      @Field(flat = true) Origin origin,
+      List<QuotaUsage> quotas,
+      @Field(value = "Who has leases that hold no data, the largest usage first.", since = "0.5")
+          List<Allowance> leases) {}
 
   public record Changed(@Field(flat = true) Origin origin, @Field(flat = true) QuotaUsage quota) {}
 }

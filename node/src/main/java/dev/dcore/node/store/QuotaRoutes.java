@@ -3,22 +3,38 @@ package dev.dcore.node.store;
 import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.access.Action;
+import dev.dcore.kernel.access.Kind;
+import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.access.Scope;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.store.Quota;
 import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Server;
+import dev.dcore.node.store.QuotaApi.Allowance;
 import dev.dcore.node.store.QuotaApi.Changed;
 import dev.dcore.node.store.QuotaApi.QuotaUsage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Serves [QuotaApi].
-record QuotaRoutes(StoreFeature store) {
+public record QuotaRoutes(StoreFeature store) {
   void serve(Server server) {
-    server.serve(QuotaApi.LIST, _ -> list());
+    serve(server, List::of);
+  }
+
+  /// @param holders the names of all grants
+  public void serve(Server server, Supplier<List<String>> holders) {
+    server.serve(QuotaApi.LIST, _ -> list(holders.get()));
     server.serve(QuotaApi.SET, this::set);
     server.serve(
         QuotaApi.REMOVE, request -> changed(submit(new QuotaMachine.Remove(request.prefix()))));
@@ -30,10 +46,56 @@ record QuotaRoutes(StoreFeature store) {
         .thenApply(QuotaMachine.Quotas::quotas);
   }
 
-  private QuotaApi.Quotas list() throws RequestRefused {
+  private QuotaApi.Quotas list(List<String> holders) throws RequestRefused {
     requireQuotas();
     List<Quota> all = await(read(ReadLevel.LINEARIZABLE));
-    return new QuotaApi.Quotas(store.origin(), all.stream().map(QuotaRoutes::usage).toList());
+    Rights rights = Pass.current().rights();
+    return new QuotaApi.Quotas(
+        store.origin(),
+        all.stream()
+            .filter(each -> isVisible(each.prefix(), rights))
+            .map(QuotaRoutes::usage)
+            .toList(),
+        all.isEmpty() ? List.of() : allowances(holders));
+  }
+
+  /// A quota belongs to those who may write under all of its prefix. A right on a whole kind, such
+  /// as `services:`, does not count, or it would show the usage of all teams.
+  private static boolean isVisible(String prefix, Rights rights) {
+    String anyName = prefix + '\0';
+    return Stream.of(Kind.values()).allMatch(kind -> rights.allows(Action.READ, kind, anyName))
+        || Stream.of(Kind.values())
+            .filter(kind -> !rights.allows(Action.WRITE, kind, "\0"))
+            .anyMatch(kind -> rights.allows(Action.WRITE, kind, anyName));
+  }
+
+  private List<Allowance> allowances(List<String> holders) throws RequestRefused {
+    Map<String, String> names = new TreeMap<>();
+    holders.forEach(each -> names.put(LeaseUsage.nativeOwner(Rights.firstLeaseOf(each)), each));
+    LeaseUsage usage = await(leaseUsage());
+    Pass caller = Pass.current();
+    List<Allowance> visible = new ArrayList<>();
+    for (LeaseUsage.Owner each : usage.owners()) {
+      String holder = each.etcd() ? each.name() : names.getOrDefault(each.name(), each.name());
+      String own = each.etcd() ? LeaseUsage.etcdOwner(caller.name()) : caller.name();
+      if (caller.role() != null || holder.equals(own)) {
+        visible.add(new Allowance(holder, each.etcd(), usage.limitBytes(), each.usedBytes()));
+      }
+    }
+    return visible;
+  }
+
+  /// An agent without a replica may reach one of release 0.4, which does not know this query.
+  private CompletableFuture<LeaseUsage> leaseUsage() {
+    return store
+        .port()
+        .ask(QuotaMachine.NAME, LeaseUsage.query(), ReadLevel.FOLLOWER)
+        .thenApply(answer -> LeaseUsage.CODEC.decodeOwn(answer, "the usage of leases"))
+        .exceptionallyCompose(
+            failure ->
+                ErrorCode.of(failure) == ErrorCode.INVALID_ARGUMENT
+                    ? CompletableFuture.completedFuture(new LeaseUsage(0, List.of()))
+                    : CompletableFuture.failedFuture(failure));
   }
 
   private Changed set(QuotaApi.SetQuota request) throws RequestRefused {

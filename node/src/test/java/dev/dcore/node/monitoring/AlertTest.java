@@ -23,6 +23,20 @@ class AlertTest {
         List.of(Alert.AUTHORITY_EXPIRES), firing("dcore_authority_remaining_seconds 7775999.0\n"));
   }
 
+  @Test
+  void eachQuotaIsComparedWithItsOwnLimit() {
+    String quotas =
+        """
+        dcore_store_quota_limit_bytes{prefix="a/"} 10.0
+        dcore_store_quota_limit_bytes{prefix="b/"} %s
+        dcore_store_quota_used_bytes{prefix="a/"} 1.0
+        dcore_store_quota_used_bytes{prefix="b/"} 100.0
+        """;
+    assertEquals(List.of(), firing(quotas.replace("%s", "200.0")));
+    assertEquals(List.of(Alert.QUOTA_FULL), firing(quotas.replace("%s", "101.0")));
+    assertEquals(List.of(Alert.QUOTA_FULL), firing(quotas.replace("%s", "0.0")));
+  }
+
   private static String room(int heldOf256) {
     return """
     dcore_store_held_bytes %d.0

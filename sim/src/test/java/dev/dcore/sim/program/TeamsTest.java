@@ -108,6 +108,7 @@ final class TeamsTest {
           "GET /v1/lease",
           "POST /v1/lease",
           "GET /v1/queue",
+          "GET /v1/quota",
           "GET /v1/topic",
           "GET /v1/crdt/list",
           "GET /v1/aggregates",
