@@ -32,7 +32,7 @@ class ConfigurationMutantsTest {
               KEY,
               "listener.failed(each, attempts > 1 ? ErrorCode.INDETERMINATE : code, reason);",
               "listener.failed(each, code, reason);",
-              49));
+              1));
 
   static List<Mutant> tried() {
     return Zoo.tried(MUTANTS);
