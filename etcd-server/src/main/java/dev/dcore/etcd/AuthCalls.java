@@ -175,6 +175,9 @@ final class AuthCalls {
   }
 
   CompletableFuture<AccountChange> addUser(Wire.UserAddRequest in) throws Status.Refusal {
+    if (!in.getOptions().getNoPassword()) {
+      requireUnhashed(in.getPassword(), in.getHashedPassword());
+    }
     CompletableFuture<byte[]> hash =
         in.getOptions().getNoPassword()
             ? CompletableFuture.completedFuture(new byte[0])

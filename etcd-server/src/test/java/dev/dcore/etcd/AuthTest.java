@@ -249,6 +249,16 @@ class AuthTest {
   }
 
   @Test
+  void aUserWithOnlyAHashIsRefused() throws Exception {
+    Message.Builder user =
+        Wire.UserAddRequest.newBuilder().setName("moved").setHashedPassword("aGFzaA==");
+
+    assertEquals(
+        "UNIMPLEMENTED dcore: send the password, not its hash",
+        outcome(root, "Auth/UserAdd", user));
+  }
+
+  @Test
   void anUnknownUserFailsLikeAWrongPassword() throws Exception {
     String failed =
         "INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password";
