@@ -5,7 +5,9 @@ import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.access.AccountChange;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.audit.LeaseKeys;
 import dev.dcore.node.context.Pass;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.etcd.EtcdElections;
 import dev.dcore.node.etcd.EtcdMembers;
 import dev.dcore.node.etcd.EtcdService;
@@ -133,8 +135,8 @@ final class Methods {
   /// Reads the lease's keys first, for the audit log. A failure of that read stops no revocation.
   private CompletableFuture<EtcdResponse.Done> revoke(Call call, long lease) {
     Pass pass = Pass.current();
-    return service
-        .leaseKeys(lease, ReadLevel.FOLLOWER)
+    return Scheduler.SYSTEM
+        .timeout(service.leaseKeys(lease, ReadLevel.FOLLOWER).copy(), LeaseKeys.TIMEOUT)
         .thenAccept(found -> call.onLeaseKeys(found.keys()))
         .exceptionally(_ -> null)
         .thenCompose(_ -> pass.call(() -> service.leaseRevoke(lease)));

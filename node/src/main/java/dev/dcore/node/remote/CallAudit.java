@@ -28,18 +28,37 @@ import dev.dcore.node.remote.CallFrames.Reply;
 import dev.dcore.node.store.StorePort;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Describes a client's calls in the store's encoding for the audit log. Never blocks.
-record CallAudit(AuditLog log, Actor actor) {
+final class CallAudit {
+  private final AuditLog log;
+  private final Actor actor;
+
+  /// The entries of the revocations in flight. Two calls never share a body, so none are equal.
+  private final Map<Call, AuditEntry> revoking = new ConcurrentHashMap<>();
+
+  CallAudit(AuditLog log, Actor actor) {
+    this.log = log;
+    this.actor = actor;
+  }
+
+  /// As [AuditEntry#revokes].
+  void onRevoking(Call call, @Nullable List<byte[]> keys) {
+    revoking.put(call, new AuditEntry("write", true).revokes(keys));
+  }
+
   /// Records a write, or a read that was denied.
   void onEnded(Call call, Reply reply) {
+    AuditEntry begun = revoking.isEmpty() ? null : revoking.remove(call);
     ErrorCode failure = reply.code();
     boolean writes = call.kind().writes();
     if (writes ? failure == null && log.countsClientWrite() : !AuditEntry.isDenial(failure)) {
       return;
     }
-    AuditEntry entry = new AuditEntry(writes ? "write" : "read", writes);
+    AuditEntry entry = begun != null ? begun : new AuditEntry(writes ? "write" : "read", writes);
     if (failure != null) {
       entry.failed(failure);
     }
@@ -86,9 +105,11 @@ record CallAudit(AuditLog log, Actor actor) {
   static void mutation(AuditEntry entry, KvMutation mutation, @Nullable KvAnswer answer) {
     if (answer instanceof KvAnswer.Failed failed) {
       entry.failed(failed.failure().code());
+    } else if (answer instanceof KvAnswer.Revoked revoked) {
+      entry.revoked(revoked.keys());
     }
     switch (mutation) {
-      case KvOp.Put put -> entry.operation("kv.put").name(put.key());
+      case KvOp.Put put -> entry.operation("kv.put").name(put.key()).lease(put.lease());
       case KvMutation.PutForTime put -> entry.operation("kv.put").name(put.key());
       case KvOp.Delete delete -> entry.operation("kv.delete").name(delete.range());
       case KvMutation.DeletePart part -> entry.operation("kv.delete").name(part.range());
@@ -129,7 +150,7 @@ record CallAudit(AuditLog log, Actor actor) {
 
   private static void step(AuditEntry entry, KvOp step) {
     switch (step) {
-      case KvOp.Put put -> entry.name(put.key());
+      case KvOp.Put put -> entry.name(put.key()).lease(put.lease());
       case KvOp.Delete delete -> entry.name(delete.range());
       case KvOp.Get get -> entry.name(get.key());
       case KvOp.Scan scan -> entry.name(scan.range());

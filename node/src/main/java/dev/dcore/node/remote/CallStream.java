@@ -257,7 +257,7 @@ final class CallStream {
   private void execute(int id, Call call, int roomBytes, boolean mayDefer) {
     var _ =
         calls
-            .submit(pass, call)
+            .submit(pass, call, keys -> audit.onRevoking(call, keys))
             .whenComplete(
                 (answer, failure) -> {
                   if (failure != null) {

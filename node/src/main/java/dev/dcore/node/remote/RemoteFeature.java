@@ -120,7 +120,7 @@ public final class RemoteFeature implements Feature, Served {
     KvAnswer answer = null;
     try {
       Server.require(calls.refusal(mutation));
-      answer = await(calls.execute(mutation));
+      answer = await(calls.execute(mutation, AuditEntry.CURRENT.get()::revokes));
       return RemoteApi.EXECUTE.answer(new Executed(KvMessages.ANSWERS.encode(answer), null));
     } catch (CompletionException e) {
       return await(CompletableFuture.failedFuture(e)); // The check could not read its key.

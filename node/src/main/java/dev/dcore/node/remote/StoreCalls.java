@@ -18,6 +18,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.audit.LeaseKeys;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.remote.CallFrames.Call;
@@ -26,13 +27,20 @@ import dev.dcore.node.store.AllowedKeys;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StorePort;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Checks a client's call with [CallRights], and hands it to this node's ports. Blocks only where
-/// that check reads a key, so that later writes cannot overtake the call.
+/// that check or the audit log reads keys, so that later writes cannot overtake the call.
 ///
 /// Commands to keys are decoded first, so a client cannot submit those that only a leader proposes.
 record StoreCalls(StoreFeature store, Scheduler scheduler) {
+  /// Gets the [LeaseKeys] just before a command revokes their lease.
+  interface Revoking {
+    void onKeys(@Nullable List<byte[]> keys);
+  }
+
   /// Returns whether the answer shows that a write changed nothing, as when a compare-and-set
   /// fails.
   static boolean onlyRead(Call write, byte[] answer) {
@@ -45,11 +53,11 @@ record StoreCalls(StoreFeature store, Scheduler scheduler) {
     }
   }
 
-  CompletableFuture<byte[]> submit(Pass pass, Call call) {
+  CompletableFuture<byte[]> submit(Pass pass, Call call, Revoking revoking) {
     return pass.call(
         () -> {
           try {
-            return dispatch(rights(), call);
+            return dispatch(rights(), call, revoking);
           } catch (MalformedFrame e) {
             return refuse(ErrorCode.INVALID_ARGUMENT, "the request cannot be read: " + e.reason());
           } catch (IllegalArgumentException e) {
@@ -60,14 +68,14 @@ record StoreCalls(StoreFeature store, Scheduler scheduler) {
         });
   }
 
-  private CompletableFuture<byte[]> dispatch(CallRights rights, Call call)
+  private CompletableFuture<byte[]> dispatch(CallRights rights, Call call, Revoking revoking)
       throws MalformedFrame, DcoreException {
     byte[] body = call.body();
     return switch (call.kind()) {
       case EXECUTE -> {
         KvMutation mutation = KvMessages.MUTATIONS.decode(body);
         require(refusal(mutation));
-        yield execute(mutation).thenApply(KvMessages.ANSWERS::encode);
+        yield execute(mutation, revoking).thenApply(KvMessages.ANSWERS::encode);
       }
       case ADD -> {
         KvAddition addition = KvMessages.ADDITIONS.decode(body);
@@ -118,15 +126,23 @@ record StoreCalls(StoreFeature store, Scheduler scheduler) {
   /// Checks a command of [Pass#current]. Blocks to read the keys of a lease that it would revoke.
   Refusal refusal(KvMutation mutation) {
     Refusal refusal = rights().refusal(mutation);
-    long revoked =
-        mutation instanceof KvMutation.RevokeLease revoke
-            ? revoke.lease()
-            : mutation instanceof KvMutation.EndLeasePart part ? part.lease() : 0;
+    long revoked = revokedLease(mutation);
     return refusal.isEmpty() && revoked != 0 ? allowedKeys().leaseRefusal(revoked).join() : refusal;
   }
 
+  /// Returns 0 for a command that revokes none.
+  private static long revokedLease(KvMutation mutation) {
+    return mutation instanceof KvMutation.RevokeLease revoke
+        ? revoke.lease()
+        : mutation instanceof KvMutation.EndLeasePart part ? part.lease() : 0;
+  }
+
   /// Executes a checked command. A new lease gets an id that belongs to [Pass#current].
-  CompletableFuture<KvAnswer> execute(KvMutation mutation) {
+  CompletableFuture<KvAnswer> execute(KvMutation mutation, Revoking revoking) {
+    long revoked = revokedLease(mutation);
+    if (revoked != 0) {
+      revoking.onKeys(LeaseKeys.read(keys(), revoked, scheduler));
+    }
     if (mutation instanceof KvMutation.GrantLease(long lease, long ttlNanos) && lease == 0) {
       Rights rights = Pass.current().rights();
       long own = rights.allowsAll(Action.WRITE) ? 0 : rights.newLease(scheduler.random().nextInt());

@@ -14,6 +14,7 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.audit.AuditEntry;
+import dev.dcore.node.audit.LeaseKeys;
 import dev.dcore.node.base.Texts;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Server;
@@ -218,7 +219,10 @@ record KvRoutes(StoreFeature store) {
 
   private KvApi.Revoked revokeLease(KvApi.OfLease asked) throws RequestRefused {
     Server.require(await(allowed().leaseRefusal(asked.lease())));
+    AuditEntry entry = AuditEntry.CURRENT.get();
+    entry.revokes(LeaseKeys.read(keys().store(), asked.lease(), keys().scheduler()));
     int deleted = await(keys().revokeLease(asked.lease())).keys();
+    entry.revoked(deleted);
     return new KvApi.Revoked(store.origin(), LeaseId.of(asked.lease()), deleted);
   }
 
@@ -241,6 +245,7 @@ record KvRoutes(StoreFeature store) {
     if (expiry.lease() != null && expiry.ttl() != null) {
       throw new RequestRefused(400, "use ttl or lease, not both");
     }
+    AuditEntry.CURRENT.get().lease(Objects.requireNonNullElse(expiry.lease(), 0L));
     return expiry.lease();
   }
 }

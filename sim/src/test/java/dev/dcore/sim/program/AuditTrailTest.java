@@ -7,7 +7,9 @@ import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Client;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Peer;
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.node.Group;
+import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.AdminClient;
@@ -15,6 +17,7 @@ import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.audit.IssuedCertificates;
+import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -92,6 +95,24 @@ final class AuditTrailTest {
   }
 
   @Test
+  void aRevokedLeaseNamesItsKeys() throws Exception {
+    Node a = start("a");
+    Node b = start("b", a);
+    long first = leaseWith(a, "billing/1", "other");
+    long second = leaseWith(a, "billing/2");
+
+    admin(a).post("/v1/lease/revoke", "lease", first);
+    admin(a).post("/v1/lease/revoke", "lease", leaseWith(a));
+    DcoreClient.connect(b.dataDirectory()).keyValues().bytes().revokeLease(second).get();
+
+    assertEquals(
+        List.of(
+            "POST /v1/lease/revoke [" + first + ", billing/1, other]",
+            "lease.revoke [" + second + ", billing/2]"),
+        calls(a, "billing/"));
+  }
+
+  @Test
   void grantsAndCertificatesAreRecordedWithWhatTheyGive() throws Exception {
     Path own = root.resolve("a").resolve(Credentials.DIRECTORY);
     Peer peer = new Peer("dcore", "a", Node.identity(root.resolve("a")));
@@ -142,6 +163,15 @@ final class AuditTrailTest {
     node.close();
     Path home = root.resolve(into);
     Group.restore(backup, List.of(home), List.of(Node.identity(home)));
+  }
+
+  private static long leaseWith(Node node, String... keys) throws Exception {
+    KeyValues store = node.keyValues().bytes();
+    long lease = store.grantLease(Duration.ofHours(1)).get().lease();
+    for (String key : keys) {
+      store.put(Bytes.utf8(key), new byte[1], lease).get();
+    }
+    return lease;
   }
 
   private static AdminClient admin(Node node) throws IOException {
