@@ -46,9 +46,10 @@ public final class QuotaCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.line(
-          agents.callStore(QuotaApi.SET, new QuotaApi.SetQuota(prefix, bytes)),
-          set -> text(set.quota()));
+      QuotaApi.Changed changed =
+          agents.callStore(QuotaApi.SET, new QuotaApi.SetQuota(prefix, bytes));
+      Output.shown(changed).warnings().forEach(each -> System.err.println("warning: " + each));
+      return output.line(changed, set -> text(set.quota()));
     }
 
     private static String text(QuotaUsage quota) {

@@ -62,5 +62,9 @@ public final class QuotaApi {
       @Field(value = "Who has leases that hold no data, the largest usage first.", since = "0.5")
           List<Allowance> leases) {}
 
-  public record Changed(@Field(flat = true) Origin origin, @Field(flat = true) QuotaUsage quota) {}
+  public record Changed(
+      @Field(flat = true) Origin origin,
+      @Field(flat = true) QuotaUsage quota,
+      @Field(value = "Why the prefix is probably a mistake.", since = "0.5")
+          List<String> warnings) {}
 }

@@ -37,7 +37,8 @@ public record QuotaRoutes(StoreFeature store) {
     server.serve(QuotaApi.LIST, _ -> list(holders.get()));
     server.serve(QuotaApi.SET, this::set);
     server.serve(
-        QuotaApi.REMOVE, request -> changed(submit(new QuotaMachine.Remove(request.prefix()))));
+        QuotaApi.REMOVE,
+        request -> changed(submit(new QuotaMachine.Remove(request.prefix())), List.of()));
   }
 
   CompletableFuture<List<Quota>> read(ReadLevel level) {
@@ -109,7 +110,7 @@ public record QuotaRoutes(StoreFeature store) {
     while (!set.isEmpty() && set.getFirst().counting()) {
       set = submit(new QuotaMachine.Count(prefix));
     }
-    return changed(set);
+    return changed(set, Scope.warning(request.prefix()).stream().toList());
   }
 
   /// Reads a prefix as that of a right, since `billing/*` or `queues:billing/` would limit nothing.
@@ -123,12 +124,12 @@ public record QuotaRoutes(StoreFeature store) {
     return scope.prefix();
   }
 
-  private Changed changed(List<Quota> answer) throws RequestRefused {
+  private Changed changed(List<Quota> answer, List<String> warnings) throws RequestRefused {
     if (answer.isEmpty()) {
       throw new RequestRefused(
           404, "this prefix has no quota; `dcore quota list` shows those that do");
     }
-    return new Changed(store.origin(), usage(answer.getFirst()));
+    return new Changed(store.origin(), usage(answer.getFirst()), warnings);
   }
 
   private List<Quota> submit(QuotaMachine.Command command) throws RequestRefused {

@@ -138,6 +138,12 @@ final class FullQuotaTest {
   }
 
   @Test
+  void aMisspeltKindGetsAWarning() throws Exception {
+    assertEquals(1, limit("queue:billing/", 1).texts("warnings").size());
+    assertEquals(List.of(), limit("all:queue:billing/", 1).texts("warnings"));
+  }
+
+  @Test
   void aTeamSeesOnlyItsOwnUsage() throws Exception {
     for (String prefix : List.of("billing", "billing/eu/", "shop/")) {
       limit(prefix, AMPLE);
@@ -180,8 +186,8 @@ final class FullQuotaTest {
     return new AdminClient("n1", owner.address(), grant.exact("token"), owner.trust());
   }
 
-  private void limit(String prefix, long bytes) throws IOException {
-    owner.send("PUT", "/v1/quota", new byte[0], "prefix", prefix, "bytes", bytes);
+  private JsonObject limit(String prefix, long bytes) throws IOException {
+    return owner.send("PUT", "/v1/quota", new byte[0], "prefix", prefix, "bytes", bytes);
   }
 
   private long used() throws IOException {
