@@ -156,7 +156,9 @@ public final class KeptAccess implements Feature {
     }
   }
 
-  private void refuseBelow(String subject, long version) throws DcoreException {
+  /// Of a mark, which is an entry below a holder's name, the store needs only that it exists.
+  private void refuseBelow(String subject, long known) throws DcoreException {
+    long version = subject.indexOf('/') == subject.lastIndexOf('/') ? known : 1;
     if (holds(new Premise(subject, version - 1))) {
       raise(subject, version);
     }

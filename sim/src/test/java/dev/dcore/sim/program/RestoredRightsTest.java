@@ -24,6 +24,7 @@ import dev.dcore.kernel.access.AccountChange;
 import dev.dcore.kernel.access.Accounts;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -68,6 +69,8 @@ final class RestoredRightsTest {
       nodes.get("a").keyValues().put("large/" + i, "x".repeat(100_000));
     }
     addUsersAndBackUp();
+    // A restore must read past the commands of state machines that it does not have.
+    var _ = group().submit(NamedMachines.request("users-own", AccessMachine.advance("x", 1))).get();
     change("a", deleteUser("leaver"), changePassword("root", utf8("2")), enable());
     stop();
 
@@ -256,7 +259,7 @@ final class RestoredRightsTest {
     for (String name : names) {
       NodeBuilder builder = Node.builder().name(name).dataDirectory(root.resolve(name)).expect(1);
       builder.seeds(nodes.values().stream().map(it -> "" + it.address()).toArray(String[]::new));
-      nodes.put(name, builder.start());
+      nodes.put(name, builder.stateMachine("users-own", new AccessMachine()).start());
     }
   }
 
