@@ -9,9 +9,9 @@ import dev.dcore.kernel.store.mvcc.KvLayout;
 import dev.dcore.kernel.store.mvcc.LeaseKind;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +33,17 @@ final class LeaseAllowance {
   /// So many of the longest names fit in one answer.
   private static final int LISTED_MAX = 4_000;
 
-  /// Marks the owners in etcd's API. It is longer than any owner in the native API.
-  private static final String ETCD = "etcd user ";
-
-  private static final String UNNAMED = "(unnamed)";
+  private static final Owner UNNAMED = new Owner(true, "(unnamed)");
   private static final int OWNER_DIGITS = 8;
   private static final byte[] GUARDS = KvLayout.data(Bytes.utf8("dcore/guard/"));
 
   /// By owner, without zeros.
-  private final Map<String, Long> used = new TreeMap<>();
+  private final Map<Owner, Long> used =
+      new TreeMap<>(Comparator.comparing(Owner::etcd).thenComparing(Owner::name));
 
-  private record Use(String owner, long bytes) {}
+  private record Owner(boolean etcd, String name) {}
+
+  private record Use(Owner owner, long bytes) {}
 
   void load(StateHistory state) {
     used.clear();
@@ -64,15 +64,12 @@ final class LeaseAllowance {
     return new LeaseUsage(
         BYTES_MAX,
         used.entrySet().stream()
-            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .sorted(Map.Entry.<Owner, Long>comparingByValue().reversed())
             .limit(LISTED_MAX)
-            .map(each -> usage(each.getKey(), each.getValue()))
+            .map(
+                each ->
+                    new LeaseUsage.Owner(each.getKey().etcd, each.getKey().name, each.getValue()))
             .toList());
-  }
-
-  private static LeaseUsage.Owner usage(String owner, long bytes) {
-    boolean etcd = owner.startsWith(ETCD);
-    return new LeaseUsage.Owner(etcd, etcd ? owner.substring(ETCD.length()) : owner, bytes);
   }
 
   /// Accounts for the writes of a command, unless it refuses them. A lease may always lose its
@@ -80,7 +77,7 @@ final class LeaseAllowance {
   ///
   /// @return why the writes must be dropped, or an empty string
   String charge(StateWriter state, boolean enforces) {
-    String exceeded = null;
+    Owner exceeded = null;
     List<Entry> written = state.written();
     for (Entry after : written) {
       if (isCounted(after.key())) {
@@ -104,7 +101,7 @@ final class LeaseAllowance {
       add(use(state.before().entry(after.key())), 1);
     }
     return "%s too many leases that hold no data; revoke some, or let them expire"
-        .formatted(exceeded.equals(ETCD + UNNAMED) ? "etcd's clients have" : "this holder has");
+        .formatted(exceeded.equals(UNNAMED) ? "etcd's clients have" : "this holder has");
   }
 
   /// Releasing a lock may write the empty guard key of its lease. That is never refused, because a
@@ -146,18 +143,19 @@ final class LeaseAllowance {
       return lease < Lease.OWNED_IDS && name.equals(Long.toHexString(lease))
           ? null
           : new Use(
-              name.substring(0, OWNER_DIGITS), KvLayout.heldBytes(KvLayout.keyOfData(key), record));
+              new Owner(false, name.substring(0, OWNER_DIGITS)),
+              KvLayout.heldBytes(KvLayout.keyOfData(key), record));
     }
     Lease lease = Lease.of(record);
     if (lease.keys() > 0) {
       return null;
     }
     if (LeaseKind.ETCD.isLease(key)) {
-      return new Use(
-          ETCD + Objects.requireNonNullElse(Lease.ownerOf(record), UNNAMED), LEASE_BYTES);
+      String owner = Lease.ownerOf(record);
+      return new Use(owner == null ? UNNAMED : new Owner(true, owner), LEASE_BYTES);
     }
     return lease.id() < Lease.OWNED_IDS
         ? null
-        : new Use(LeaseUsage.nativeOwner(lease.id()), LEASE_BYTES);
+        : new Use(new Owner(false, LeaseUsage.nativeOwner(lease.id())), LEASE_BYTES);
   }
 }
