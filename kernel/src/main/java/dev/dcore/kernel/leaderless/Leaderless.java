@@ -78,6 +78,8 @@ public final class Leaderless implements Service {
 
   private boolean opened;
 
+  private final List<Consumer<String>> stopWaiters = new ArrayList<>();
+
   /// Why calls are refused, once the replica has stopped or stays dormant.
   private String failure = "the node is stopping";
 
@@ -108,6 +110,7 @@ public final class Leaderless implements Service {
     host.answer(Questions.AskStatus.class, this::onStatus);
     host.answer(Questions.Collect.class, this::onCollect);
     host.answer(Questions.Snapshot.class, this::onSnapshot);
+    host.answer(Questions.AwaitStop.class, this::onAwaitStop);
     host.answer(
         Questions.Unsubscribe.class,
         (asked, to) -> to.accept(parts().catalog.unsubscribe(asked.subscription())));
@@ -233,6 +236,14 @@ public final class Leaderless implements Service {
               Refusal.NONE,
               Optional.empty(),
               call -> call.accept(Answer.of(Optional.of(keys.snapshot()))));
+    }
+  }
+
+  private void onAwaitStop(Questions.AwaitStop asked, Consumer<String> answer) {
+    if (state == State.STOPPED) {
+      answer.accept(failure);
+    } else {
+      stopWaiters.add(answer);
     }
   }
 
@@ -376,6 +387,8 @@ public final class Leaderless implements Service {
       period.cancel(true);
       early.clear();
       List.copyOf(calls).forEach(Call::interrupt);
+      stopWaiters.forEach(each -> each.accept(failure));
+      stopWaiters.clear();
     }
   }
 

@@ -95,6 +95,9 @@ public final class Questions {
   /// reported as one.
   public record Subscribe(ObjectId object, Consumer<Entry> listener) implements Question<Boolean> {}
 
+  /// Answers why the replica has stopped, once it has. It then announces no more changes.
+  public record AwaitStop() implements Question<String> {}
+
   /// Answers whether the subscription existed.
   public record Unsubscribe(Subscribe subscription) implements Question<Boolean> {}
 

@@ -160,8 +160,8 @@ record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
     return new EntryPage(agent, object.kind(), size, entries, Opaque.ofCursor(next));
   }
 
-  private ItemWatch watch(Target target) {
-    return replica.watch(target.id());
+  private ItemWatch watch(Target target) throws DcoreException {
+    return replica.watchForClient(target.id());
   }
 
   private static Changed changed(Notice notice) {

@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The node's own replica.
 final class LocalCrdts implements CrdtPort {
@@ -37,6 +39,10 @@ final class LocalCrdts implements CrdtPort {
 
   private final NodeContext context;
   private final Set<ItemWatch> watches = new OrderedSet<>();
+  private final AtomicBoolean awaitsStop = new AtomicBoolean();
+
+  /// Why the replica has stopped, once a client's watch has asked.
+  private volatile @Nullable String stopped;
 
   LocalCrdts(NodeContext context) {
     this.context = context;
@@ -127,11 +133,31 @@ final class LocalCrdts implements CrdtPort {
   }
 
   /// @throws IllegalStateException if the node is stopped
-  ItemWatch watch(ObjectId object) {
+  private ItemWatch watch(ObjectId object) {
     ItemWatch watch = new ItemWatch(context, this, object, watches::remove);
     watches.add(watch);
     watch.open();
     return watch;
+  }
+
+  /// A watch that ends when the replica stops, so that its client continues at another agent.
+  ItemWatch watchForClient(ObjectId object) throws DcoreException {
+    ItemWatch watch = watch(object);
+    if (!awaitsStop.getAndSet(true) && !context.tell(new Questions.AwaitStop(), this::onStopped)) {
+      awaitsStop.set(false);
+      watch.close();
+    }
+    String why = stopped;
+    if (why != null) {
+      watch.close();
+      throw new DcoreException(ErrorCode.UNAVAILABLE, why);
+    }
+    return watch;
+  }
+
+  private void onStopped(String why) {
+    stopped = why;
+    context.scheduler().execute(this::closeWatches);
   }
 
   /// Answers once the replica has handed its data over, or has given up and logged that.

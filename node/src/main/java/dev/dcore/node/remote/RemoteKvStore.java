@@ -17,16 +17,20 @@ import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.endpoints.Events;
 import dev.dcore.node.remote.CallFrames.Call;
 import dev.dcore.node.remote.CallFrames.Kind;
 import dev.dcore.node.remote.RemoteApi.Describe;
 import dev.dcore.node.remote.RemoteApi.Notice;
 import dev.dcore.node.store.KvApi;
+import dev.dcore.node.store.LocalStorePort;
 import dev.dcore.node.store.PlainNotices;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -184,7 +188,7 @@ public final class RemoteKvStore implements KvStore {
         new RemoteApi.Watched(WatchMessages.WATCHES.encode(watch), KvApi.Reports.of(options));
     return run(
         () -> {
-          Events<Notice> events = failover.caller(timeout).stream(RemoteApi.WATCH, asked);
+          Events<Notice> events = failover.ask(true, timeout, agent -> watchAt(agent, asked));
           try {
             Streamed begun = new Streamed(events);
             streams.add(begun);
@@ -197,6 +201,19 @@ public final class RemoteKvStore implements KvStore {
             throw e;
           }
         });
+  }
+
+  /// An agent whose replica has stopped still forwards calls, but cannot serve a watch.
+  private Events<Notice> watchAt(AdminClient agent, RemoteApi.Watched asked) throws IOException {
+    try {
+      return Caller.of(agent).stream(RemoteApi.WATCH, asked);
+    } catch (AdminClient.Refused e) {
+      if (LocalStorePort.meansNoReplica(e.code()) && failover.isReplaceable(agent)) {
+        throw new AdminClient.Refused(
+            HttpURLConnection.HTTP_UNAVAILABLE, e.code(), String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
   }
 
   /// Ends its watches; leases expire by themselves.

@@ -1,5 +1,6 @@
 package dev.dcore.node.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
@@ -26,11 +27,16 @@ public final class LocalStorePort implements StorePort {
   }
 
   private final ReplicaClient replica;
+  private final boolean replicates;
   private final UndoableCommands undoable;
   private final Map<String, Undo> undos = new ConcurrentHashMap<>();
   private final Map<String, Function<byte[], Refusal>> guards = new ConcurrentHashMap<>();
 
-  LocalStorePort(ReplicaClient replica) {
+  private volatile boolean frozen;
+
+  /// @param replicates whether this node has a replica of a shared store
+  LocalStorePort(ReplicaClient replica, boolean replicates) {
+    this.replicates = replicates;
     this.replica = replica;
     this.undoable = new UndoableCommands(replica);
   }
@@ -81,6 +87,17 @@ public final class LocalStorePort implements StorePort {
         replica.request(new GroupRequest.Watch(watched), GroupAnswer.Watching.class));
   }
 
+  /// Whether the latest watch has found this node's replica stopped, as by a full disk. Its local
+  /// reads then never catch up with the other replicas.
+  public boolean isFrozen() {
+    return frozen;
+  }
+
+  /// Whether a watch that fails with this code has found no running replica at its node.
+  public static boolean meansNoReplica(ErrorCode code) {
+    return code == ErrorCode.STORE_FULL || code == ErrorCode.FAILED_PRECONDITION;
+  }
+
   /// A watch in this node's replica.
   public final class Notices implements AutoCloseable {
     private final CompletableFuture<Long> watch;
@@ -94,7 +111,8 @@ public final class LocalStorePort implements StorePort {
       return watch
           .thenCompose(
               id -> replica.request(new GroupRequest.TakeNotices(id), GroupAnswer.Noticed.class))
-          .thenApply(GroupAnswer.Noticed::notices);
+          .thenApply(GroupAnswer.Noticed::notices)
+          .whenComplete((_, why) -> frozen = replicates && meansNoReplica(ErrorCode.of(why)));
     }
 
     @Override

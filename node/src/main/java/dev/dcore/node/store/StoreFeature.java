@@ -134,7 +134,7 @@ public final class StoreFeature implements Feature, Served {
                 new ReplicaClient(context, backups, NO_STANDALONE_STORE, null, timing))
             : home;
     this.own = new StandaloneStore(context, alone);
-    this.port = new LocalStorePort(replica);
+    this.port = new LocalStorePort(replica, hasReplica);
     this.leases = new RenewedLeases(context.scheduler());
     this.gossipsKeys = gossipsKeys;
     this.gossip =

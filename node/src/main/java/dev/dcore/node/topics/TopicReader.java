@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 /// which has one reader at a time, or only for itself.
 ///
 /// Messages come from this node's replica, which tells a reader that waits when there are new ones.
+/// If it has stopped, those that it lacks come from the leader.
 final class TopicReader {
   private final TopicCalls calls;
   private final StoreWaiter waiter;
@@ -175,12 +176,26 @@ final class TopicReader {
   }
 
   private synchronized CompletableFuture<Page> messages() {
-    return calls
-        .machine()
-        .ask(new TopicQuestion.Messages(topic, next), ReadLevel.LOCAL, TopicAnswer.Messages.class)
+    return ask(ReadLevel.LOCAL)
+        .thenCompose(
+            found ->
+                isOutdated(found)
+                    ? ask(ReadLevel.LINEARIZABLE)
+                    : CompletableFuture.completedFuture(found))
         .thenCompose(
             found ->
                 isAnother(found) ? messages() : CompletableFuture.completedFuture(page(found)));
+  }
+
+  private synchronized CompletableFuture<TopicAnswer.Messages> ask(ReadLevel level) {
+    return calls
+        .machine()
+        .ask(new TopicQuestion.Messages(topic, next), level, TopicAnswer.Messages.class);
+  }
+
+  private synchronized boolean isOutdated(TopicAnswer.Messages local) {
+    return waiter.store().isFrozen()
+        && (page(local).messages().isEmpty() || (born != 0 && local.born() != born));
   }
 
   /// Whether the topic that this read was deleted: then it continues with the first message of the
