@@ -38,6 +38,7 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Seals;
 import dev.dcore.kernel.transport.TransportEvent;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -407,6 +408,7 @@ public final class NodeLoop implements AutoCloseable {
     return switch (failure) {
       case null -> "";
       case CompletionException wrapped -> failureText(wrapped.getCause());
+      case UncheckedIOException wrapped -> failureText(wrapped.getCause());
       default -> String.valueOf(failure.getMessage());
     };
   }

@@ -83,6 +83,11 @@ public final class SupervisedApplications extends Applications {
     if (!spec.isPlaced()) {
       throw new IllegalArgumentException(application + " runs on each node: ask by Messages");
     }
+    RuntimeException obstacle = runs.shares(application).failure();
+    if (obstacle != null) {
+      return CompletableFuture.failedFuture(
+          new MessageFailed(ErrorCode.FAILED_PRECONDITION, String.valueOf(obstacle.getMessage())));
+    }
     String share = spec.resource(spec.shareOf(key));
     long end = scheduler.nanoTime() + timeout.toNanos();
     return scheduler

@@ -12,13 +12,17 @@ import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Scheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -57,15 +61,37 @@ final class EphemeralRegistrations implements Duty {
   /// The write that registers an instance in the current session. Waits until there is one.
   synchronized KvMutation register(Registration registration, Duration timeout)
       throws KvStoreFailed, InterruptedException {
-    if (!scheduler.await(this, timeout.toNanos(), () -> lease != 0 || !denial.isEmpty())) {
+    KvOp.Put put = (KvOp.Put) CatalogueKeys.register(registration);
+    CompletableFuture<KvStoreFailed> denied = new CompletableFuture<>();
+    if (lease == 0) {
+      // The session silently retries a token that is refused, so a read has to find that out.
+      var _ =
+          store
+              .ask(new KvQuery.Get(put.key(), 0), ReadLevel.LOCAL)
+              .whenComplete((_, failure) -> onProbed(failure, denied));
+    }
+    if (!scheduler.await(
+        this, timeout.toNanos(), () -> lease != 0 || !denial.isEmpty() || denied.isDone())) {
       throw new KvStoreFailed(
           ErrorCode.UNAVAILABLE, "the store grants no lease, so nothing was registered");
     }
     if (!denial.isEmpty()) {
       throw new KvStoreFailed(denial.code(), denial.sentence());
     }
-    KvOp.Put put = (KvOp.Put) CatalogueKeys.register(registration);
+    if (lease == 0) {
+      throw denied.join();
+    }
     return new KvOp.Put(put.key(), put.value(), lease);
+  }
+
+  private synchronized void onProbed(
+      @Nullable Throwable failure, CompletableFuture<KvStoreFailed> denied) {
+    if (failure != null && ErrorCode.of(failure) == ErrorCode.UNAUTHENTICATED) {
+      denied.complete(
+          new KvStoreFailed(
+              ErrorCode.UNAUTHENTICATED, String.valueOf(Failures.causeOf(failure).getMessage())));
+      notifyAll();
+    }
   }
 
   /// This client has removed these instances at that revision.
