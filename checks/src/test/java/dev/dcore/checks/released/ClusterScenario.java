@@ -419,6 +419,7 @@ final class ClusterScenario {
     dcore.run("access revoke ann");
     n1.ask("DELETE /v1/access?name=bob");
     dcore.run("dashboard --no-browser");
+    n1.ask("POST /v1/access/dashboard?role=read");
     dcore.run("token create");
     n1.ask("POST /v1/tokens?expires=60000");
     String first = n1.ask("GET /v1/keys").first("keys", "number");
