@@ -27,6 +27,7 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreTransaction;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.topic.TopicCommand;
@@ -50,6 +51,9 @@ import dev.dcore.node.endpoints.OpenApi;
 import dev.dcore.node.remote.CallFrames;
 import dev.dcore.node.remote.KeyCalls;
 import dev.dcore.node.remote.Remote;
+import dev.dcore.node.remote.RemoteApi;
+import dev.dcore.node.security.Passes;
+import dev.dcore.node.security.SecurityFeature;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StorePort;
 import java.io.IOException;
@@ -354,6 +358,157 @@ final class TeamsTest {
     var refused =
         (AdminClient.Refused) assertThrows(ExecutionException.class, take::get).getCause();
     assertTrue(refused.status() == FORBIDDEN || refused.status() == 401, refused::toString);
+  }
+
+  @Test
+  void aWaitEndsWhenItsTokenExpires() throws Exception {
+    AdminClient team =
+        client(owner.post("/v1/access", "name", "t", "write", "t", "expires", 2_000));
+    long begun = System.nanoTime();
+
+    assertForbidden(() -> team.post("/v1/queue/take", "queue", "t", "wait", 8_000));
+    assertTrue(System.nanoTime() - begun < 3_000_000_000L);
+  }
+
+  @Test
+  void aLeaseObeysItsHolderOnlyWhileItMayWriteAllKeys() throws Exception {
+    AdminClient before =
+        client(owner.post("/v1/access", "name", "t", "write", "a/", "write", "z/"));
+    long kept = Long.parseLong(before.post("/v1/lease", "ttl", 60_000).exact("leaseText"));
+    long lost = Long.parseLong(before.post("/v1/lease", "ttl", 60_000).exact("leaseText"));
+    before.send("PUT", "/v1/kv", utf8("1"), "key", "a/kept", "lease", kept);
+    before.send("PUT", "/v1/kv", utf8("1"), "key", "z/lost", "lease", lost);
+    var keys = store().sharedKeyValues();
+    for (int part = 0; part < 10; part++) { // The lost key is on the second page.
+      List<KvOp> puts = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        puts.add(new KvOp.Put(utf8("a/" + part + "/" + i), utf8("1"), lost));
+      }
+      keys.store().execute(new KvMutation.Txn(List.of(), puts, List.of())).get();
+    }
+
+    AdminClient after = granted("t", "a/");
+    after.post("/v1/lease/keep-alive", "lease", kept);
+    assertForbidden(() -> after.post("/v1/lease/keep-alive", "lease", lost));
+    assertForbidden(() -> after.post("/v1/lease/revoke", "lease", lost));
+    assertForbidden(() -> after.post("/v1/coordinator/keep-alive", "lease", lost));
+    byte[] part = KvMessages.MUTATIONS.encode(new KvMutation.EndLeasePart(lost, 0, 2_000));
+    assertForbidden(() -> after.send("POST", RemoteApi.EXECUTE.path(), part));
+    try (DcoreClient client = javaClient(after)) {
+      assertForbidden(() -> client.keyValues().bytes().revokeLease(lost).get());
+      assertEquals(1, client.keyValues().bytes().revokeLease(kept).get().keys());
+    }
+    assertEquals(1_001, keys.store().leaseKeys(lost).get().size());
+  }
+
+  @Test
+  void aDashboardTokenNeverExceedsItsMakers() throws Exception {
+    JsonObject grant =
+        owner.post("/v1/access", "name", "bob", "role", "operate", "expires", 60_000);
+    AdminClient bob = client(grant);
+    assertForbidden(() -> bob.post("/v1/access/dashboard", "role", "administer"));
+    JsonObject derived = bob.post("/v1/access/dashboard");
+    assertEquals(grant.exact("ends"), derived.exact("ends"));
+    assertEquals("bob", passes().ofToken(derived.exact("token")).orElseThrow().name());
+    AdminClient page = client(derived);
+    page.send("PUT", "/v1/kv", utf8("1"), "key", "a");
+    assertForbidden(() -> page.post("/v1/access/dashboard"));
+
+    store().port().submit(AccessMachine.NAME, AccessMachine.advance("access/bob", 1)).get();
+    assertForbidden(() -> page.get("/v1/kv", "key", "a"));
+    owner.post("/v1/access", "name", "bob", "role", "operate");
+    assertTrue(passes().ofToken(derived.exact("token")).isEmpty());
+  }
+
+  @Test
+  void aHoldersDashboardTokensAreBounded() throws Exception {
+    AdminClient bob = client(owner.post("/v1/access", "name", "bob", "role", "read"));
+    List<String> tokens = new ArrayList<>();
+    for (int i = 0; i < 18; i++) {
+      tokens.add(bob.post("/v1/access/dashboard").exact("token"));
+    }
+
+    assertEquals(
+        tokens.subList(2, 18),
+        tokens.stream().filter(each -> passes().ofToken(each).isPresent()).toList());
+  }
+
+  @Test
+  void aRevocationEndsDerivedTokensAndReportsWhatRemains() throws Exception {
+    AdminClient alice = client(owner.post("/v1/access", "name", "alice", "role", "administer"));
+    String ofRelease04 =
+        alice
+            .post("/v1/access", "name", "dashboard-0123abcd", "role", "read", "expires", 43_200_000)
+            .exact("token");
+
+    String answer = owner.delete("/v1/access", "name", "alice").toString();
+
+    assertTrue(passes().ofToken(ofRelease04).isEmpty());
+    assertTrue(answer.contains("any access that alice gave to other names stays"), answer);
+    assertFalse(owner.delete("/v1/access", "name", "shop").toString().contains("stays"));
+  }
+
+  @Test
+  void anAdministratorWhomOnlyTheStoreKnowsAsRevokedCreatesNoCredential() throws Exception {
+    AdminClient alice = client(owner.post("/v1/access", "name", "alice", "role", "administer"));
+    store().port().submit(AccessMachine.NAME, AccessMachine.advance("access/alice", 1)).get();
+
+    assertForbidden(() -> alice.post("/v1/access", "name", "alice", "role", "administer"));
+    assertForbidden(() -> alice.post("/v1/tokens", "expires", 60_000));
+    assertForbidden(() -> alice.delete("/v1/access", "name", "shop"));
+  }
+
+  @Test
+  void aRefusedGrantLeavesCertificatesAloneAndAFullClusterStillRevokes() throws Exception {
+    String prefix = "p".repeat(970);
+    List<String> names = new ArrayList<>();
+    Exception refused =
+        assertThrows(
+            AdminClient.Refused.class,
+            () -> {
+              while (names.size() < 300) {
+                names.add("t" + names.size());
+                owner.post(
+                    "/v1/access",
+                    "name",
+                    names.getLast(),
+                    "write",
+                    prefix,
+                    "write",
+                    prefix + 1,
+                    "read",
+                    prefix + 2,
+                    "read",
+                    prefix + 3);
+              }
+            });
+    assertTrue(refused.getMessage().contains("what a cluster shares"), refused::getMessage);
+
+    byte[] guard = AccessMachine.guard(List.of(Passes.unnamed(names.getLast())));
+    assertEquals(
+        0, store().homeReplica().ask(guard, ReadLevel.LINEARIZABLE, PATIENCE).get().length);
+    assertTrue(passes().ofCertificate(names.getLast()).isEmpty());
+    owner.delete("/v1/access", "name", "t100");
+  }
+
+  @Test
+  void aGrantWarnsOfPrefixesThatAreProbablyMistyped() throws IOException {
+    for (String prefix : List.of("queue:a/", "Queues:a/", "a/,b/", "a/ b/", "queues: a/")) {
+      assertTrue(
+          owner
+              .post("/v1/access", "name", "t", "write", prefix)
+              .toString()
+              .contains("is taken as one prefix"),
+          prefix);
+    }
+    for (String prefix : List.of("queues:a/", "all:queue:a/", "a/b:c", "keys:user:")) {
+      assertFalse(
+          owner.post("/v1/access", "name", "t", "write", prefix).containsKey("warnings"), prefix);
+    }
+  }
+
+  private Passes passes() {
+    return SecurityFeature.of(MemberNode.of(agent.node()).features()).passes();
   }
 
   // ------------------------------------------------------------------------------ the Java client
