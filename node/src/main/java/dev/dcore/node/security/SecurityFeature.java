@@ -11,6 +11,7 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
+import dev.dcore.node.store.QuotaRoutes;
 import dev.dcore.node.store.StoreFeature;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,6 +92,7 @@ public final class SecurityFeature implements Feature, Served {
   @Override
   public void serve(Server server) {
     new SecurityRoutes(context, this, grants).serve(server);
+    new QuotaRoutes(store).serve(server, () -> passes.grants().stream().map(Grant::name).toList());
   }
 
   /// @throws IllegalStateException when the node has no credentials

@@ -28,10 +28,6 @@ import java.util.stream.Stream;
 
 /// Serves [QuotaApi].
 public record QuotaRoutes(StoreFeature store) {
-  void serve(Server server) {
-    serve(server, List::of);
-  }
-
   /// @param holders the names of all grants
   public void serve(Server server, Supplier<List<String>> holders) {
     server.serve(QuotaApi.LIST, _ -> list(holders.get()));

@@ -184,7 +184,6 @@ public final class StoreFeature implements Feature, Served {
     groups.serve(server);
     new QuorumRoutes(groups, this).serve(server);
     new StoreRoutes(this).serve(server);
-    new QuotaRoutes(this).serve(server);
   }
 
   /// Whether [#home] has the keys, and so can limit them.

@@ -158,7 +158,9 @@ final class FullQuotaTest {
     assertEquals(List.of("billing/", "billing/eu/"), listed(billing, "quotas", "prefix"));
     assertEquals(List.of("shop/"), listed(shop, "quotas", "prefix"));
     assertEquals(List.of(), listed(granted("mesh", "services:"), "quotas", "prefix"));
+    assertEquals(List.of("billing"), listed(billing, "leases", "holder"));
     assertEquals(List.of("shop"), listed(shop, "leases", "holder"));
+    assertEquals(List.of("billing", "shop"), listed(owner, "leases", "holder"));
   }
 
   @Test
