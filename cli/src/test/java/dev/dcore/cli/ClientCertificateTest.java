@@ -11,11 +11,13 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.kernel.testing.Needs;
+import dev.dcore.node.admin.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,16 @@ class ClientCertificateTest {
 
   private Authority makeAuthority() throws Exception {
     return Authority.create(directory.resolve("credentials"), "shop");
+  }
+
+  @Test
+  void aCertificateLeavesAnAuditLineNextToTheKey() throws Exception {
+    var _ = makeAuthority();
+
+    assertEquals(0, client("billing", "1d").exitCode());
+
+    Path log = directory.resolve("credentials").resolve("audit-certificates.log");
+    assertEquals(List.of("billing"), JsonObject.parse(Files.readString(log)).texts("names"));
   }
 
   @Test

@@ -29,7 +29,7 @@ record Status(int code, String text) {
   static final Status STOPPED = of(EtcdError.STOPPED);
 
   /// Ends a stream of watches whose login no longer counts. After this code, etcd's clients open
-  /// another stream and log in; after `UNAUTHENTICATED`, they give up their watches.
+  /// another stream; after `UNAUTHENTICATED`, they give up their watches.
   static final Status LOG_IN_AGAIN =
       new Status(UNAVAILABLE, "dcore: the credentials have changed; log in again");
 
