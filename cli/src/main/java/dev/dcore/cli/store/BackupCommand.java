@@ -233,8 +233,10 @@ public final class BackupCommand extends AskingCommand {
   private static String text(Path backup, BackupReport report) {
     StoredState.Reader store = report.contents().store();
     StoredState content = store.whole();
-    List<String> parts = new ArrayList<>(List.of(Output.count(content.keys(), "key")));
-    parts.addAll(report.parts());
+    List<String> parts = report.parts();
+    if (!report.hasOnlySharedKeys()) {
+      parts.addFirst(Output.count(content.keys(), "key"));
+    }
     String holds = name(backup) + " holds " + String.join(", ", parts);
     return content.confirmed()
         ? holds

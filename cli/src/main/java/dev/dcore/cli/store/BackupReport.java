@@ -3,6 +3,8 @@ package dev.dcore.cli.store;
 import dev.dcore.cli.command.Output;
 import dev.dcore.io.backup.BackupContents;
 import dev.dcore.io.backup.BackupExtras;
+import dev.dcore.kernel.leaderless.BackupCensus;
+import dev.dcore.kernel.replica.StoredState;
 import dev.dcore.node.admin.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,18 +19,48 @@ record BackupReport(BackupContents contents) {
         .with("taken", contents.taken().map(Instant::toString).orElse(null))
         .with("replicatedObjects", contents.dataTypes().objects())
         .with("replicatedEntries", contents.dataTypes().entries())
+        .with("sharedKeys", contents.dataTypes().sharedKeys())
         .with("grants", contents.grants())
         .with("revocations", contents.revocations())
         .with("lacks", contents.lacks());
   }
 
+  /// Whether the keys are gossip's, and the store beside them is unused.
+  boolean hasOnlySharedKeys() {
+    StoredState store = contents.store().whole();
+    return contents.dataTypes().sharedKeys() > 0 && !store.replicated() && store.keys() == 0;
+  }
+
   /// Returns the parts that are not empty, such as "2 grants".
   List<String> parts() {
-    List<String> parts = new ArrayList<>();
-    add(parts, contents.dataTypes().objects(), "replicated object");
+    List<String> parts = merged();
     add(parts, contents.grants(), "grant");
     add(parts, contents.revocations(), "revocation");
     return parts;
+  }
+
+  /// Returns the parts that a restore merges with the replicated data that survives.
+  private List<String> merged() {
+    BackupCensus data = contents.dataTypes();
+    List<String> parts = new ArrayList<>();
+    add(parts, data.sharedKeys(), "shared key");
+    add(parts, data.services(), "service");
+    add(parts, data.settings(), "setting");
+    add(parts, data.usersObjects(), "replicated object");
+    return parts;
+  }
+
+  /// Returns the notes of a restore, with an explanation of the merge if there was one.
+  List<String> notes(List<String> ofRestore) {
+    List<String> all = new ArrayList<>(ofRestore);
+    if (contents.dataTypes().isUsed()) {
+      all.addFirst(
+          (merged().isEmpty() ? "replicated data" : String.join(", ", merged()))
+              + ": merged, not rolled back, so later changes and deletions stay if any member has them");
+      all.add(
+          "to return to the backup's values instead, stop all members, delete dcore-crdt-* from every member's data directory, and restore again");
+    }
+    return all;
   }
 
   private static void add(List<String> parts, long number, String what) {
@@ -41,8 +73,11 @@ record BackupReport(BackupContents contents) {
   String restored(List<String> notes) {
     StringBuilder lines =
         new StringBuilder(
-            parts().isEmpty() ? "" : "\nalso restored: " + String.join(", ", parts()));
-    notes.forEach(note -> lines.append('\n').append(Output.shown(note)));
+            parts().isEmpty()
+                ? ""
+                : (hasOnlySharedKeys() ? "\nit holds " : "\nalso restored: ")
+                    + String.join(", ", parts()));
+    notes(notes).forEach(note -> lines.append('\n').append(Output.shown(note)));
     return lines.toString();
   }
 

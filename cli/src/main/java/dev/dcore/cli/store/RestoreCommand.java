@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,6 +48,10 @@ import picocli.CommandLine.Spec;
           + "default)."
     })
 public final class RestoreCommand implements Callable<Integer> {
+  private static final String GOSSIP_INTO_RAFT =
+      "nothing was restored: the backup has gossip's shared keys, which a Raft store cannot take;"
+          + " move them with `dcore coordinator export`";
+
   @Spec private @Nullable CommandSpec spec;
   @Mixin private Output output = new Output();
   @Mixin private DataDirectory directory = new DataDirectory();
@@ -119,7 +124,7 @@ public final class RestoreCommand implements Callable<Integer> {
               + "if the store's revisions have never had 16 digits.")
   private boolean shortRevisions;
 
-  /// Where the rights in the backup differ from those in the directories.
+  /// Where the result differs from the backup.
   private final List<String> notes = new ArrayList<>();
 
   @Override
@@ -182,9 +187,16 @@ public final class RestoreCommand implements Callable<Integer> {
     if (state != null && !state.isEmpty()) {
       throw CommandFailed.usage("a store that an agent has for itself is small: leave out --state");
     }
-    Path home = recorded.isPresent() ? nodeOf(recorded.get()) : agentAlone();
+    return restoreStandalone(
+        whole, List.of(recorded.isPresent() ? nodeOf(recorded.get()) : agentAlone()));
+  }
+
+  /// For agents without a Raft store.
+  private int restoreStandalone(Path whole, List<Path> here) throws CommandFailed {
+    Path home = here.getFirst();
     try {
-      OfflineRestore.run(whole, List.of(home), List.of(), options(null));
+      var options = new RestoreOptions("", revisionMin, List.of(), shortRevisions, notes::add);
+      OfflineRestore.run(whole, here, List.of(), options);
       BackupReport report = new BackupReport(BackupContents.read(whole));
       report.warn();
       long keys = report.contents().store().whole().keys();
@@ -193,12 +205,12 @@ public final class RestoreCommand implements Callable<Integer> {
               new JsonObject()
                   .with("directory", home.toString())
                   .with("keys", keys)
-                  .with("notes", notes)),
+                  .with("notes", report.notes(notes))),
           _ ->
-              "the store in "
-                  + home
-                  + " holds "
-                  + Output.count(keys, "key")
+              (report.hasOnlySharedKeys()
+                      ? "the backup is merged into "
+                          + here.stream().map(Path::toString).collect(Collectors.joining(", "))
+                      : "the store in " + home + " holds " + Output.count(keys, "key"))
                   + report.restored(notes));
     } catch (IOException e) {
       throw new CommandFailed("nothing was restored: " + e.getMessage(), e);
@@ -226,6 +238,14 @@ public final class RestoreCommand implements Callable<Integer> {
   /// Other agents of the store may be on other machines.
   private int restoreHere(Path whole, List<Path> here) throws CommandFailed {
     BackupContents content = inspect(whole);
+    if (new BackupReport(content).hasOnlySharedKeys()) {
+      for (Path home : here) {
+        if (holdsReplica(home)) {
+          throw new CommandFailed(GOSSIP_INTO_RAFT);
+        }
+      }
+      return restoreStandalone(whole, here);
+    }
     replaceAll(whole, here, members.isEmpty() ? ClusterFile.identities(here) : List.of(), state);
     String next =
         members.isEmpty()
@@ -263,6 +283,9 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     BackupContents content = inspect(whole);
+    if (new BackupReport(content).hasOnlySharedKeys()) {
+      throw new CommandFailed(GOSSIP_INTO_RAFT);
+    }
     warnOfSize(whole, cluster);
     List<NodeId> voters = cluster.nextVoters(directory.path());
     replaceAll(
@@ -325,7 +348,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 .with("keys", content.keys())
                 .with("confirmed", content.confirmed())
                 .with("policy", policy.toString())
-                .with("notes", notes)),
+                .with("notes", report.notes(notes))),
         _ ->
             "the store of "
                 + String.join(", ", agents)

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 /// @param positionMin the least position of the new era; 0 for any
 /// @param members the names of the first voters, on all machines; none if their ids are given
 /// @param shortRevisions whether a backup of format 1 also gets positions of at most 14 digits
-/// @param notes receives a line for each kind of right on which backup and directories differ
+/// @param notes receives a line wherever the restored rights or replicated data differ from the
+///   backup
 public record RestoreOptions(
     String state,
     long positionMin,

@@ -242,7 +242,7 @@ public final class OfflineGroup {
   private static void replace(
       Path backup, Path directory, RestoreOptions options, StagedRestore staged, boolean replicated)
       throws IOException, InterruptedException {
-    RestoredExtras.restore(backup, directory);
+    RestoredExtras.restore(backup, directory, options.notes());
     GroupConfig config = GroupConfig.of(List.of());
     StateKind wanted = StateKind.of(options.state(), directory);
     OrderedBytes bytes = wanted.begin(directory);

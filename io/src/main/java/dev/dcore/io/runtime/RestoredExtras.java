@@ -18,6 +18,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /// Merges the replicated data of a backup into the directory of a stopped node. Nothing that the
@@ -34,22 +35,25 @@ final class RestoredExtras {
   /// Call it before the store is replaced, so that no restored store lacks this data.
   ///
   /// @param directory locked by the caller
+  /// @param notes is told if later changes have won over the backup
   /// @throws IOException in one sentence
-  static void restore(Path backup, Path directory) throws IOException, InterruptedException {
+  static void restore(Path backup, Path directory, Consumer<String> notes)
+      throws IOException, InterruptedException {
     if (BackupFormat.version(backup) == BackupFormat.STORE_ONLY) {
       return;
     }
     BackupContents contents = BackupContents.read(backup);
     NodeId self = IdentityDirectory.settle(directory);
-    if (contents.dataTypes().isUsed() && !merge(backup, directory, self, false)) {
+    if (contents.dataTypes().isUsed() && !merge(backup, directory, self, notes, false)) {
       setAside(directory);
-      boolean _ = merge(backup, directory, self, true);
+      boolean _ = merge(backup, directory, self, notes, true);
     }
   }
 
   /// @param last whether a replica that cannot be opened is an error
   /// @return false if the directory's replica cannot be opened
-  private static boolean merge(Path backup, Path directory, NodeId self, boolean last)
+  private static boolean merge(
+      Path backup, Path directory, NodeId self, Consumer<String> notes, boolean last)
       throws IOException, InterruptedException {
     Path log = directory.resolve(LOG);
     LogIdentity found = Files.isDirectory(log) ? LogInspector.inspect(log).identity() : null;
@@ -61,6 +65,11 @@ final class RestoredExtras {
       BackupMerge merge = new BackupMerge(keys);
       opened = true;
       read(backup, merge);
+      if (merge.changed() > 0) {
+        notes.accept(
+            "%s keeps a later change or deletion for %d of the merged entries"
+                .formatted(directory, merge.changed()));
+      }
       if (cluster.isEmpty()) {
         keys.compact();
       }

@@ -1,6 +1,8 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.transport.MalformedFrame;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /// Checks and counts the replicated data in a backup, in memory that does not grow with its rows.
 public final class BackupCensus {
@@ -11,6 +13,29 @@ public final class BackupCensus {
 
   private long objects;
   private long entries;
+  private boolean gossiped;
+  private long sharedKeys;
+  private final Names services = new Names("dcore/service/");
+  private final Names settings = new Names("dcore/setting/");
+
+  /// Counts the distinct names in ascending keys of the form `PREFIX NAME/…`.
+  private static final class Names {
+    private final String prefix;
+    private @Nullable String last;
+    private long count;
+
+    Names(String prefix) {
+      this.prefix = prefix;
+    }
+
+    void add(String key) {
+      if (key.startsWith(prefix)) {
+        String name = key.substring(0, key.indexOf('/', prefix.length()) + 1);
+        count += name.equals(last) ? 0 : 1;
+        last = name;
+      }
+    }
+  }
 
   /// Takes the next key of a [Questions.Snapshot], in ascending order.
   public void add(byte[] key, byte[] value) throws MalformedFrame {
@@ -19,6 +44,13 @@ public final class BackupCensus {
       entries++;
       objects += row.key().object().equals(object) ? 0 : 1;
       object = row.key().object();
+      if (row.key().isMirrored()) {
+        gossiped = true;
+        String name = new String(row.key().userKey(), StandardCharsets.ISO_8859_1);
+        services.add(name);
+        settings.add(name);
+        sharedKeys += name.startsWith("dcore/") ? 0 : 1;
+      }
     }
   }
 
@@ -30,6 +62,23 @@ public final class BackupCensus {
 
   public long objects() {
     return objects;
+  }
+
+  /// Leaves out the object in which the gossip coordinator keeps its data.
+  public long usersObjects() {
+    return gossiped ? objects - 1 : objects;
+  }
+
+  public long sharedKeys() {
+    return sharedKeys;
+  }
+
+  public long services() {
+    return services.count;
+  }
+
+  public long settings() {
+    return settings.count;
   }
 
   public long entries() {

@@ -29,6 +29,8 @@ public final class BackupMerge {
   /// The rows that have not been merged yet.
   private KeyRange rest = KeyRange.ofPrefix(new byte[] {Key.ROW});
 
+  private long changed;
+
   /// Loads the replica.
   ///
   /// @param keys open; each write must be saved when it returns, or else throw
@@ -50,6 +52,12 @@ public final class BackupMerge {
       rest = rest.after(key);
       if (!row.key().inRoster() || !replica.get(row.key()).siblings().isEmpty()) {
         merge(row);
+        changed +=
+            row.key().inRoster()
+                    || row.siblings().isEmpty()
+                    || row.hasDotsOf(replica.get(row.key()).siblings())
+                ? 0
+                : 1;
       }
     }
   }
@@ -59,6 +67,11 @@ public final class BackupMerge {
     mergeAbsent(rest);
     replica.advance(backup.seen());
     turn.end();
+  }
+
+  /// Returns how many of the backup's entries the replica has changed or deleted since.
+  public long changed() {
+    return changed;
   }
 
   /// The backup has deleted the replica's rows in this range, or has never seen them.
