@@ -11,6 +11,7 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Enrolment;
+import dev.dcore.io.identity.JoinToken;
 import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.queue.QueueMachine;
@@ -40,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -167,6 +169,22 @@ class AccessTest {
 
     NodeFailed refused = assertThrows(NodeFailed.class, guest::start);
     assertTrue(refused.getMessage().contains("does not know this join token"), refused::getMessage);
+  }
+
+  @Test
+  void aJoinTokenExpiresWithItsMakersToken() throws Exception {
+    JsonObject grant =
+        at(first, null)
+            .post("/v1/access", "name", "temp", "role", "administer", "expires", 600_000);
+    String token =
+        new AdminClient("n1", Address.parse(first.facts().admin()), grant.exact("token"))
+            .post("/v1/tokens", "expires", 3_600_000)
+            .exact("token");
+
+    String kept =
+        Credentials.secrets(directory.resolve("n1").resolve(Credentials.DIRECTORY))
+            .text(JoinToken.ABOUT + JoinToken.parse(token).id());
+    assertEquals(JoinToken.parse(token).kept(Instant.parse(grant.exact("ends"))), kept);
   }
 
   @Test

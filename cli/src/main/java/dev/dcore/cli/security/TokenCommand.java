@@ -36,7 +36,8 @@ public final class TokenCommand extends CommandGroup {
         names = {"--ttl", "--expires"},
         paramLabel = "TIME",
         defaultValue = "1h",
-        description = "How long the token is valid (default: ${DEFAULT-VALUE}).")
+        description =
+            "How long the token is valid, at most as long as this command's own (default: ${DEFAULT-VALUE}).")
     private Duration expires = Duration.ofHours(1);
 
     @Override

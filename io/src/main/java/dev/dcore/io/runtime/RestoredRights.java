@@ -82,6 +82,10 @@ final class RestoredRights {
     note(
         "etcd's accounts stay as they are here, not as in the backup, for",
         AccountMerge.differences(kept.wanted(), saved.accounts()));
+    if (saved.accounts().enabled() && !kept.wanted().enabled()) {
+      notes.accept(
+          "etcd's authentication stays disabled, although the backup has it enabled: enable it before clients connect");
+    }
   }
 
   /// An interrupted restore has already read the replica, and may have replaced a part of it.

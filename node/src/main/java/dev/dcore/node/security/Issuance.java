@@ -187,7 +187,8 @@ public final class Issuance {
                 changes.put(JoinToken.ABOUT + id, SharedSecrets.NONE);
               }
             });
-    Instant ends = context.scheduler().now().plus(valid);
+    Instant wanted = context.scheduler().now().plus(valid);
+    Instant ends = Pass.find().map(Pass::ends).filter(wanted::isAfter).orElse(wanted);
     String entry = JoinToken.ABOUT + token.id();
     changes.put(entry, Bytes.utf8(token.kept(ends)));
     // The maker's entry looks like a token that no secret matches, so every release clears it.

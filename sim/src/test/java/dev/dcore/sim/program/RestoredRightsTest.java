@@ -156,6 +156,20 @@ final class RestoredRightsTest {
   }
 
   @Test
+  void aRestoreWarnsIfAuthenticationStaysDisabled() throws Exception {
+    start("a");
+    addUsersAndBackUp(enable());
+    stop();
+    start("tried");
+    change("tried", addUser("smoke", utf8("2")), deleteUser("smoke"));
+    stop();
+
+    restore("tried");
+
+    assertTrue(notes.getLast().contains("authentication stays disabled"), notes::toString);
+  }
+
+  @Test
   void noNodeStartsWithDamagedAccounts() throws Exception {
     start("a");
     addUsersAndBackUp();
@@ -209,9 +223,10 @@ final class RestoredRightsTest {
     return nodes.get("a").group().orElseThrow();
   }
 
-  private void addUsersAndBackUp() throws Exception {
+  private void addUsersAndBackUp(AccountChange... more) throws Exception {
     change(
         "a", addUser("root", utf8("1")), grantRole("root", "root"), addUser("leaver", utf8("1")));
+    change("a", more);
     try (OutputStream out = Files.newOutputStream(root.resolve("backup"))) {
       long _ = group().backup(out);
     }
