@@ -3,30 +3,19 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;
-import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.client.DcoreClient;
-import dev.dcore.sim.machines.World;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongFunction;
@@ -39,14 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// - Any call succeeds that begins after its agent has heard of the withdrawal.
 /// - An agent still accepts a withdrawn token long after the faults have ended.
 public final class Withdrawals implements LongFunction<List<String>> {
-  private static final List<String> AGENTS = List.of("n1", "n2", "n3");
+  private static final List<String> AGENTS = SecuredAgents.NAMES;
   private static final int GRANTS = 7;
 
-  /// The first grants meet no fault but [Run#cutLink].
+  /// The first grants meet no fault but [SecuredAgents#cutLink].
   private static final int CALM_GRANTS = 3;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
-  private static final Duration CUT = Duration.ofSeconds(3);
   private static final Duration RECOVERY = Duration.ofSeconds(60);
   private static final byte[] KEY = Bytes.utf8("team/key");
 
@@ -81,9 +68,7 @@ public final class Withdrawals implements LongFunction<List<String>> {
 
   private static final class Run {
     private final SplittableRandom random;
-    private final Path root = Files.createTempDirectory("cluster");
-    private final Map<String, Node> nodes = new TreeMap<>();
-    private final List<String> voters = new ArrayList<>();
+    private final SecuredAgents agents = new SecuredAgents();
     private final List<Token> tokens = new ArrayList<>();
     private final List<Thread> clients = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
@@ -96,7 +81,8 @@ public final class Withdrawals implements LongFunction<List<String>> {
 
     void run() throws Exception {
       Simulated.heal();
-      found();
+      agents.start();
+      agents.node("n1").keyValues().put("first", "write");
       while (tokens.size() < GRANTS) {
         change(true);
         if (tokens.size() > CALM_GRANTS) {
@@ -118,35 +104,6 @@ public final class Withdrawals implements LongFunction<List<String>> {
       return clients.subList(0, clients.size() - AGENTS.size()).stream().noneMatch(Thread::isAlive);
     }
 
-    private void found() throws Exception {
-      Path authority = root.resolve("authority");
-      Credentials.makeAuthority(authority, "dcore");
-      for (String name : AGENTS) {
-        NodeId id = Node.identity(root.resolve(name));
-        Path own = root.resolve(name).resolve(Credentials.DIRECTORY);
-        Credentials.issue(authority, new Peer("dcore", name, id), List.of(), own);
-        voters.add(id.toString());
-      }
-      for (String name : AGENTS) {
-        var _ = launch(name);
-      }
-      Objects.requireNonNull(nodes.get("n1")).keyValues().put("first", "write");
-    }
-
-    private Node launch(String name) throws NodeFailed, InterruptedException {
-      Node node =
-          Node.builder()
-              .name(name)
-              .dataDirectory(root.resolve(name))
-              .voters(voters.toArray(String[]::new))
-              .seeds(nodes.values().stream().map(it -> "" + it.address()).toArray(String[]::new))
-              .admin()
-              .start();
-      nodes.put(name, node);
-      MemberNode.of(node).platform().onReboot(() -> launch(name));
-      return node;
-    }
-
     // ------------------------------------------------------------------------------- the operator
 
     /// Grants again or revokes, at any agent. Either withdraws all earlier tokens. A grant is
@@ -155,9 +112,9 @@ public final class Withdrawals implements LongFunction<List<String>> {
       do {
         String mark = "grant-" + ++attempts + "/";
         String asked = AGENTS.get(random.nextInt(AGENTS.size()));
-        cutLink(asked, AGENTS.get(random.nextInt(AGENTS.size())));
+        SecuredAgents.cutLink(asked, AGENTS.get(random.nextInt(AGENTS.size())));
         try {
-          AdminClient owner = owner(asked);
+          AdminClient owner = agents.owner(asked);
           String token = null;
           if (grants) {
             token =
@@ -178,37 +135,11 @@ public final class Withdrawals implements LongFunction<List<String>> {
       } while (grants);
     }
 
-    /// Keeps the news of a change from one agent for a while. If the third one leads, both still
-    /// reach the store, which drawn faults seldom arrange.
-    private static void cutLink(String from, String to) {
-      if (!from.equals(to)) {
-        var simulation = World.current().simulation();
-        int one = indexOf(from);
-        int other = indexOf(to);
-        simulation.network().cut(one, other);
-        simulation.queue().in(CUT.toNanos(), () -> simulation.network().heal(one, other));
-      }
-    }
-
-    private static int indexOf(String agent) {
-      return World.current().simulation().processes().stream()
-          .filter(each -> each.name().equals(agent))
-          .findFirst()
-          .orElseThrow()
-          .index();
-    }
-
     private void hand(Token token) {
       tokens.add(token);
       for (String agent : AGENTS) {
         clients.add(Thread.startVirtualThread(() -> use(token, agent)));
       }
-    }
-
-    private AdminClient owner(String agent) throws IOException {
-      Path home = root.resolve(agent);
-      AgentFacts facts = AgentFacts.read(home).orElseThrow(() -> new IOException("it is down"));
-      return AdminClient.of(facts, home).within(TIMEOUT);
     }
 
     // -------------------------------------------------------------------------------- the clients
@@ -218,11 +149,11 @@ public final class Withdrawals implements LongFunction<List<String>> {
       try (DcoreClient client = connect(token, agent)) {
         while (true) {
           boolean withdrawn = token.withdrawn;
-          Node node = nodes.get(agent);
+          Node node = agents.node(agent);
           if (withdrawn && hasHeard(agent, token)) {
             for (Call each : Call.values()) {
               // An agent that restarts may have lost what it heard.
-              if (failure(client, each) == null && Objects.equals(node, nodes.get(agent))) {
+              if (failure(client, each) == null && Objects.equals(node, agents.node(agent))) {
                 violations.add(
                     each + " succeeded at " + agent + ", which had heard of the withdrawal");
               }
@@ -251,13 +182,7 @@ public final class Withdrawals implements LongFunction<List<String>> {
     private DcoreClient connect(Token token, String agent) throws InterruptedException {
       while (true) {
         try {
-          return DcoreClient.of(
-                  () -> {
-                    AdminClient owner = owner(agent);
-                    return List.of(
-                        new AdminClient(agent, owner.address(), token.text, owner.trust()));
-                  })
-              .within(TIMEOUT);
+          return agents.client(agent, token.text);
         } catch (IOException _) {
           Thread.sleep(500);
         }
@@ -267,7 +192,7 @@ public final class Withdrawals implements LongFunction<List<String>> {
     /// Whether the agent lists a later grant. One that lists none may yet hear of this one.
     private boolean hasHeard(String agent, Token token) {
       try {
-        String listed = owner(agent).get("/v1/access").toString();
+        String listed = agents.owner(agent).get("/v1/access").toString();
         return tokens.subList(tokens.indexOf(token) + 1, tokens.size()).stream()
             .anyMatch(later -> listed.contains(later.mark));
       } catch (IOException _) {
@@ -284,7 +209,7 @@ public final class Withdrawals implements LongFunction<List<String>> {
             case PUT -> keys.put(KEY, KEY);
             case GET -> keys.get(KEY, ReadLevel.LINEARIZABLE);
             case FOLLOWER_GET -> keys.get(KEY, ReadLevel.FOLLOWER);
-            case LEASE -> keys.grantLease(TIMEOUT);
+            case LEASE -> keys.grantLease(SecuredAgents.TIMEOUT);
             case JOB -> client.queue("team/jobs", String.class).put("job");
             case LOCAL_GET -> keys.get(KEY, ReadLevel.LOCAL);
           };

@@ -18,13 +18,18 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/// The invariants of [Withdrawals].
+/// The invariants of [Withdrawals] and of the [AccessWorkload].
 @Tag("soak")
 @Tag("slow")
 class WithdrawalsTest {
   @Seeds(2)
   void aWithdrawnTokenIsRefusedUnderFaults(long seed) {
     assertEquals(List.of(), new Withdrawals().apply(seed));
+  }
+
+  @Seeds(2)
+  void noCredentialDoesMoreThanTheManualSays(long seed) {
+    assertEquals(List.of(), new AccessWorkload().apply(seed));
   }
 
   /// The agent cannot know whether the others have granted to the same name.

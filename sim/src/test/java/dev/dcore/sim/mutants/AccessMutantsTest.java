@@ -1,0 +1,47 @@
+package dev.dcore.sim.mutants;
+
+import dev.dcore.sim.program.AccessWorkload;
+import java.util.List;
+
+/// Bugs of release 0.4 that let a right outlast its withdrawal.
+class AccessMutantsTest extends ScenarioMutantsTest {
+  private static final String GRANTS = "node/src/main/java/dev/dcore/node/security/Grants.java";
+
+  static final List<Mutant> MUTANTS =
+      List.of(
+          new Mutant(
+              "dashboard-token-outlives-its-maker",
+              GRANTS,
+              "Grant grant = maker == null ? wanted : wanted.derivedFrom(maker);",
+              "Grant grant = wanted;",
+              8),
+          new Mutant(
+              "restore-compares-the-counters-of-two-installations",
+              "kernel/src/main/java/dev/dcore/kernel/secrets/Secrets.java",
+              "long clock = dated ? Math.max(clock(), wallMillis - 1) : clock();\n"
+                  + "return new Secrets(kept, horizon).mergeBackup(backup);",
+              "long clock = clock();\nreturn mergeBackup(backup);",
+              8),
+          new Mutant(
+              "lease-is-checked-only-by-its-holder",
+              "node/src/main/java/dev/dcore/node/store/AllowedKeys.java",
+              "keys.stream().allMatch(key -> rights.allows(Action.WRITE, key))",
+              "true",
+              1),
+          new Mutant(
+              "role-does-not-bind-certificates",
+              GRANTS,
+              "boolean binds = next != null || !Grant.isDashboardName(name);",
+              "boolean binds = next != null && next.hasRightsByName();",
+              8),
+          new Mutant(
+              "restore-rolls-back-the-users-of-etcd",
+              "io/src/main/java/dev/dcore/io/runtime/RestoredRights.java",
+              "known.removeIf(each -> each.version() == 0);",
+              "known.clear();",
+              8));
+
+  AccessMutantsTest() {
+    super(MUTANTS, AccessWorkload.class);
+  }
+}

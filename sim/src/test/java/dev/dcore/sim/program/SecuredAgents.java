@@ -1,0 +1,165 @@
+package dev.dcore.sim.program;
+
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.identity.Peer;
+import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.restore.RestoreOptions;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.Group;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.store.OfflineRestore;
+import dev.dcore.sim.machines.World;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Three simulated voters with certificates and the admin API. Each restarts after a crash.
+final class SecuredAgents {
+  static final List<String> NAMES = List.of("n1", "n2", "n3");
+  static final Duration TIMEOUT = Duration.ofSeconds(4);
+  static final Duration CUT = Duration.ofSeconds(3);
+
+  private final Path root = Files.createTempDirectory("cluster");
+  private final Path authority = root.resolve("authority");
+
+  /// In the order of their start. A new agent comes last, or it would found a cluster of its own.
+  private final Map<String, NodeId> voters = new LinkedHashMap<>();
+
+  private final Map<String, Node> nodes = new TreeMap<>();
+  private int backups;
+
+  SecuredAgents() throws IOException {
+    Credentials.makeAuthority(authority, "dcore");
+    for (String agent : NAMES) {
+      install(agent);
+    }
+  }
+
+  /// Gives a stopped agent an empty directory and a new identity.
+  void install(String agent) throws IOException {
+    Path home = home(agent);
+    if (voters.remove(agent) != null) {
+      try (Stream<Path> files = Files.list(home)) {
+        for (Path each : files.toList()) {
+          PrivateFiles.deleteTree(each);
+        }
+      }
+    }
+    NodeId id = Node.identity(home);
+    Path own = home.resolve(Credentials.DIRECTORY);
+    Credentials.issue(authority, new Peer("dcore", agent, id), List.of(), own);
+    voters.put(agent, id);
+  }
+
+  void start() throws Exception {
+    for (String agent : voters.keySet()) {
+      var _ = launch(agent);
+    }
+  }
+
+  private Node launch(String agent) throws NodeFailed, InterruptedException {
+    Node node =
+        Node.builder()
+            .name(agent)
+            .dataDirectory(home(agent))
+            .voters(voters.values().stream().map(NodeId::toString).toArray(String[]::new))
+            .seeds(nodes.values().stream().map(it -> "" + it.address()).toArray(String[]::new))
+            .admin()
+            .start();
+    nodes.put(agent, node);
+    MemberNode.of(node).platform().onReboot(() -> launch(agent));
+    return node;
+  }
+
+  void stop() {
+    nodes.values().forEach(Node::close);
+    nodes.clear();
+  }
+
+  /// Kills all agents at once, so that none passes on what only it knows.
+  void kill() {
+    NAMES.forEach(agent -> node(agent).platform().crash());
+    nodes.clear();
+  }
+
+  Path backUp(String agent) throws IOException {
+    Path file = root.resolve("backup-" + ++backups);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      owner(agent).within(Duration.ofMinutes(1)).copy("/v1/store/backup?format=2", out);
+    }
+    return file;
+  }
+
+  /// Restores the directories of the stopped agents.
+  ///
+  /// @param separately with one command on each machine, which sees no other directory
+  void restore(Path backup, boolean separately) throws IOException, InterruptedException {
+    List<Path> homes = NAMES.stream().map(this::home).toList();
+    if (separately) {
+      for (Path home : homes) {
+        OfflineRestore.run(
+            backup, List.of(home), List.of(), new RestoreOptions("", 0, NAMES, false));
+      }
+    } else {
+      Group.restore(backup, homes, List.copyOf(voters.values()));
+    }
+  }
+
+  /// The agent's latest incarnation, which a fault may have ended.
+  MemberNode node(String agent) {
+    return MemberNode.of(Objects.requireNonNull(nodes.get(agent)));
+  }
+
+  AdminClient owner(String agent) throws IOException {
+    AgentFacts facts =
+        AgentFacts.read(home(agent)).orElseThrow(() -> new IOException("it is down"));
+    return AdminClient.of(facts, home(agent)).within(TIMEOUT);
+  }
+
+  AdminClient http(String agent, String token) throws IOException {
+    AdminClient owner = owner(agent);
+    return new AdminClient(agent, owner.address(), token, owner.trust()).within(TIMEOUT);
+  }
+
+  /// A Java client that uses only this agent.
+  DcoreClient client(String agent, String token) throws IOException {
+    return DcoreClient.of(() -> List.of(http(agent, token))).within(TIMEOUT);
+  }
+
+  /// Keeps the news of a change from one agent for [#CUT]. If the third one leads, both still reach
+  /// the store, which drawn faults seldom arrange.
+  static void cutLink(String from, String to) {
+    if (!from.equals(to)) {
+      var simulation = World.current().simulation();
+      int one = indexOf(from);
+      int other = indexOf(to);
+      simulation.network().cut(one, other);
+      simulation.queue().in(CUT.toNanos(), () -> simulation.network().heal(one, other));
+    }
+  }
+
+  private static int indexOf(String agent) {
+    return World.current().simulation().processes().stream()
+        .filter(each -> each.name().equals(agent))
+        .findFirst()
+        .orElseThrow()
+        .index();
+  }
+
+  private Path home(String agent) {
+    return root.resolve(agent);
+  }
+}
