@@ -65,6 +65,7 @@ public final class Leaderless implements Service {
   private final Storage storage;
   private final Timers<KeyRange> loading;
   private final Timers<Boolean> period;
+  private final FirstCopy firstCopy;
   private final List<Runnable> early = new ArrayList<>();
 
   /// The questions that have no answer yet.
@@ -99,7 +100,10 @@ public final class Leaderless implements Service {
     this.storage = new Storage(host::timers, keys, this::stop);
     this.loading = host.timers(this::load);
     this.period = host.timers(_ -> onPeriod());
+    this.firstCopy = new FirstCopy(host, this::woken);
     host.serve(Peers.SUBJECT, this::onRequest);
+    host.serve(FirstCopy.SUBJECT, (_, _, answer) -> answer.accept(firstCopy.reply(mayHaveData())));
+    host.answer(Questions.AwaitFirstCopy.class, this::onAwaitFirstCopy);
     host.answer(Questions.Update.class, this::onUpdate);
     host.answer(Questions.Read.class, this::onRead);
     host.answer(Questions.Scan.class, this::onScan);
@@ -125,6 +129,7 @@ public final class Leaderless implements Service {
   @Override
   public void start(NodeIdentity identity) {
     self = identity;
+    firstCopy.onStart(identity.id());
     if (keys.kept()) {
       wake();
     }
@@ -239,6 +244,17 @@ public final class Leaderless implements Service {
     }
   }
 
+  /// A scan reads only what is saved, so the answer waits for the disk.
+  private void onAwaitFirstCopy(Questions.AwaitFirstCopy asked, Consumer<Boolean> answer) {
+    if (state == State.STOPPED) {
+      answer.accept(true);
+    } else {
+      Call<Boolean> call = new Call<>(_ -> answer.accept(true), ErrorCode.UNAVAILABLE);
+      calls.add(call);
+      firstCopy.whenComplete(() -> call.onceSaved(true));
+    }
+  }
+
   private void onAwaitStop(Questions.AwaitStop asked, Consumer<String> answer) {
     if (state == State.STOPPED) {
       answer.accept(failure);
@@ -325,6 +341,17 @@ public final class Leaderless implements Service {
     }
   }
 
+  private boolean mayHaveData() {
+    return state == State.RUNNING ? parts().hasData() : state != State.DORMANT;
+  }
+
+  private @Nullable Parts woken() {
+    if (!staysDormant) {
+      wake();
+    }
+    return state == State.RUNNING ? parts() : null;
+  }
+
   private void wake() {
     if (state == State.DORMANT) {
       state = State.LOADING;
@@ -365,6 +392,9 @@ public final class Leaderless implements Service {
       return;
     }
     state = State.RUNNING;
+    if (parts().hasData()) {
+      firstCopy.complete();
+    }
     parts().onRunning();
     // Members that woke together do not all repair at the same moment.
     long periodNanos = config.repairPeriod().toNanos();
@@ -385,6 +415,7 @@ public final class Leaderless implements Service {
       failure = "replicated data is unavailable until this node restarts: " + reason;
       host.trace(new LeaderlessTrace.ReplicaStopped(reason));
       period.cancel(true);
+      firstCopy.onStopped();
       early.clear();
       List.copyOf(calls).forEach(Call::interrupt);
       stopWaiters.forEach(each -> each.accept(failure));

@@ -135,6 +135,23 @@ final class Parts {
     }
   }
 
+  /// Whether this replica has founded a lineage, or has finished a pull from one that has data.
+  boolean hasData() {
+    return !replica.seen().floors().isEmpty();
+  }
+
+  /// Whether this replica has caught up with the member since that time, or the member is no
+  /// replica.
+  boolean hasAllOf(Member member, long sinceNanos) {
+    long agoNanos = peers.status(member.name(), member.id()).agreedNanos();
+    return (agoNanos >= 0 && agoNanos <= host.nowNanos() - sinceNanos)
+        || (member.state().participates() && !peers.isLive(member.id()));
+  }
+
+  void pullSoon(NodeId member) {
+    repair.soon(member);
+  }
+
   /// Pulls from each running member in turn, and then waits until the result is saved.
   void collect(Runnable done) {
     collect(peers.live().iterator(), done);

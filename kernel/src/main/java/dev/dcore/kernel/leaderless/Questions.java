@@ -95,6 +95,10 @@ public final class Questions {
   /// reported as one.
   public record Subscribe(ObjectId object, Consumer<Entry> listener) implements Question<Boolean> {}
 
+  /// Answers once this replica has had a complete copy of the cluster's data, or knows that there
+  /// is none, or has stopped.
+  public record AwaitFirstCopy() implements Question<Boolean> {}
+
   /// Answers why the replica has stopped, once it has. It then announces no more changes.
   public record AwaitStop() implements Question<String> {}
 

@@ -1,0 +1,190 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a replica that has not yet copied the cluster's data from one whose cluster has none.
+///
+/// A replica that starts with data is *complete*. Any other asks the members once it has joined,
+/// and pulls from those that have data. It is complete when it has pulled from a complete member,
+/// or when no member has anything more. The question wakes no dormant replica, except that releases
+/// up to 0.4 do not know it and are pulled from instead.
+///
+/// ```text
+///   request   empty
+///   reply     1 byte: 1 if the member has data, plus 2 if it is complete
+/// ```
+final class FirstCopy {
+  static final String SUBJECT = "dcore.crdt.copy";
+
+  private static final int HAS_DATA = 1;
+  private static final int COMPLETE = 2;
+
+  /// So many members are asked at once. If one of them is complete and none has data, the rest of
+  /// the cluster is not asked.
+  private static final int SAMPLE = 3;
+
+  private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long CALL_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /// @param sinceNanos when the member first gave this reply
+  private record Reply(int flags, long sinceNanos) {
+    boolean says(int all) {
+      return (flags & all) == all;
+    }
+  }
+
+  private final Host host;
+  private final Supplier<@Nullable Parts> woken;
+  private final Timers<Boolean> polls;
+  private final List<Runnable> waiting = new ArrayList<>();
+  private final Map<NodeId, Reply> replies = new LinkedHashMap<>();
+  private final Set<NodeId> asking = new LinkedHashSet<>();
+  private final Set<NodeId> tried = new LinkedHashSet<>();
+
+  /// Members that died during an earlier run. They would hold up an unused cluster's restart.
+  private final Set<NodeId> longGone = new LinkedHashSet<>();
+
+  private int turn;
+  private boolean complete;
+
+  /// @param woken wakes the replica, and returns its parts if it is running
+  FirstCopy(Host host, Supplier<@Nullable Parts> woken) {
+    this.host = host;
+    this.woken = woken;
+    this.polls = host.timers(_ -> poll());
+  }
+
+  void onStart(NodeId self) {
+    turn = self.hashCode();
+    others().stream().filter(it -> !it.state().participates()).forEach(it -> longGone.add(it.id()));
+  }
+
+  /// The first call begins the search.
+  void whenComplete(Runnable action) {
+    if (complete) {
+      action.run();
+    } else {
+      waiting.add(action);
+      poll();
+    }
+  }
+
+  void complete() {
+    complete = true;
+    waiting.forEach(Runnable::run);
+    waiting.clear();
+  }
+
+  void onStopped() {
+    polls.cancel(true);
+  }
+
+  Outcome reply(boolean hasData) {
+    return new Outcome.Ok(
+        new byte[] {(byte) ((hasData ? HAS_DATA : 0) | (complete ? COMPLETE : 0))});
+  }
+
+  private void poll() {
+    advance();
+    if (!complete) {
+      polls.set(true, POLL_NANOS);
+      List<NodeId> open = new ArrayList<>(live(others()));
+      open.removeIf(asking::contains);
+      if (!tried.containsAll(open)) {
+        open.removeAll(tried);
+      }
+      while (!open.isEmpty() && asking.size() < SAMPLE) {
+        ask(open.remove(next(open.size())));
+      }
+    }
+  }
+
+  private void ask(NodeId member) {
+    asking.add(member);
+    host.call(member, SUBJECT, new byte[0], CALL_NANOS, outcome -> onOutcome(member, outcome));
+  }
+
+  private void onOutcome(NodeId member, Outcome outcome) {
+    asking.remove(member);
+    tried.add(member);
+    if (outcome instanceof Outcome.Ok(byte[] body) && body.length > 0) {
+      onReply(member, body[0]);
+    } else if (outcome instanceof Outcome.Rejected no && no.code() == ErrorCode.UNSUPPORTED) {
+      onReply(member, HAS_DATA | COMPLETE);
+    }
+    advance();
+  }
+
+  private void onReply(NodeId member, int flags) {
+    replies.merge(
+        member, new Reply(flags, host.nowNanos()), (old, now) -> old.flags == flags ? old : now);
+  }
+
+  /// Completes the copy if the replies allow it, and otherwise pulls from a member that has data.
+  private void advance() {
+    if (complete || host.members().getFirst().phase().compareTo(Phase.UP) < 0) {
+      return;
+    }
+    List<Member> others = others();
+    List<Member> sources = new ArrayList<>();
+    for (Member member : others) {
+      Reply reply = replies.get(member.id());
+      if (reply != null && reply.says(HAS_DATA)) {
+        Parts parts = woken.get();
+        if (parts == null || !parts.hasAllOf(member, reply.sinceNanos)) {
+          sources.add(member);
+        } else if (reply.says(COMPLETE) && parts.hasData()) {
+          complete();
+          return;
+        }
+      }
+    }
+    List<NodeId> live = live(sources);
+    Parts parts = live.isEmpty() ? null : woken.get();
+    if (parts != null) {
+      parts.pullSoon(live.get(next(live.size())));
+    } else if (sources.isEmpty() && hasHeardEnough(others)) {
+      complete();
+    }
+  }
+
+  /// A dead member may have the only copy, unless a complete member knows that there is none.
+  private boolean hasHeardEnough(List<Member> others) {
+    List<NodeId> live = live(others);
+    if (replies.values().stream().anyMatch(reply -> reply.says(COMPLETE))) {
+      return replies.size() >= SAMPLE || tried.containsAll(live);
+    }
+    return others.stream()
+        .map(Member::id)
+        .allMatch(id -> replies.containsKey(id) || (longGone.contains(id) && !live.contains(id)));
+  }
+
+  /// Takes turns among the candidates, from a different one on each member.
+  private int next(int candidates) {
+    return Math.floorMod(turn++, candidates);
+  }
+
+  private List<Member> others() {
+    return host.members().stream().skip(1).filter(it -> it.state() != MemberState.LEFT).toList();
+  }
+
+  private static List<NodeId> live(List<Member> members) {
+    return members.stream().filter(it -> it.state().participates()).map(Member::id).toList();
+  }
+}
