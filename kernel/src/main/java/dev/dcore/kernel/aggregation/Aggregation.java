@@ -13,9 +13,13 @@ import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +60,9 @@ public final class Aggregation implements Service {
   /// on what is left, so this must exceed the depth of the trie.
   static final int AWAKE_ROUNDS = 32;
 
+  /// A [Load] keeps an idle member awake until its requests have timed out.
+  private static final int LOAD_ROUNDS = 4;
+
   /// Each level is asked this long after the next deeper one: enough for a round trip in a region.
   private static final long SLOT_MILLIS = 50;
 
@@ -69,11 +76,16 @@ public final class Aggregation implements Service {
   /// Releases without this protocol reject the subject, and are passed over like failed contacts.
   private static final String SUBJECT = "dcore.aggregate";
 
-  /// Replaces this member's values of a name. [Summary#NONE] withdraws them.
+  /// Replaces this member's values of a name. [Summary#NONE] withdraws them. Answers false if the
+  /// name was beyond the cluster's limit in the last round.
   public record Publish(String name, Summary values) implements Question<Boolean> {}
 
   /// Asks for the table of the whole cluster, with times relative to the moment of the answer.
   public record Read() implements Question<Table> {}
+
+  /// Answers how many names the cluster can hold. A member that has just joined first asks each
+  /// branch once, so that a [Read] does not take the cluster's names for absent.
+  public record Load() implements Question<Integer> {}
 
   private record Sample(Summary values, long nanos) {}
 
@@ -92,6 +104,12 @@ public final class Aggregation implements Service {
   /// The latest unanswered request of each caller.
   private final Map<NodeId, Request> requests = new TreeMap<>();
 
+  private final List<Consumer<Integer>> loads = new ArrayList<>();
+  private boolean loaded;
+
+  /// The first name that was beyond the limit in the last round, or null.
+  private @Nullable String droppedFrom;
+
   /// The rounds until this member sleeps; 0 while it does.
   private int roundsLeft;
 
@@ -104,6 +122,7 @@ public final class Aggregation implements Service {
     slots = host.timers(this::onSlot);
     host.serve(SUBJECT, this::onRequest);
     host.answer(Publish.class, this::onPublish);
+    host.answer(Load.class, (_, answer) -> onLoad(answer));
     host.answer(Read.class, (_, answer) -> answer.accept(total().shifted(-host.nowNanos())));
   }
 
@@ -127,7 +146,17 @@ public final class Aggregation implements Service {
       stayAwake(AWAKE_ROUNDS);
     }
     total = null;
-    done.accept(true);
+    done.accept(droppedFrom == null || publish.name.compareTo(droppedFrom) < 0);
+  }
+
+  private void onLoad(Consumer<Integer> answer) {
+    if (loaded || host.members().stream().skip(1).noneMatch(it -> it.state().participates())) {
+      answer.accept(namesMax(-1));
+      return;
+    }
+    loads.add(answer);
+    stayAwake(LOAD_ROUNDS);
+    answerRequests();
   }
 
   private void stayAwake(int rounds) {
@@ -142,9 +171,10 @@ public final class Aggregation implements Service {
     long expiredNanos = host.nowNanos() - EXPIRY_NANOS;
     branches.values().forEach(branch -> branch.expire(expiredNanos));
     total = null;
-    boolean hasValues =
-        !published.isEmpty() || branches.values().stream().anyMatch(Branch::hasValues);
-    roundsLeft = hasValues ? AWAKE_ROUNDS : roundsLeft - 1;
+    Set<String> names = new TreeSet<>(published.keySet());
+    branches.values().forEach(branch -> names.addAll(branch.table().series().keySet()));
+    droppedFrom = names.stream().skip(namesMax(-1)).findFirst().orElse(null);
+    roundsLeft = names.isEmpty() ? roundsLeft - 1 : AWAKE_ROUNDS;
     if (roundsLeft == 0) {
       branches.clear();
     } else {
@@ -196,12 +226,17 @@ public final class Aggregation implements Service {
   /// has just started would make its whole subtree vanish from its callers' results. Requests wait
   /// only for deeper levels, so they cannot deadlock, and a waking cluster needs just one wave.
   private void answerRequests() {
+    if (!loads.isEmpty() && branches.values().stream().allMatch(Branch::wasTried)) {
+      loaded = true;
+      loads.forEach(each -> each.accept(namesMax(-1)));
+      loads.clear();
+    }
     for (var each = requests.values().iterator(); each.hasNext(); ) {
       Request request = each.next();
       if (branches.tailMap(request.level, false).values().stream().allMatch(Branch::wasTried)) {
         each.remove();
         Table table = below(request.level).shifted(-host.nowNanos());
-        request.answer.accept(new Outcome.Ok(Wire.reply(table)));
+        request.answer.accept(new Outcome.Ok(Wire.reply(table, namesMax(request.level))));
       }
     }
   }
@@ -211,7 +246,7 @@ public final class Aggregation implements Service {
   private void onReply(Branch branch, NodeId contact, long askedNanos, Outcome reply) {
     try {
       if (reply instanceof Outcome.Ok(byte[] body)) {
-        branch.onAnswered(contact, Wire.table(body).shifted(askedNanos), askedNanos);
+        branch.onAnswered(contact, Wire.read(body), askedNanos);
       } else {
         branch.onFailed();
       }
@@ -241,6 +276,13 @@ public final class Aggregation implements Service {
     } else {
       branches.computeIfPresent(level(self, id), (_, branch) -> branch.without(id));
     }
+  }
+
+  /// Returns the lowest limit among this member and its branches below a level.
+  private int namesMax(int level) {
+    return branches.tailMap(level, false).values().stream()
+        .mapToInt(Branch::namesMax)
+        .reduce(Table.NAMES_MAX, Math::min);
   }
 
   private Table total() {

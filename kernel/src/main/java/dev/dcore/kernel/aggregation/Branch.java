@@ -21,6 +21,7 @@ final class Branch {
   private boolean tried;
   private boolean failing;
   private Table table = Table.EMPTY;
+  private int namesMax = Table.NAMES_MAX;
   private NodeId answeredBy = NodeId.NONE;
   private long answeredNanos;
 
@@ -57,9 +58,10 @@ final class Branch {
     return contact;
   }
 
-  void onAnswered(NodeId by, Table answer, long nanos) {
+  void onAnswered(NodeId by, Wire.Reply answer, long nanos) {
     endRequest(false);
-    table = answer;
+    table = answer.table().shifted(nanos);
+    namesMax = answer.namesMax();
     answeredBy = by;
     answeredNanos = nanos;
   }
@@ -96,8 +98,8 @@ final class Branch {
     return tried;
   }
 
-  boolean hasValues() {
-    return !table.series().isEmpty();
+  int namesMax() {
+    return namesMax;
   }
 
   Table table() {

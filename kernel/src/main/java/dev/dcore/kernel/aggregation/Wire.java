@@ -16,15 +16,19 @@ import java.util.TreeMap;
 ///
 /// ```text
 /// request   1 rounds that the caller stays awake
-/// reply     1 (name, series)*
+/// reply     1 (name, series)*   2 the most names that all its members pass on
 /// series    1 summary   2 age in nanoseconds   3 (tag, groups)*
 /// groups    1 (value, summary)*
 /// summary   1 members   2 sum   3 min   4 max   5 shift   6 buckets
 /// buckets   (key minus the previous key as a zigzag varint, count as a varint)*
 /// ```
 final class Wire {
-  /// A larger reply loses its groups. Without them, the limits of a [Table] keep it below this.
+  /// A larger reply loses its groups. Without them, the limits of a [Table] keep it within a
+  /// message.
   static final int REPLY_BYTES_MAX = 256 << 10;
+
+  /// The limit of release 0.4, whose replies state none.
+  private static final int OLD_NAMES_MAX = 32;
 
   private static final RecordCodec<Integer> REQUEST =
       RecordCodec.<Integer>of("Request").number(1, rounds -> rounds).build(v -> v.integer(1));
@@ -55,10 +59,17 @@ final class Wire {
               .list(3, TAG, each -> List.copyOf(each.byTag().entrySet()))
               .build(v -> new Series(v.record(1, SUMMARY), -v.number(2), map(v.list(3, TAG)))));
 
-  private static final RecordCodec<Table> REPLY =
-      RecordCodec.<Table>of("Reply")
-          .list(1, SERIES, each -> List.copyOf(each.series().entrySet()))
-          .build(v -> new Table(map(v.list(1, SERIES))));
+  private static final RecordCodec<Reply> REPLY =
+      RecordCodec.<Reply>of("Reply")
+          .list(1, SERIES, each -> List.copyOf(each.table.series().entrySet()))
+          .number(2, Reply::namesMax)
+          .build(
+              v ->
+                  new Reply(
+                      new Table(map(v.list(1, SERIES))),
+                      Math.clamp(v.number(2), OLD_NAMES_MAX, Table.NAMES_MAX)));
+
+  record Reply(Table table, int namesMax) {}
 
   private Wire() {}
 
@@ -71,12 +82,14 @@ final class Wire {
   }
 
   /// @param table with times relative to now
-  static byte[] reply(Table table) {
-    byte[] whole = REPLY.encode(table);
-    return whole.length <= REPLY_BYTES_MAX ? whole : REPLY.encode(table.map(Series::withoutGroups));
+  static byte[] reply(Table table, int namesMax) {
+    byte[] whole = REPLY.encode(new Reply(table, namesMax));
+    return whole.length <= REPLY_BYTES_MAX
+        ? whole
+        : REPLY.encode(new Reply(table.map(Series::withoutGroups), namesMax));
   }
 
-  static Table table(byte[] reply) throws MalformedFrame {
+  static Reply read(byte[] reply) throws MalformedFrame {
     return REPLY.decode(reply);
   }
 

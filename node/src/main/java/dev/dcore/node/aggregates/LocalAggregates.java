@@ -69,6 +69,7 @@ public final class LocalAggregates extends MemberAggregates {
   }
 
   Results results() throws DcoreException, InterruptedException {
+    var _ = Dcore.await(context.ask(new Aggregation.Load()));
     return new Results(Dcore.await(context.ask(new Aggregation.Read())));
   }
 
@@ -98,18 +99,21 @@ public final class LocalAggregates extends MemberAggregates {
   /// @param ttl null to publish until the subscription is closed
   /// @param by the publication ends when this pass is withdrawn or expires
   Subscription publish(String name, Supplier<Summary> source, @Nullable Duration ttl, Pass by) {
-    Publication publication = new Publication(Results.requireName(name), source, ttl, by);
+    var _ = Results.requireName(name);
     Set<String> names = new TreeSet<>();
+    int namesMax;
     try {
+      namesMax = context.ask(new Aggregation.Load()).join();
       names.addAll(context.ask(new Aggregation.Read()).join().series().keySet());
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException stopped ? stopped : e;
     }
+    Publication publication = new Publication(name, source, ttl, by);
     synchronized (this) {
       context.orderlyStop().requireRunning();
       names.addAll(publications.keySet());
       if (!names.contains(name)) {
-        requireRoom(names, by);
+        requireRoom(names, namesMax, by);
       }
       Publication replaced = publications.put(name, publication);
       if (replaced != null) {
@@ -120,9 +124,9 @@ public final class LocalAggregates extends MemberAggregates {
     return publication;
   }
 
-  private static void requireRoom(Set<String> names, Pass by) {
-    if (names.size() >= Table.NAMES_MAX) {
-      throw new TooManyNames("the cluster", Table.NAMES_MAX);
+  private static void requireRoom(Set<String> names, int namesMax, Pass by) {
+    if (names.size() >= namesMax) {
+      throw new TooManyNames("the cluster", names.size());
     }
     Rights rights = by.rights();
     long own =
@@ -169,6 +173,12 @@ public final class LocalAggregates extends MemberAggregates {
     /// Whether the last sample threw. Confined to the sampling thread.
     private boolean failing;
 
+    /// Whether the name is beyond the cluster's limit.
+    private volatile boolean dropped;
+
+    /// Whether the log says so. Confined to the sampling thread.
+    private boolean reported;
+
     Publication(String name, Supplier<Summary> source, @Nullable Duration ttl, Pass by) {
       this.name = name;
       this.by = by;
@@ -183,6 +193,7 @@ public final class LocalAggregates extends MemberAggregates {
                 && context.scheduler().nanoTime() - begunNanos < ttlNanos
                 && by.isValid(context.scheduler());
             pauseNanos = Aggregation.ROUND.toNanos()) {
+          reportIfDropped();
           Summary sample = sample();
           synchronized (LocalAggregates.this) {
             if (equals(publications.get(name))) {
@@ -214,7 +225,18 @@ public final class LocalAggregates extends MemberAggregates {
     }
 
     private boolean tell(Summary sample) {
-      return context.tell(new Aggregation.Publish(name, sample), _ -> {});
+      return context.tell(new Aggregation.Publish(name, sample), counts -> dropped = !counts);
+    }
+
+    private void reportIfDropped() {
+      boolean now = dropped;
+      if (now && !reported) {
+        LOG.warn(
+            "The aggregate \"{}\" is dropped, because the cluster has too many names: withdraw"
+                + " another, or upgrade the members of release 0.4",
+            name);
+      }
+      reported = now;
     }
 
     @Override

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.aggregation.Aggregation;
+import dev.dcore.kernel.aggregation.Summary;
+import dev.dcore.kernel.aggregation.Table;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Aggregate;
@@ -73,6 +76,29 @@ final class AggregatesTest {
         assertEquals(ErrorCode.LIMIT_EXCEEDED, refused.code());
       }
     }
+  }
+
+  @Test
+  void aMemberThatHasJustStartedKnowsTheNamesAndOneThatLosesItsNameIsTold() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(2)) {
+      Node old = cluster.node(1);
+      cluster.kill(2);
+      for (int i = 100; i < 100 + Table.NAMES_MAX; i++) {
+        Subscription _ = old.aggregates().publish("n" + i, () -> 1);
+      }
+      Node late = cluster.restart(2).awaitUp(SETTLE);
+      assertThrows(IllegalStateException.class, () -> late.aggregates().publish("a", () -> 1));
+      assertEquals(Table.NAMES_MAX, late.aggregates().all().size());
+
+      // As if it had been added during a partition.
+      assertTrue(counts(late, "a"));
+      Thread.sleep(SETTLE);
+      assertEquals(List.of(true, false), List.of(counts(old, "n226"), counts(old, "n227")));
+    }
+  }
+
+  private static boolean counts(Node node, String name) {
+    return node.ask(new Aggregation.Publish(name, Summary.of(1))).join();
   }
 
   @Test
