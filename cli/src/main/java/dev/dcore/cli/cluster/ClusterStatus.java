@@ -17,6 +17,7 @@ import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.AgentStatus;
 import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.monitoring.Alert;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 ///   least over the agents that answered; null when none did
 /// @param rejections why agents are shut out, by name
 /// @param waiting why agents have no replica of the store yet, by name
+/// @param cutOff the gossip agents that believe themselves cut off
 /// @param coordinator etcd or ZooKeeper, or null
 record ClusterStatus(
     String cluster,
@@ -52,6 +55,7 @@ record ClusterStatus(
     List<NodeStatus> nodes,
     Map<String, String> rejections,
     Map<String, String> waiting,
+    List<String> cutOff,
     @Nullable CoordinatorStatus coordinator) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -66,6 +70,7 @@ record ClusterStatus(
       @Nullable String admin) {}
 
   ClusterStatus {
+    cutOff = cutOff.stream().sorted(NaturalOrder.BY_NAME).toList();
     nodes =
         nodes.stream()
             .sorted(Comparator.comparing(NodeStatus::name, NaturalOrder.BY_NAME))
@@ -79,20 +84,23 @@ record ClusterStatus(
       @Nullable Double viewAgreement,
       @Nullable StoreView store,
       List<NodeStatus> nodes) {
-    this(cluster, leader, viewAgreement, store, nodes, Map.of(), Map.of(), null);
+    this(cluster, leader, viewAgreement, store, nodes, Map.of(), Map.of(), List.of(), null);
   }
 
   /// Without the agreement, which is of the last seconds: a cluster that has just come together has
   /// come to it since.
   ClusterStatus justStarted() {
-    return new ClusterStatus(cluster, leader, null, store, nodes, rejections, waiting, coordinator);
+    return new ClusterStatus(
+        cluster, leader, null, store, nodes, rejections, waiting, cutOff, coordinator);
   }
 
   /// @param running the agents to ask; if the first is not recorded here, it is of another cluster
   static ClusterStatus look(Agents agents, List<AdminClient> running) throws CommandFailed {
     boolean elsewhere = !running.isEmpty() && agents.known().beside(running.getFirst()).isEmpty();
     List<Double> agreements = new ArrayList<>();
-    Map<String, String> rejections = rejections(running);
+    Map<String, String> rejections = new ConcurrentSkipListMap<>(NaturalOrder.BY_NAME);
+    List<String> cutOff = new CopyOnWriteArrayList<>();
+    findIsolated(running, rejections, cutOff);
     // One that is shut out believes all others dead.
     List<AdminClient> inside =
         running.stream().filter(each -> !rejections.containsKey(each.name())).toList();
@@ -135,20 +143,25 @@ record ClusterStatus(
         new ArrayList<>(nodes.values()),
         rejections,
         waiting,
+        cutOff,
         recorded.map(ClusterFile::coordinatedElsewhere).orElse(true) ? coordinator(running) : null);
   }
 
   /// Asks all at once, so that frozen agents cost one timeout together.
-  private static Map<String, String> rejections(List<AdminClient> running) {
-    Map<String, String> found = new ConcurrentSkipListMap<>(NaturalOrder.BY_NAME);
+  private static void findIsolated(
+      List<AdminClient> running, Map<String, String> rejections, List<String> cutOff) {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (AdminClient agent : running) {
         threads.execute(
             () -> {
               try {
-                String why = status(agent).rejection();
+                AgentStatus status = status(agent);
+                if (Boolean.TRUE.equals(status.cutOff())) {
+                  cutOff.add(agent.name());
+                }
+                String why = status.rejection();
                 if (why != null) {
-                  found.put(agent.name(), why);
+                  rejections.put(agent.name(), why);
                 }
               } catch (IOException _) {
                 // The table shows what the others believe of it.
@@ -156,7 +169,6 @@ record ClusterStatus(
             });
       }
     }
-    return found;
   }
 
   /// As the first agent that answers sees it.
@@ -219,6 +231,9 @@ record ClusterStatus(
         + rejections.entrySet().stream()
             .map(each -> each.getKey() + " is shut out: " + each.getValue() + "\n")
             .collect(Collectors.joining())
+        + cutOff.stream()
+            .map(name -> Alert.GOSSIP_CUT_OFF.problem(name, "") + "\n")
+            .collect(Collectors.joining())
         + waiting.entrySet().stream()
             .map(each -> each.getKey() + ": " + each.getValue() + "\n")
             .collect(Collectors.joining())
@@ -240,6 +255,9 @@ record ClusterStatus(
     json.put("nodes", Json.tree(nodes));
     if (!rejections.isEmpty()) {
       json.put("rejections", new JsonObject(rejections));
+    }
+    if (!cutOff.isEmpty()) {
+      json.put("cutOff", Json.tree(cutOff));
     }
     if (!waiting.isEmpty()) {
       json.put("waiting", new JsonObject(waiting));

@@ -86,6 +86,12 @@ public final class CatalogueKeys {
         List.of());
   }
 
+  /// Whether the key holds the health of an instance.
+  public static boolean isHealth(byte[] key) {
+    List<String> parts = ALL.contains(key) ? parts(key) : List.of();
+    return parts.size() > 1 && parts.get(1).equals(HEALTH);
+  }
+
   static byte[] key(String service, String kind, String address) {
     return Bytes.utf8(ROOT + service + "/" + kind + "/" + address);
   }

@@ -7,14 +7,17 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeHealth;
 import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.context.Feature;
 import dev.dcore.node.diagnostics.DiagnosticsApi;
 import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.endpoints.Server;
+import dev.dcore.node.gossip.GossipStore;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.AgentStatus;
 import dev.dcore.node.members.MembersApi.Leaving;
 import dev.dcore.node.monitoring.AgentMetrics;
 import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.store.StoreFeature;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -23,13 +26,15 @@ import java.util.Optional;
 /// health, metrics and stop.
 final class NodeRoutes {
   private final Node node;
+  private final List<Feature> features;
 
-  private NodeRoutes(Node node) {
+  private NodeRoutes(Node node, List<Feature> features) {
     this.node = node;
+    this.features = features;
   }
 
-  static void serve(Node node, RouteTable routes) {
-    new NodeRoutes(node).serve(routes);
+  static void serve(Node node, List<Feature> features, RouteTable routes) {
+    new NodeRoutes(node, features).serve(routes);
   }
 
   private void serve(RouteTable routes) {
@@ -54,6 +59,7 @@ final class NodeRoutes {
     // A node that stops has none.
     Optional<NodeHealth> health =
         node.health().thenApply(Optional::of).exceptionally(_ -> Optional.empty()).join();
+    Optional<GossipStore> gossip = StoreFeature.gossipOf(features);
     return new AgentStatus(
         facts,
         self.id().toString(),
@@ -65,7 +71,9 @@ final class NodeRoutes {
         node.credentials().flatMap(_ -> node.security().rejection()).orElse(null),
         node.refused(),
         health.map(NodeHealth::viewAgreement).orElse(null),
-        health.map(NodeHealth::localHealth).orElse(null));
+        health.map(NodeHealth::localHealth).orElse(null),
+        gossip.filter(GossipStore::isCutOff).map(_ -> true).orElse(null),
+        gossip.filter(GossipStore::isStale).map(_ -> true).orElse(null));
   }
 
   private Answer leave() {

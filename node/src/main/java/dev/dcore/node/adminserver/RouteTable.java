@@ -102,7 +102,7 @@ public final class RouteTable extends Routes {
             asked ->
                 new AgentApi.Proof(
                     ProofApi.proof(ProofApi.KEY, Address.parse(facts.admin()), asked.challenge())));
-    NodeRoutes.serve(node, routes);
+    NodeRoutes.serve(node, features, routes);
     for (Feature feature : features) {
       if (feature instanceof Served served) {
         String in = feature.getClass().getPackageName();

@@ -28,6 +28,7 @@ import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.configuration.StoredConfiguration;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.GossipRegistry;
+import dev.dcore.node.crdt.CrdtFeature;
 import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.metrics.NodeMeters;
@@ -126,6 +127,10 @@ public final class Assembly
     return new CoordinatorProbe(
             node.name(), node.coordinator(), node.sharesKeyValues(), Scheduler.SYSTEM)
         .problem(() -> MemberNode.of(node).features.store.sharedKeyValues().store(), patience)
-        .map(Refusal::sentence);
+        .map(Refusal::sentence)
+        .or(
+            () ->
+                StoreFeature.gossipOf(MemberNode.of(node).features.all())
+                    .flatMap(gossip -> gossip.problem(CrdtFeature.bytesMax(), patience)));
   }
 }

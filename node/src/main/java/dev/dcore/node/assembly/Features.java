@@ -90,7 +90,12 @@ final class Features implements Feature {
     store =
         add(
             new StoreFeature(
-                context, setup.options, setup.loop.state().name(), coordinated, setup.sharedKeys));
+                context,
+                messages,
+                setup.options,
+                setup.loop.state().name(),
+                coordinated,
+                setup.sharedKeys));
     messaging = add(setup.messaging);
     members = add(new MembersFeature(context, store, messages));
     stopping = new StoppingMembers(context, store, messages);

@@ -6,6 +6,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
@@ -21,7 +22,12 @@ import java.util.stream.Stream;
 /// @param member this member's name
 record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
   /// @param answer called once the changes are in the view
-  record Plan(List<Change> changes, Supplier<? extends KvAnswer> answer) {}
+  /// @param ttlNanos after which every replica deletes the written values, or 0
+  record Plan(List<Change> changes, Supplier<? extends KvAnswer> answer, long ttlNanos) {
+    Plan(List<Change> changes, Supplier<? extends KvAnswer> answer) {
+      this(changes, answer, 0);
+    }
+  }
 
   /// Returns the keys that a command names; none for the commands of leases.
   static List<KeyRange> ranges(KvMutation command) {
@@ -55,10 +61,10 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
 
   Plan plan(KvMutation command) throws KvStoreFailed {
     return switch (command) {
-      case KvOp.Put put -> put(put.key(), put.value(), put.lease());
+      case KvOp.Put put -> put(put.key(), put.value(), put.lease(), false);
       case KvMutation.PutForTime put -> {
         requireFits(put.value());
-        yield put(put.key(), put.value(), leases.grant(0, put.ttlNanos(), true));
+        yield put(put.key(), put.value(), leases.grant(0, put.ttlNanos(), true), true);
       }
       case KvOp.Delete delete -> delete(delete.range(), Integer.MAX_VALUE);
       case KvMutation.DeletePart part -> delete(part.range(), part.keysMax());
@@ -80,9 +86,42 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
     };
   }
 
-  private Plan put(byte[] key, byte[] value, long lease) throws KvStoreFailed {
+  /// Renews the lease of a put with a time to live. Every replica counts that, so it takes a write.
+  Plan renew(long lease) {
+    List<Change> changes = new ArrayList<>();
+    long ttlNanos = leases.renew(lease);
+    for (byte[] key : leases.keys(lease)) {
+      Row row = mirror.row(key);
+      if (ttlNanos != 0 && row != null && row.expires()) {
+        changes.add(mirror.rewrite(key));
+      }
+    }
+    return new Plan(changes, () -> renewal(lease, ttlNanos), ttlNanos);
+  }
+
+  /// @param ttlNanos 0 if there is no such lease
+  KvAnswer renewal(long lease, long ttlNanos) {
+    return ttlNanos == 0
+        ? new KvAnswer.Failed(view.revision(), KvFailure.NO_SUCH_LEASE, lease)
+        : new KvAnswer.Granted(view.revision(), lease, ttlNanos);
+  }
+
+  /// Deletes the health that a refused plan would have replaced. A deletion needs no capacity.
+  List<Change> withdrawals(Plan refused) {
+    return mirror.discards(
+        refused.changes.stream()
+            .filter(change -> !change.removes())
+            .map(Change::key)
+            .filter(key -> CatalogueKeys.isHealth(key) && mirror.row(key) != null)
+            .toList());
+  }
+
+  private Plan put(byte[] key, byte[] value, long lease, boolean expires) throws KvStoreFailed {
     requireFits(value);
-    Row row = lease == 0 ? Row.lasting(value) : new Row(value, member, lease, requireLease(lease));
+    Row row =
+        lease == 0
+            ? Row.lasting(value)
+            : new Row(value, member, lease, requireLease(lease), mirror.run(), expires);
     return new Plan(
         List.of(new Change.Put(key, Row.CODEC.encode(row))),
         () -> {
@@ -90,7 +129,8 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
           return item == null
               ? new KvAnswer.Stored(view.revision(), 1)
               : new KvAnswer.Stored(item.revision(), item.version());
-        });
+        },
+        expires ? row.ttlNanos() : 0);
   }
 
   private static void requireFits(byte[] value) throws KvStoreFailed {

@@ -6,20 +6,20 @@ import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.node.Subscription;
+import dev.dcore.node.Messages;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
@@ -34,6 +34,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +50,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A write is acknowledged once it is on this member's disk, and this member's reads then show it.
 /// Of concurrent writes to a key, the last one wins. A lease belongs to the member that granted it;
-/// the others show its keys according to [Liveness].
+/// the others show its keys while its [Witness] vouches for them. A member whose replica has
+/// stopped or stalls refuses all calls.
 ///
 /// One thread executes the commands and follows the map. It starts with the first call, or when the
 /// map has entries, since this member may own some of them.
@@ -86,7 +88,12 @@ public final class GossipStore implements KvStore {
   /// Between searches of all keys for those whose owner is gone for good.
   private static final Duration SWEEP_PERIOD = Duration.ofSeconds(30);
 
-  private record Queued(KvMutation command, CompletableFuture<KvAnswer> answer) {}
+  private interface Planner {
+    Commands.Plan plan() throws KvStoreFailed;
+  }
+
+  private record Queued(
+      List<KeyRange> ranges, Planner planner, CompletableFuture<KvAnswer> answer) {}
 
   private final NodeContext context;
   private final Scheduler scheduler;
@@ -95,12 +102,12 @@ public final class GossipStore implements KvStore {
   private final OwnLeases leases;
   private final Mirror mirror;
   private final Commands commands;
+  private final Witness witness;
 
   // Guarded by this.
   private final Queue<Queued> queued = new ArrayDeque<>();
   private NavigableSet<byte[]> changed = new TreeSet<>(Arrays::compareUnsigned);
   private boolean allChanged = true;
-  private boolean membersChanged = true;
   private CompletableFuture<Boolean> loaded = new CompletableFuture<>();
   private @Nullable Thread thread;
   private boolean stopped;
@@ -111,7 +118,8 @@ public final class GossipStore implements KvStore {
   private long sweptNanos;
 
   /// @param standalone this node's standalone store, if it has used one
-  public GossipStore(NodeContext context, Supplier<Optional<KvStore>> standalone) {
+  public GossipStore(
+      NodeContext context, Messages messages, Supplier<Optional<KvStore>> standalone) {
     this.context = context;
     this.scheduler = context.scheduler();
     this.standalone = standalone;
@@ -119,6 +127,7 @@ public final class GossipStore implements KvStore {
     this.leases = new OwnLeases(scheduler);
     this.mirror = new Mirror(context, view, leases);
     this.commands = new Commands(context.name(), mirror, view, leases);
+    this.witness = new Witness(context, messages, mirror, view);
     this.expiredNanos = scheduler.nanoTime();
     this.sweptNanos = expiredNanos;
   }
@@ -161,8 +170,47 @@ public final class GossipStore implements KvStore {
     if (thread != null) {
       thread.interrupt();
     }
+    witness.halt();
     failWaiting(new IllegalStateException("the node is stopped"));
     view.close();
+  }
+
+  /// Whether this member reaches less than half of the cluster. May block.
+  public boolean isCutOff() {
+    try {
+      return witness.isCutOff();
+    } catch (KvStoreFailed | IllegalStateException _) {
+      return false; // The replica or the node has stopped.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /// Whether this member refuses all calls, because its replica has stopped or stalls.
+  public boolean isStale() {
+    return view.failure() != null;
+  }
+
+  /// Returns why this member cannot write, in one sentence. Blocks for at most the patience.
+  ///
+  /// @param bytesMax the replica's capacity
+  public Optional<String> problem(long bytesMax, Duration patience) {
+    KvStoreFailed failure = view.failure();
+    if (failure != null) {
+      return Optional.of(failure.sentence());
+    }
+    try {
+      var status = context.ask(new Questions.AskStatus(), patience).join();
+      if (!status.ok()) {
+        return Optional.of(status.refusal().sentence());
+      }
+      return status.get().bytes() < bytesMax
+          ? Optional.empty()
+          : Optional.of("replicated data has reached its limit; delete some of it");
+    } catch (CompletionException _) {
+      return Optional.of("the replica of the shared data is still loading, or does not answer");
+    }
   }
 
   @Override
@@ -171,16 +219,23 @@ public final class GossipStore implements KvStore {
   }
 
   @Override
-  public synchronized CompletableFuture<KvAnswer> execute(KvMutation command) {
+  public CompletableFuture<KvAnswer> execute(KvMutation command) {
+    return enqueue(Commands.ranges(command), () -> commands.plan(command));
+  }
+
+  private synchronized CompletableFuture<KvAnswer> enqueue(List<KeyRange> ranges, Planner planner) {
+    KvStoreFailed failure = view.failure();
     if (stopped) {
       return CompletableFuture.failedFuture(new IllegalStateException("the node is stopped"));
+    } else if (failure != null) {
+      return CompletableFuture.failedFuture(failure);
     } else if (queued.size() >= QUEUED_MAX) {
       return CompletableFuture.failedFuture(
           new KvStoreFailed(
               ErrorCode.OVERLOADED, QUEUED_MAX + " writes wait for the disk; retry later"));
     }
     var _ = open();
-    Queued write = new Queued(command, new CompletableFuture<>());
+    Queued write = new Queued(ranges, planner, new CompletableFuture<>());
     queued.add(write);
     notifyAll();
     return write.answer;
@@ -192,7 +247,7 @@ public final class GossipStore implements KvStore {
     return switch (query) {
       case KvQuery.Get(byte[] key, long at) ->
           ask(new KvQuery.Scan(KvOp.only(key), 1, false, at), level);
-      case KvQuery.Scan scan -> open().thenApply(_ -> view.scan(scan));
+      case KvQuery.Scan scan -> current().thenApply(_ -> view.scan(scan));
       case KvQuery.Leases(long after, int limit) ->
           open().thenApply(_ -> new KvAnswer.Leases(view.revision(), leases.list(after, limit)));
       case KvQuery.Predecessor _ -> CompletableFuture.failedFuture(needsConsensus());
@@ -201,14 +256,13 @@ public final class GossipStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
-    return open()
-        .thenApply(
-            _ -> {
-              long ttlNanos = leases.renew(lease);
-              return ttlNanos == 0
-                  ? new KvAnswer.Failed(view.revision(), KvFailure.NO_SUCH_LEASE, lease)
-                  : new KvAnswer.Granted(view.revision(), lease, ttlNanos);
-            });
+    return current()
+        .thenCompose(
+            _ ->
+                leases.isImplicit(lease)
+                    ? enqueue(List.of(), () -> commands.renew(lease))
+                    : CompletableFuture.completedFuture(
+                        commands.renewal(lease, leases.renew(lease))));
   }
 
   @Override
@@ -231,6 +285,12 @@ public final class GossipStore implements KvStore {
   @Override
   public void close() {}
 
+  /// As [#open], but fails while the view is stale.
+  private CompletableFuture<Boolean> current() {
+    KvStoreFailed failure = view.failure();
+    return failure == null ? open() : CompletableFuture.failedFuture(failure);
+  }
+
   /// @return completes once the view has the map's entries
   private synchronized CompletableFuture<Boolean> open() {
     if (stopped) {
@@ -252,21 +312,14 @@ public final class GossipStore implements KvStore {
     notifyAll();
   }
 
-  private synchronized void onMembersChanged() {
-    membersChanged = true;
-    notifyAll();
-  }
-
   // ----------------------------------------------------------------------------------- the thread
 
   private void run() {
-    Subscription members = null;
     try {
+      mirror.start();
+      witness.start();
       while (!context.isStopped()) {
         try {
-          if (members == null) {
-            members = context.subscribe(context.memberChanges(), _ -> onMembersChanged());
-          }
           step();
         } catch (KvStoreFailed | IllegalStateException e) {
           LOG.debug("the gossiped keys cannot be read", e);
@@ -278,9 +331,6 @@ public final class GossipStore implements KvStore {
       // The node is gone.
     } finally {
       halt();
-      if (members != null) {
-        members.close();
-      }
     }
   }
 
@@ -289,6 +339,7 @@ public final class GossipStore implements KvStore {
     catchUp();
     if (!adopted) {
       adopted = true;
+      witness.onLoaded();
       adoptServices();
     }
     CompletableFuture<Boolean> first = open();
@@ -312,36 +363,30 @@ public final class GossipStore implements KvStore {
   }
 
   private synchronized boolean hasWork() {
-    return allChanged || membersChanged || !changed.isEmpty() || !queued.isEmpty();
+    return allChanged || !changed.isEmpty() || !queued.isEmpty();
   }
 
   private void catchUp() throws KvStoreFailed, InterruptedException {
     NavigableSet<byte[]> keys;
     boolean all;
-    boolean members;
     synchronized (this) {
       keys = changed;
       all = allChanged;
-      members = membersChanged;
       changed = new TreeSet<>(Arrays::compareUnsigned);
       allChanged = false;
-      membersChanged = false;
-    }
-    if (members) {
-      mirror.readMembers();
     }
     if (all) {
       mirror.readAll();
     } else {
       mirror.read(keys);
     }
+    witness.doubt(mirror.takeDoubted());
     view.publish();
   }
 
-  /// A view that was loaded once is still served.
+  /// The [Witness] decides whether the view is still served.
   private synchronized void onUnreadable(KvStoreFailed why) {
     allChanged = true;
-    membersChanged = true;
     failWaiting(why);
   }
 
@@ -398,7 +443,7 @@ public final class GossipStore implements KvStore {
     List<Queued> batch = new ArrayList<>();
     Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     while (!queued.isEmpty()) {
-      List<KeyRange> ranges = Commands.ranges(queued.element().command);
+      List<KeyRange> ranges = queued.element().ranges;
       if (ranges.size() != 1
           || !KvOp.isOnly(ranges.getFirst())
           || !keys.add(ranges.getFirst().from())) {
@@ -414,12 +459,13 @@ public final class GossipStore implements KvStore {
     List<Begun> begun = new ArrayList<>();
     for (Queued each : batch) {
       try {
-        Commands.Plan plan = commands.plan(each.command);
-        begun.add(new Begun(each, plan, mirror.begin(plan.changes())));
+        Commands.Plan plan = each.planner.plan();
+        begun.add(new Begun(each, plan, mirror.begin(plan.changes(), plan.ttlNanos())));
       } catch (KvStoreFailed e) {
         scheduler.execute(() -> each.answer.completeExceptionally(e));
       }
     }
+    List<Change> withdrawals = new ArrayList<>();
     for (int i = 0; i < begun.size(); i++) {
       Begun each = begun.get(i);
       try {
@@ -428,11 +474,17 @@ public final class GossipStore implements KvStore {
         scheduler.execute(() -> each.queued.answer.complete(answer));
       } catch (KvStoreFailed e) {
         scheduler.execute(() -> each.queued.answer.completeExceptionally(e));
+        withdrawals.addAll(commands.withdrawals(each.plan));
       } catch (InterruptedException e) {
         var why = new KvStoreFailed(ErrorCode.INDETERMINATE, "the node stopped during the write");
         begun.subList(i, begun.size()).forEach(cut -> cut.queued.answer.completeExceptionally(why));
         throw e;
       }
+    }
+    try {
+      mirror.finish(mirror.begin(withdrawals));
+    } catch (KvStoreFailed e) {
+      LOG.debug("outdated health is withdrawn when its write is retried", e);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.dcore.node.gossip;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEvent;
@@ -46,6 +47,7 @@ final class KeyView {
   private long historyBytes;
   private long revision;
   private boolean closed;
+  private @Nullable KvStoreFailed failure;
 
   KeyView(Scheduler scheduler) {
     this.callbacks = scheduler;
@@ -138,6 +140,17 @@ final class KeyView {
     List.copyOf(waiting).forEach(Watcher::offer);
   }
 
+  /// Returns why the view is stale and must not be served, or null.
+  synchronized @Nullable KvStoreFailed failure() {
+    return failure;
+  }
+
+  /// Sets the [#failure]. Each watch ends with it, after the changes so far.
+  synchronized void fail(@Nullable KvStoreFailed why) {
+    failure = why;
+    publish();
+  }
+
   synchronized void close() {
     closed = true;
     publish();
@@ -193,6 +206,10 @@ final class KeyView {
       if (!notices.isEmpty()) {
         waiting.remove(this);
         callbacks.execute(() -> asked.complete(notices));
+      } else if (failure != null) {
+        waiting.remove(this);
+        KvStoreFailed why = failure;
+        callbacks.execute(() -> asked.completeExceptionally(why));
       }
     }
 

@@ -1,6 +1,7 @@
 package dev.dcore.node.gossip;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -11,6 +12,7 @@ import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Questions.Answer;
 import dev.dcore.kernel.leaderless.Questions.Page;
 import dev.dcore.kernel.leaderless.Sibling;
+import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.base.Failures;
@@ -30,9 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the replicated map into the [KeyView] and the [OwnLeases], and writes to the map.
-/// Confined to one thread, which it blocks while the replica answers. That thread reads and writes
-/// in sequence, so no key goes back in time.
+/// Copies the replicated map into the [KeyView] and the [OwnLeases], and writes to the map. One
+/// thread reads and writes in sequence, so no key goes back in time; it blocks while the replica
+/// answers. The [Witness] decides which rows are shown, through the synchronized methods.
 final class Mirror {
   /// Entries that the node's loop reads in one step.
   private static final int PAGE = 500;
@@ -40,7 +42,31 @@ final class Mirror {
   /// A key's winning write.
   ///
   /// @param seen includes the writes that have lost
-  private record Known(Dot dot, Row row, List<Dot> seen) {}
+  private record Known(Dot dot, Row row, List<Dot> seen, long timestamp) {}
+
+  /// The rows that need one owner.
+  ///
+  /// @param digest the sum of their timestamps, which every write changes
+  private record Owned(int rows, long digest) {
+    @Nullable Owned plus(Owned more) {
+      return rows + more.rows == 0 ? null : new Owned(rows + more.rows, digest + more.digest);
+    }
+  }
+
+  /// Decides which rows the view has.
+  ///
+  /// @param runs of the owners that are believed, including this member
+  /// @param frozen whether the replica takes no updates, so that any health may be stale
+  private record Filter(Map<String, Long> runs, boolean frozen) {
+    /// A lease resumes when its owner restarts, but an instance must be checked again.
+    boolean shows(byte[] key, Row row) {
+      if (!row.needsOwner()) {
+        return true;
+      }
+      Long run = runs.get(row.owner());
+      return run != null && ((run == row.run() && !frozen) || !CatalogueKeys.isHealth(key));
+    }
+  }
 
   private final NodeContext context;
   private final KeyView view;
@@ -49,7 +75,12 @@ final class Mirror {
   /// Includes the rows that the view hides because their owner is gone.
   private final NavigableMap<byte[], Known> rows = new TreeMap<>(Arrays::compareUnsigned);
 
-  private Liveness liveness = Liveness.of(List.of(), 1);
+  private final Map<String, Owned> owners = new TreeMap<>();
+  private volatile Filter filter = new Filter(new TreeMap<>(), false);
+  private volatile long run;
+
+  /// The owners of the rows that were hidden on arrival, since [#takeDoubted].
+  private Set<String> doubted = new TreeSet<>();
 
   /// By the owners of hidden rows that are no longer replicas.
   private Map<String, Long> goneSinceNanos = new TreeMap<>();
@@ -58,6 +89,80 @@ final class Mirror {
     this.context = context;
     this.view = view;
     this.leases = leases;
+  }
+
+  /// Begins a run of this member. Called before the first row is read.
+  synchronized void start() {
+    run = context.scheduler().random().nextLong(1, Long.MAX_VALUE);
+    believe(new TreeMap<>());
+  }
+
+  long run() {
+    return run;
+  }
+
+  synchronized Vouch vouch() {
+    return new Vouch(true, run, owners.getOrDefault(context.name(), new Owned(0, 0)).digest);
+  }
+
+  /// Returns a digest of the rows that need each owner.
+  synchronized Map<String, Long> digests() {
+    Map<String, Long> digests = new TreeMap<>();
+    owners.forEach((name, owned) -> digests.put(name, owned.digest));
+    return digests;
+  }
+
+  synchronized Set<String> takeDoubted() {
+    Set<String> taken = doubted;
+    doubted = new TreeSet<>();
+    return taken;
+  }
+
+  /// Shows the leased rows of this member and of these runs of others, and hides the rest.
+  synchronized void believe(Map<String, Long> others) {
+    Map<String, Long> runs = new TreeMap<>(others);
+    runs.put(context.name(), run);
+    use(new Filter(runs, filter.frozen));
+  }
+
+  /// Withdraws all health before the view fails, because catalogues keep what they saw last.
+  synchronized void freeze(String why) {
+    use(new Filter(filter.runs, true));
+    view.fail(new KvStoreFailed(ErrorCode.UNAVAILABLE, why));
+  }
+
+  /// This member's checks may have failed meanwhile, so it begins a new run, in which the catalogue
+  /// writes their results again.
+  synchronized void thaw() {
+    if (filter.frozen) {
+      start();
+      use(new Filter(filter.runs, false));
+      view.fail(null);
+    }
+  }
+
+  private void use(Filter next) {
+    Filter before = filter;
+    filter = next;
+    if (!next.equals(before)) {
+      rows.forEach(
+          (key, known) -> {
+            if (next.shows(key, known.row) != before.shows(key, known.row)) {
+              show(key, known.row);
+            }
+          });
+      view.publish();
+    }
+  }
+
+  Status status() throws KvStoreFailed, InterruptedException {
+    return await(context.ask(new Questions.AskStatus()));
+  }
+
+  /// Returns a key's row, even if it is hidden.
+  @Nullable Row row(byte[] key) {
+    Known known = rows.get(key);
+    return known == null ? null : known.row;
   }
 
   /// Includes the hidden keys.
@@ -73,11 +178,20 @@ final class Mirror {
         .toList();
   }
 
+  /// Writes a key's row again.
+  Change rewrite(byte[] key) {
+    Known known = Objects.requireNonNull(rows.get(key));
+    return new Change.Replace(key, known.seen, Row.CODEC.encode(known.row));
+  }
+
   /// Returns the hidden keys that nobody else will delete: their owner is no longer a replica, and
   /// their time to live has passed since an earlier call noticed that.
   List<byte[]> abandoned() throws KvStoreFailed, InterruptedException {
     Set<String> replicas = new TreeSet<>();
-    await(context.ask(new Questions.AskStatus())).roster().forEach(it -> replicas.add(it.name()));
+    status().roster().forEach(it -> replicas.add(it.name()));
+    context.members().stream()
+        .filter(it -> it.state().participates())
+        .forEach(it -> replicas.add(it.name()));
     long now = context.scheduler().nanoTime();
     Map<String, Long> before = goneSinceNanos;
     goneSinceNanos = new TreeMap<>();
@@ -85,7 +199,7 @@ final class Mirror {
     rows.forEach(
         (key, known) -> {
           Row row = known.row;
-          if (!liveness.shows(row) && !replicas.contains(row.owner())) {
+          if (!filter.shows(key, row) && !replicas.contains(row.owner())) {
             long since = before.getOrDefault(row.owner(), now);
             goneSinceNanos.put(row.owner(), since);
             if (now - since > row.ttlNanos()) {
@@ -94,20 +208,6 @@ final class Mirror {
           }
         });
     return keys;
-  }
-
-  void readMembers() throws KvStoreFailed, InterruptedException {
-    int sizeMin = await(context.ask(new Questions.AskStatus())).replicasMin();
-    Liveness before = liveness;
-    liveness = Liveness.of(context.members(), sizeMin);
-    if (!liveness.equals(before)) {
-      rows.forEach(
-          (key, known) -> {
-            if (liveness.shows(known.row) != before.shows(known.row)) {
-              show(key, known.row);
-            }
-          });
-    }
   }
 
   void readAll() throws KvStoreFailed, InterruptedException {
@@ -138,13 +238,20 @@ final class Mirror {
 
   /// Writes that begin before any is finished share a disk sync. They must have different keys.
   Write begin(List<Change> changes) {
+    return begin(changes, 0);
+  }
+
+  /// @param ttlNanos after which every replica deletes the values, or 0
+  Write begin(List<Change> changes, long ttlNanos) {
+    long ttlMillis = Math.min(Math.ceilDiv(ttlNanos, 1_000_000), Limits.TTL_MILLIS_MAX);
     List<CompletableFuture<Answer<List<Entry>>>> parts = new ArrayList<>();
     for (int from = 0; from < changes.size(); from += Limits.CHANGES_MAX) {
       List<Change> part =
           changes.subList(from, Math.min(changes.size(), from + Limits.CHANGES_MAX));
       parts.add(
           context.ask(
-              new Questions.Update(GossipStore.MAP, part, Consistency.ONE, 0),
+              new Questions.Update(
+                  GossipStore.MAP, part, Consistency.ONE, 0, Questions.Update.ANYONE, ttlMillis),
               answer -> answer,
               cause ->
                   Failures.ofWrite(cause, why -> new KvStoreFailed(ErrorCode.INDETERMINATE, why))));
@@ -163,14 +270,16 @@ final class Mirror {
     }
   }
 
-  private void apply(Entry entry) {
+  private synchronized void apply(Entry entry) {
     byte[] key = entry.key();
     Known before = rows.get(key);
     Known now = entry.latest().map(winner -> decode(winner, entry.dots())).orElse(null);
     if (before != null && now != null && before.dot.equals(now.dot)) {
-      rows.replace(key, new Known(now.dot, before.row, now.seen));
+      rows.replace(key, new Known(now.dot, before.row, now.seen, now.timestamp));
       return;
     }
+    count(before, -1);
+    count(now, 1);
     if (before != null && before.row.isLeasedBy(context.name())) {
       leases.detach(key, before.row);
     }
@@ -184,10 +293,19 @@ final class Mirror {
     }
     rows.put(key, now);
     show(key, now.row);
+    if (!filter.shows(key, now.row)) {
+      doubted.add(now.row.owner());
+    }
+  }
+
+  private void count(@Nullable Known known, int sign) {
+    if (known != null && known.row.needsOwner()) {
+      owners.merge(known.row.owner(), new Owned(sign, sign * known.timestamp), Owned::plus);
+    }
   }
 
   private void show(byte[] key, Row row) {
-    if (liveness.shows(row)) {
+    if (filter.shows(key, row)) {
       view.put(key, row);
     } else {
       view.remove(key);
@@ -197,7 +315,7 @@ final class Mirror {
   /// @return null for bytes that a program has written through an agent of release 0.3
   private static @Nullable Known decode(Sibling winner, List<Dot> seen) {
     try {
-      return new Known(winner.dot(), Row.CODEC.decode(winner.value()), seen);
+      return new Known(winner.dot(), Row.CODEC.decode(winner.value()), seen, winner.timestamp());
     } catch (MalformedFrame _) {
       return null;
     }

@@ -80,6 +80,16 @@ final class OwnLeases {
   synchronized void attach(byte[] key, Row row) {
     Held held = leases.get(row.lease());
     (held == null ? resume(row.lease(), row.ttlNanos()) : held).keys.add(key);
+    Held resumed = leases.get(row.lease());
+    if (row.expires() && resumed != null) {
+      resumed.implicit = true;
+    }
+  }
+
+  /// Whether the lease was granted for one put with a time to live.
+  synchronized boolean isImplicit(long id) {
+    Held held = leases.get(id);
+    return held != null && held.implicit;
   }
 
   synchronized void detach(byte[] key, Row row) {

@@ -165,7 +165,13 @@ public final class MembersApi {
       @Field("The fraction of peers that share the agent's view, from 0 to 1.")
           @Nullable Double viewAgreement,
       @Field("The local health score: it rises when the agent itself seems slow. 0 is healthy.")
-          @Nullable Integer localHealth) {
+          @Nullable Integer localHealth,
+      @Field(value = "True if, under gossip, the agent believes itself cut off.", optional = true)
+          @Nullable Boolean cutOff,
+      @Field(
+              value = "True if, under gossip, the agent's disk has failed or stalls.",
+              optional = true)
+          @Nullable Boolean stale) {
     /// Whether the agent is leaving or shut out, so that another one serves a client better.
     public boolean isOutside() {
       return phase.equals("leaving") || phase.equals("down") || rejection != null;

@@ -24,6 +24,7 @@ import dev.dcore.node.aggregates.Results;
 import dev.dcore.node.base.Release;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.crdt.CrdtFeature;
+import dev.dcore.node.gossip.GossipStore;
 import dev.dcore.node.monitoring.Health;
 import dev.dcore.node.monitoring.Metric;
 import dev.dcore.node.security.CertificateStatus;
@@ -86,6 +87,8 @@ final class Readings {
     readings.add(Metric.HEALTH_SIGNS, health.localHealth());
     readings.add(Metric.READY, Health.ready(node).ok() ? 1 : 0);
     readings.add(Metric.STORE_CONFLICT, Health.oneStore(node).ok() ? 0 : 1);
+    boolean cutOff = StoreFeature.gossipOf(features).filter(GossipStore::isCutOff).isPresent();
+    readings.add(Metric.GOSSIP_CUT_OFF, cutOff ? 1 : 0);
     List<Member> members = node.members();
     readings.members(members);
     readings.certificate(node, features);

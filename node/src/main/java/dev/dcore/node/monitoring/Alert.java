@@ -182,6 +182,12 @@ public enum Alert {
       of(Metric.CRDT_STOPPED).above(0),
       "{agent} has stopped its replica of the replicated data types",
       "run `dcore crdt status` on it for the cause, then fix its disk and restart it"),
+  GOSSIP_CUT_OFF(
+      WARNING,
+      30,
+      of(Metric.GOSSIP_CUT_OFF).above(0),
+      "{agent} believes itself cut off, and serves the last known health of instances",
+      "run `dcore reachability`, or `dcore crdt forget NODE` for members that are gone for good"),
   CRDT_DATA_LOST(
       WARNING,
       0,

@@ -213,6 +213,11 @@ public enum Metric {
       "",
       "Times that the replica had to discard data: unsent updates after it was forgotten, or"
           + " concurrent values beyond a key's limit."),
+  GOSSIP_CUT_OFF(
+      GAUGE,
+      "dcore.gossip.cut.off",
+      "",
+      "1 if the coordinator is gossip and the agent believes itself cut off, else 0."),
   AGGREGATE_VALUE(
       GAUGE,
       "dcore.aggregate.value",

@@ -140,11 +140,12 @@ public final class Failover implements AutoCloseable {
   }
 
   /// Sends the caller's retry to the next agent, if the failure [suggests it][#suggestsLeaving] and
-  /// that agent has the same keys and leases. May block.
+  /// that agent has the same keys and leases, or if this one serves nothing any more. May block.
   ///
   /// @return whether the agent was left
   boolean leaveAfter(ErrorCode code, AdminClient agent) {
-    boolean leaves = suggestsLeaving(code) && isAt(agent) && isReplaceable(agent);
+    boolean leaves =
+        suggestsLeaving(code) && isAt(agent) && (isReplaceable(agent) || isStale(agent));
     if (leaves) {
       leave(agent);
     }
@@ -334,6 +335,15 @@ public final class Failover implements AutoCloseable {
       Caller hurried = Caller.of(agent.within(DRAIN_CHECK));
       RemoteApi.Coordinator its = hurried.call(RemoteApi.COORDINATOR, Describe.UNCHECKED);
       return its.shared() && its.leases().equals(Guarantees.Leases.SHARED.name());
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static boolean isStale(AdminClient agent) {
+    try {
+      return Boolean.TRUE.equals(
+          Caller.of(agent.within(DRAIN_CHECK)).call(MembersApi.STATUS).stale());
     } catch (IOException _) {
       return false;
     }

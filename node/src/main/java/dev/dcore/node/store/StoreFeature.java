@@ -13,6 +13,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.node.Group;
 import dev.dcore.node.KeyValues;
+import dev.dcore.node.Messages;
 import dev.dcore.node.NodeStore;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.context.Feature;
@@ -107,6 +108,7 @@ public final class StoreFeature implements Feature, Served {
   /// @param gossipsKeys whether gossip replicates the users' keys too
   public StoreFeature(
       NodeContext context,
+      Messages messages,
       NodeLoop.Options options,
       String storageEngine,
       boolean coordinated,
@@ -140,7 +142,7 @@ public final class StoreFeature implements Feature, Served {
     this.gossip =
         gossipsKeys || !hasGroup
             ? new GossipStore(
-                context, () -> replica().filter(_ -> !hasGroup).map(_ -> connectHome()))
+                context, messages, () -> replica().filter(_ -> !hasGroup).map(_ -> connectHome()))
             : null;
     this.splitKeys =
         gossip == null || gossipsKeys
@@ -306,6 +308,16 @@ public final class StoreFeature implements Feature, Served {
   /// Whether services and settings replicate by gossip.
   public boolean gossips() {
     return gossipsKeys || !sharesKeyValues();
+  }
+
+  /// Returns the store of a node that [#gossips].
+  public static Optional<GossipStore> gossipOf(List<Feature> features) {
+    for (Feature each : features) {
+      if (each instanceof StoreFeature store && store.gossips()) {
+        return Optional.ofNullable(store.gossip);
+      }
+    }
+    return Optional.empty();
   }
 
   /// Checks that this node has a replica of the shared keys.

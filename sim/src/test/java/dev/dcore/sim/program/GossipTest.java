@@ -16,6 +16,7 @@ import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.GroupFailed;
+import dev.dcore.node.KeyValues;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Setting;
@@ -144,13 +145,9 @@ class GossipTest {
     try (LocalCluster cluster = GossipScenario.start(_ -> {})) {
       TextKeyValues keys = cluster.node(1).keyValues();
       cluster.node(3).keyValues().put("lasting", "1");
-      var _ =
-          cluster
-              .node(3)
-              .keyValues()
-              .bytes()
-              .put(utf8("leased"), utf8("1"), Duration.ofSeconds(20))
-              .get();
+      KeyValues owner = cluster.node(3).keyValues().bytes();
+      long lease = owner.grantLease(Duration.ofSeconds(20)).get().lease();
+      var _ = owner.put(utf8("leased"), utf8("1"), lease).get();
       await(() -> keys.get("leased").isPresent());
       cluster.kill(3);
       Callable<Long> entries =

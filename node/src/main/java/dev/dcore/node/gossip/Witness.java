@@ -1,0 +1,245 @@
+package dev.dcore.node.gossip;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.base.Failures;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Vouches for this member's leased rows while its replica works, and asks the other owners for the
+/// evidence that [Liveness] needs. It writes nothing, and has its own thread, so a full or stalled
+/// disk cannot hold it up. Thread-safe.
+final class Witness {
+  private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
+
+  /// An empty request, whose answer is a [Vouch].
+  private static final String REQUEST = "dcore-vouch";
+
+  /// A member that takes longer counts as silent in this round.
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /// The pause between rounds doubles up to the maximum, and is reset when members or owners
+  /// change.
+  private static final Duration PAUSE_MIN = Duration.ofMillis(20);
+
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+
+  /// A disk that takes this long for one write has stalled.
+  private static final Duration STALL = Duration.ofSeconds(10);
+
+  /// The longest that the first read waits for the owners' answers.
+  private static final Duration FIRST_ANSWERS = Duration.ofSeconds(3);
+
+  private final NodeContext context;
+  private final Scheduler scheduler;
+  private final Messages messages;
+  private final Mirror mirror;
+  private final KeyView view;
+
+  private volatile boolean loaded;
+  private volatile boolean cutOff;
+
+  // Guarded by this.
+  private Set<String> doubted = new TreeSet<>();
+  private boolean news;
+  private @Nullable Thread thread;
+
+  /// The owners that the last round believed, or knew to be down.
+  private Set<String> judged = new TreeSet<>();
+
+  // Confined to the thread.
+  private final Liveness liveness;
+  private @Nullable CompletableFuture<Answer<Long>> probe;
+  private long probedNanos;
+
+  Witness(NodeContext context, Messages messages, Mirror mirror, KeyView view) {
+    this.context = context;
+    this.scheduler = context.scheduler();
+    this.messages = messages;
+    this.mirror = mirror;
+    this.view = view;
+    this.liveness = new Liveness(context.name(), scheduler.nanoTime());
+    messages.onUnordered(REQUEST, (_, _) -> Vouch.CODEC.encode(vouch()));
+  }
+
+  synchronized void start() {
+    thread = scheduler.start("dcore-gossip-witness", this::run);
+  }
+
+  synchronized void halt() {
+    if (thread != null) {
+      thread.interrupt();
+    }
+  }
+
+  /// Called once the mirror has the map. Waits for the owners, whose rows would look absent.
+  void onLoaded() throws InterruptedException {
+    loaded = true;
+    Set<String> owners = new TreeSet<>(mirror.digests().keySet());
+    owners.remove(context.name());
+    boolean _ = scheduler.await(this, FIRST_ANSWERS.toNanos(), () -> hasJudged(owners));
+  }
+
+  private synchronized boolean hasJudged(Set<String> owners) {
+    return judged.containsAll(owners);
+  }
+
+  /// Asks owners soon, because rows have arrived that they have not vouched for.
+  synchronized void doubt(Set<String> owners) {
+    if (doubted.addAll(owners)) {
+      onNews();
+    }
+  }
+
+  /// May block. Before the start, it goes by the failure detector and the configured size alone.
+  boolean isCutOff() throws KvStoreFailed, InterruptedException {
+    synchronized (this) {
+      if (thread != null) {
+        return cutOff;
+      }
+    }
+    Liveness first = new Liveness(context.name(), 0);
+    Set<String> none = new TreeSet<>();
+    first.end(first.begin(0, census(), none, none), new TreeMap<>(), new TreeMap<>());
+    return first.cutOff();
+  }
+
+  private Vouch vouch() {
+    return loaded && view.failure() == null ? mirror.vouch() : Vouch.REFUSED;
+  }
+
+  private synchronized void onNews() {
+    news = true;
+    notifyAll();
+  }
+
+  private synchronized boolean hasNews() {
+    return news;
+  }
+
+  private synchronized Set<String> takeDoubted() {
+    Set<String> taken = doubted;
+    doubted = new TreeSet<>();
+    news = false;
+    return taken;
+  }
+
+  // ----------------------------------------------------------------------------------- the thread
+
+  private void run() {
+    Subscription members = null;
+    try {
+      for (long pauseNanos = PAUSE_MIN.toNanos(); !context.isStopped(); ) {
+        try {
+          if (members == null) {
+            members = context.subscribe(context.memberChanges(), _ -> onNews());
+          }
+          Set<String> urgent = takeDoubted();
+          checkReplica();
+          round(urgent);
+        } catch (KvStoreFailed | IllegalStateException e) {
+          LOG.debug("the owners of leases are asked later", e);
+        }
+        scheduler.sleep(PAUSE_MIN);
+        pauseNanos =
+            scheduler.await(this, pauseNanos, this::hasNews)
+                ? PAUSE_MIN.toNanos()
+                : Math.min(2 * pauseNanos, PAUSE_MAX.toNanos());
+      }
+    } catch (InterruptedException _) {
+      // The node is gone.
+    } finally {
+      if (members != null) {
+        members.close();
+      }
+    }
+  }
+
+  /// The replica tells a size only once all that it has received is saved, which tests the disk
+  /// without a write.
+  private void checkReplica() {
+    if (probe != null && !probe.isDone()) {
+      if (loaded && scheduler.nanoTime() - probedNanos >= STALL.toNanos()) {
+        mirror.freeze(
+            "%s has waited over %d s for its disk, so its shared data is stale; use another agent"
+                .formatted(context.name(), STALL.toSeconds()));
+      }
+      return;
+    }
+    if (probe != null && !probe.isCompletedExceptionally()) {
+      Answer<Long> answer = probe.resultNow();
+      if (answer.ok()) {
+        mirror.thaw();
+      } else if (answer.refusal().code() == ErrorCode.UNAVAILABLE) {
+        cutOff = false;
+        mirror.freeze(answer.refusal().sentence());
+      }
+    }
+    probedNanos = scheduler.nanoTime();
+    probe = context.ask(new Questions.Size(GossipStore.MAP));
+  }
+
+  private Liveness.Census census() throws KvStoreFailed, InterruptedException {
+    return Liveness.Census.of(context.members(), mirror.status());
+  }
+
+  private void round(Set<String> urgent) throws KvStoreFailed, InterruptedException {
+    Liveness.Census census = census();
+    Set<String> owners = mirror.digests().keySet();
+    Liveness.Round round = liveness.begin(scheduler.nanoTime(), census, owners, urgent);
+    Map<String, Vouch> answers = ask(round.asked());
+    if (view.failure() != null) {
+      // The rows here are stale, so each owner's must match again once the disk is back.
+      answers.replaceAll((_, _) -> Vouch.REFUSED);
+      liveness.distrustAll();
+    }
+    liveness.end(round, answers, mirror.digests());
+    cutOff = liveness.cutOff();
+    Map<String, Long> runs = liveness.runs();
+    mirror.believe(runs);
+    Set<String> known = new TreeSet<>(runs.keySet());
+    if (!cutOff && context.phase().compareTo(Phase.UP) >= 0) {
+      owners.stream().filter(name -> !census.running().contains(name)).forEach(known::add);
+    }
+    synchronized (this) {
+      judged = known;
+      notifyAll();
+    }
+  }
+
+  private Map<String, Vouch> ask(Set<String> members) throws InterruptedException {
+    Map<String, CompletableFuture<byte[]>> requests = new TreeMap<>();
+    for (String name : members) {
+      requests.put(name, messages.request(name, REQUEST, new byte[0], byte[].class, TIMEOUT));
+    }
+    Map<String, Vouch> answers = new TreeMap<>();
+    for (var each : requests.entrySet()) {
+      try {
+        answers.put(each.getKey(), Vouch.CODEC.decode(each.getValue().get()));
+      } catch (MalformedFrame _) {
+        answers.put(each.getKey(), Vouch.REFUSED);
+      } catch (ExecutionException e) {
+        if (ErrorCode.of(Failures.causeOf(e)) == ErrorCode.UNSUPPORTED) {
+          answers.put(each.getKey(), Vouch.IMPLIED);
+        }
+      }
+    }
+    return answers;
+  }
+}

@@ -1,0 +1,92 @@
+package dev.dcore.node.gossip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// The member `a` observes the owners `b` to `e`. A string lists members by their letters.
+class LivenessTest {
+  private static final Map<String, Long> DIGESTS = Map.of("b", 7L, "c", 7L, "d", 7L, "e", 7L);
+
+  private final Liveness liveness = new Liveness("a", 0);
+  private Vouch answer = new Vouch(true, 1, 7);
+  private Set<String> gone = Set.of();
+  private long nowNanos;
+  private int questions;
+
+  @Test
+  void membersThatDieOneByOneCutNobodyOff() {
+    for (String running : List.of("abcde", "abcd", "abc", "ab", "a")) {
+      assertEquals(running.substring(1), believedAfter(1, running, running));
+      assertFalse(liveness.cutOff());
+    }
+  }
+
+  @Test
+  void aMemberThatIsCutOffKeepsItsVerdictsForALimitedTime() {
+    assertEquals("bcde", believedAfter(1, "abcde", "bcde"));
+    assertEquals("bcd", believedAfter(1, "abcd", "bcd"));
+    assertEquals("bcd", believedAfter(1, "abc", ""), "the failure detector lags");
+    assertEquals("bcd", believedAfter(890, "a", ""));
+    assertTrue(liveness.cutOff());
+    assertEquals("", believedAfter(15, "a", ""));
+    assertFalse(liveness.cutOff());
+  }
+
+  @Test
+  void forgettingACrashedMajorityEndsTheCutOff() {
+    assertEquals("bcde", believedAfter(1, "abcde", "bcde"));
+    assertEquals("bcde", believedAfter(30, "ab", "b"));
+    gone = Set.of("c", "d", "e");
+    assertEquals("b", believedAfter(1, "ab", "b"));
+    assertFalse(liveness.cutOff());
+  }
+
+  @Test
+  void aVouchExpiresAlthoughItsOwnerAnswersPings() {
+    assertEquals("bc", believedAfter(1, "abc", "bc"));
+    assertEquals("bc", believedAfter(14, "abc", "b"));
+    assertEquals("b", believedAfter(1, "abc", "b"));
+  }
+
+  @Test
+  void anOwnerWithOtherRowsIsBelievedOnlyAfterTimeForRepair() {
+    answer = new Vouch(true, 1, 8);
+    assertEquals("", believedAfter(5, "ab", "b"));
+    assertEquals("b", believedAfter(1, "ab", "b"));
+  }
+
+  @Test
+  void anOwnerOfAnEarlierReleaseNeedsNoDigest() {
+    answer = Vouch.IMPLIED;
+    assertEquals("b", believedAfter(1, "ab", "b"));
+  }
+
+  @Test
+  void anIdleMemberAsksOnlyOwnersOnceAPeriod() {
+    assertEquals("b", believedAfter(60, "abxyz", "bxyz"));
+    assertEquals(1 + 60 / 5, questions);
+  }
+
+  private String believedAfter(int seconds, String running, String answering) {
+    Set<String> names = new TreeSet<>(List.of(running.split("", 0)));
+    for (int i = 0; i < seconds; i++) {
+      nowNanos += Duration.ofSeconds(1).toNanos();
+      var census = new Liveness.Census(names, names, gone, 3);
+      Liveness.Round round = liveness.begin(nowNanos, census, DIGESTS.keySet(), Set.of());
+      questions += round.asked().size();
+      Map<String, Vouch> answers = new TreeMap<>();
+      round.asked().stream().filter(answering::contains).forEach(it -> answers.put(it, answer));
+      liveness.end(round, answers, DIGESTS);
+    }
+    return String.join("", liveness.runs().keySet());
+  }
+}

@@ -1,0 +1,117 @@
+package dev.dcore.sim.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.Coordinators;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.monitoring.Health;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// What gossip says about instances and expiring keys while members and disks fail.
+@Tag("slow")
+@ExtendWith(InSimulator.class)
+class GossipHealthTest {
+  private static final Duration SOON = Duration.ofSeconds(30);
+
+  @Test
+  void aDeadInstanceStaysDeadThroughCrashesAndRestarts() throws Exception {
+    try (LocalCluster cluster = start()) {
+      var _ = cluster.node(3).services().register("web", 80, () -> true);
+      await(() -> isHealthy(cluster.node(1)));
+      cluster.kill(3);
+      await(() -> !isHealthy(cluster.node(1)));
+      cluster.kill(2);
+      assertFalse(Awaited.within(Duration.ofSeconds(10), () -> isHealthy(cluster.node(1))));
+
+      AtomicBoolean revived = new AtomicBoolean();
+      Node observer = cluster.restart(1);
+      var _ =
+          observer
+              .services()
+              .subscribe(
+                  "web",
+                  all -> revived.compareAndSet(false, all.stream().anyMatch(it -> it.healthy())));
+      var _ = cluster.restart(3);
+      Thread.sleep(Duration.ofSeconds(10));
+      assertFalse(revived.get());
+    }
+  }
+
+  @Test
+  void aMemberWhoseDiskStallsIsNoWitnessUntilItRecovers() throws Exception {
+    try (LocalCluster cluster = start()) {
+      Node stalled = cluster.node(1);
+      Node other = cluster.node(2);
+      var _ = stalled.services().register("web", 80, () -> true);
+      await(() -> isHealthy(other));
+      cluster.begin("disk n1 --slow 20s");
+      other.keyValues().put("a", "1");
+      await(() -> !isHealthy(other) && !isHealthy(stalled));
+      assertFalse(Health.ready(stalled).ok());
+      assertEquals(
+          ErrorCode.UNAVAILABLE,
+          assertThrows(GroupFailed.class, () -> stalled.keyValues().get("a")).code());
+
+      cluster.heal();
+      await(() -> isHealthy(other) && isHealthy(stalled) && Health.ready(stalled).ok());
+    }
+  }
+
+  @Test
+  void aClientLeavesAnAgentWhoseDiskHasFailed() throws Exception {
+    try (LocalCluster cluster = start();
+        DcoreClient client = DcoreClient.connect(cluster.node(1).dataDirectory().getParent())) {
+      var _ = client.services().register("web", 80, () -> true);
+      cluster.begin("disk n1 --fail-sync");
+      cluster.node(3).keyValues().put("a", "1");
+      Thread.sleep(SOON);
+      assertFalse(Health.ready(cluster.node(1)).ok());
+      assertTrue(isHealthy(cluster.node(3)));
+      assertEquals(1, client.services().healthy("web").size());
+      assertTrue(client.keyValues().get("a").isPresent());
+    }
+  }
+
+  @Test
+  void aTimeToLiveCanBeRenewedAndOutlastsItsWriter() throws Exception {
+    try (LocalCluster cluster = start()) {
+      byte[] key = {'a'};
+      KeyValues writer = cluster.node(3).keyValues().bytes();
+      var _ = writer.put(key, key, Duration.ofSeconds(10)).get();
+      Thread.sleep(Duration.ofSeconds(5));
+      var _ = writer.keepAlive(writer.get(key).get().orElseThrow().lease()).get();
+      long end = Simulated.nanos() + Duration.ofSeconds(10).toNanos();
+      cluster.node(3).close();
+      Thread.sleep(Duration.ofNanos(end - Simulated.nanos()).minusSeconds(1));
+      assertTrue(cluster.node(1).keyValues().get("a").isPresent());
+      Thread.sleep(Duration.ofSeconds(2));
+      assertFalse(cluster.node(1).keyValues().get("a").isPresent());
+    }
+  }
+
+  private static LocalCluster start() throws Exception {
+    return LocalCluster.start(
+        3, it -> it.coordinator(Coordinators.gossip()).sharedKeys(true).admin());
+  }
+
+  private static boolean isHealthy(Node observer) throws Exception {
+    return !observer.services().healthy("web").isEmpty();
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    assertTrue(Awaited.within(SOON, condition));
+  }
+}
