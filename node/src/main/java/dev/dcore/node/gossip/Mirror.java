@@ -321,7 +321,7 @@ final class Mirror {
     }
   }
 
-  private static <T> T await(CompletableFuture<Answer<T>> asked)
+  static <T> T await(CompletableFuture<Answer<T>> asked)
       throws KvStoreFailed, InterruptedException {
     try {
       Answer<T> answer = asked.get();

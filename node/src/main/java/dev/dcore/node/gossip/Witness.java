@@ -5,6 +5,7 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Subscription;
@@ -45,6 +46,9 @@ final class Witness {
 
   /// The longest that the first read waits for the owners' answers.
   private static final Duration FIRST_ANSWERS = Duration.ofSeconds(3);
+
+  /// A replica that is still loading must not hold up the agent's status.
+  private static final Duration STATUS_TIMEOUT = Duration.ofMillis(200);
 
   private final NodeContext context;
   private final Scheduler scheduler;
@@ -114,9 +118,11 @@ final class Witness {
         return cutOff;
       }
     }
+    Status status = Mirror.await(context.ask(new Questions.AskStatus(), STATUS_TIMEOUT));
+    Liveness.Census census = Liveness.Census.of(context.members(), status);
     Liveness first = new Liveness(context.name(), 0);
     Set<String> none = new TreeSet<>();
-    first.end(first.begin(0, census(), none, none), new TreeMap<>(), new TreeMap<>());
+    first.end(first.begin(0, census, none, none), new TreeMap<>(), new TreeMap<>());
     return first.cutOff();
   }
 
@@ -174,8 +180,9 @@ final class Witness {
   /// The replica tells a size only once all that it has received is saved, which tests the disk
   /// without a write.
   private void checkReplica() {
+    boolean late = scheduler.nanoTime() - probedNanos >= STALL.toNanos();
     if (probe != null && !probe.isDone()) {
-      if (loaded && scheduler.nanoTime() - probedNanos >= STALL.toNanos()) {
+      if (loaded && late) {
         mirror.freeze(
             "%s has waited over %d s for its disk, so its shared data is stale; use another agent"
                 .formatted(context.name(), STALL.toSeconds()));
@@ -184,9 +191,9 @@ final class Witness {
     }
     if (probe != null && !probe.isCompletedExceptionally()) {
       Answer<Long> answer = probe.resultNow();
-      if (answer.ok()) {
+      if (answer.ok() && !late) {
         mirror.thaw();
-      } else if (answer.refusal().code() == ErrorCode.UNAVAILABLE) {
+      } else if (!answer.ok() && answer.refusal().code() == ErrorCode.UNAVAILABLE) {
         cutOff = false;
         mirror.freeze(answer.refusal().sentence());
       }
@@ -195,12 +202,8 @@ final class Witness {
     probe = context.ask(new Questions.Size(GossipStore.MAP));
   }
 
-  private Liveness.Census census() throws KvStoreFailed, InterruptedException {
-    return Liveness.Census.of(context.members(), mirror.status());
-  }
-
   private void round(Set<String> urgent) throws KvStoreFailed, InterruptedException {
-    Liveness.Census census = census();
+    Liveness.Census census = Liveness.Census.of(context.members(), mirror.status());
     Set<String> owners = mirror.digests().keySet();
     Liveness.Round round = liveness.begin(scheduler.nanoTime(), census, owners, urgent);
     Map<String, Vouch> answers = ask(round.asked());
