@@ -63,7 +63,8 @@ public sealed interface KvMutation
 
   /// Grants a lease. Keys that are attached to the lease are deleted when it ends.
   ///
-  /// @param lease the lease id, or 0 to use the revision of this command
+  /// @param lease the lease id, or 0 to let the store choose. The replicated store uses the
+  ///   revision of this command
   /// @param ttlNanos the time to live after each renewal
   record GrantLease(long lease, long ttlNanos) implements KvMutation {
     public GrantLease {

@@ -56,7 +56,8 @@ public final class GroupStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
-    return replica.recorded(command, submit(KvMessages.MUTATIONS.encode(command)));
+    byte[] body = KvMessages.MUTATIONS.encode(replica.withLeaseId(command));
+    return replica.recorded(command, submit(body));
   }
 
   @Override
