@@ -10,6 +10,7 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
+import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -313,6 +315,12 @@ public final class JvmCluster extends LocalCluster {
     if (!seen) {
       throw new NodeFailed(
           node.name() + " sees " + alive(node.members()) + " alive, but " + wanted + " run");
+    }
+    Optional<String> missing =
+        StoreFeature.gossipOf(MemberNode.of(node).features.all())
+            .flatMap(gossip -> gossip.missingCopy(Duration.ofNanos(end - System.nanoTime())));
+    if (missing.isPresent()) {
+      throw new NodeFailed(missing.get());
     }
   }
 

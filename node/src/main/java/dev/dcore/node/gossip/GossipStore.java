@@ -54,7 +54,8 @@ import org.slf4j.LoggerFactory;
 /// stopped or stalls refuses all calls.
 ///
 /// One thread executes the commands and follows the map. It starts with the first call, or when the
-/// map has entries, since this member may own some of them.
+/// map has entries, since this member may own some of them. On a new member, it and all calls wait
+/// for the [first copy][CopyWait].
 public final class GossipStore implements KvStore {
   private static final Logger LOG = LoggerFactory.getLogger(GossipStore.class);
 
@@ -102,6 +103,7 @@ public final class GossipStore implements KvStore {
   private final OwnLeases leases;
   private final Mirror mirror;
   private final Commands commands;
+  private final CopyWait firstCopy;
   private final Witness witness;
 
   // Guarded by this.
@@ -128,6 +130,7 @@ public final class GossipStore implements KvStore {
     this.mirror = new Mirror(context, view, leases);
     this.commands = new Commands(context.name(), mirror, view, leases);
     this.witness = new Witness(context, messages, mirror, view);
+    this.firstCopy = new CopyWait(context);
     this.expiredNanos = scheduler.nanoTime();
     this.sweptNanos = expiredNanos;
   }
@@ -164,6 +167,21 @@ public final class GossipStore implements KvStore {
             });
   }
 
+  /// Fetches the first copy now, so that a member that is cut off before its first call has one.
+  public void prefetch() {
+    firstCopy.begin();
+  }
+
+  /// Waits for the first copy, and returns a sentence if it is still missing.
+  public Optional<String> missingCopy(Duration patience) {
+    try {
+      boolean _ = firstCopy.await(patience);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return firstCopy.isOver() ? Optional.empty() : Optional.of(firstCopy.missing().sentence());
+  }
+
   /// Called when the node is gone.
   public synchronized void halt() {
     stopped = true;
@@ -172,6 +190,7 @@ public final class GossipStore implements KvStore {
     }
     witness.halt();
     failWaiting(new IllegalStateException("the node is stopped"));
+    firstCopy.end();
     view.close();
   }
 
@@ -206,7 +225,7 @@ public final class GossipStore implements KvStore {
         return Optional.of(status.refusal().sentence());
       }
       return status.get().bytes() < bytesMax
-          ? Optional.empty()
+          ? missingCopy(patience)
           : Optional.of("replicated data has reached its limit; delete some of it");
     } catch (CompletionException _) {
       return Optional.of("the replica of the shared data is still loading, or does not answer");
@@ -237,8 +256,17 @@ public final class GossipStore implements KvStore {
     var _ = open();
     Queued write = new Queued(ranges, planner, new CompletableFuture<>());
     queued.add(write);
+    if (!firstCopy.isOver()) {
+      var _ = firstCopy.forCall().thenRun(() -> refuseWithoutCopy(write));
+    }
     notifyAll();
     return write.answer;
+  }
+
+  private synchronized void refuseWithoutCopy(Queued write) {
+    if (!firstCopy.isOver() && queued.remove(write)) {
+      scheduler.execute(() -> write.answer.completeExceptionally(firstCopy.missing()));
+    }
   }
 
   /// Every level reads this member's view.
@@ -249,7 +277,7 @@ public final class GossipStore implements KvStore {
           ask(new KvQuery.Scan(KvOp.only(key), 1, false, at), level);
       case KvQuery.Scan scan -> current().thenApply(_ -> view.scan(scan));
       case KvQuery.Leases(long after, int limit) ->
-          open().thenApply(_ -> new KvAnswer.Leases(view.revision(), leases.list(after, limit)));
+          copied().thenApply(_ -> new KvAnswer.Leases(view.revision(), leases.list(after, limit)));
       case KvQuery.Predecessor _ -> CompletableFuture.failedFuture(needsConsensus());
     };
   }
@@ -267,7 +295,7 @@ public final class GossipStore implements KvStore {
 
   @Override
   public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
-    return open().thenApply(_ -> leases.keys(lease));
+    return copied().thenApply(_ -> leases.keys(lease));
   }
 
   /// Accepts a lease that another store has just granted or renewed.
@@ -278,17 +306,27 @@ public final class GossipStore implements KvStore {
 
   @Override
   public CompletableFuture<Notices> watch(KvWatch watch) {
-    return open().thenApply(_ -> view.watch(watch));
+    return copied().thenApply(_ -> view.watch(watch));
   }
 
   /// Does nothing: all parts of the node share this store until [#halt].
   @Override
   public void close() {}
 
-  /// As [#open], but fails while the view is stale.
+  /// As [#copied], but fails while the view is stale.
   private CompletableFuture<Boolean> current() {
     KvStoreFailed failure = view.failure();
-    return failure == null ? open() : CompletableFuture.failedFuture(failure);
+    return failure == null ? copied() : CompletableFuture.failedFuture(failure);
+  }
+
+  /// As [#open], but fails if the first copy does not arrive in time.
+  private CompletableFuture<Boolean> copied() {
+    if (firstCopy.isOver()) {
+      return open();
+    }
+    return firstCopy
+        .forCall()
+        .thenCompose(over -> over ? open() : CompletableFuture.failedFuture(firstCopy.missing()));
   }
 
   /// @return completes once the view has the map's entries
@@ -316,6 +354,9 @@ public final class GossipStore implements KvStore {
 
   private void run() {
     try {
+      while (!firstCopy.isOver()) {
+        boolean _ = firstCopy.await(PERIOD);
+      }
       mirror.start();
       witness.start();
       while (!context.isStopped()) {

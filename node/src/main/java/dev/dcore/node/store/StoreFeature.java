@@ -169,6 +169,9 @@ public final class StoreFeature implements Feature, Served {
   public void start() {
     if (gossip != null) {
       gossip.start();
+      if (fallback.get() != Fallback.REFUSE) { // Otherwise it depends on the coordinator.
+        gossip.prefetch();
+      }
     }
   }
 
@@ -288,6 +291,9 @@ public final class StoreFeature implements Feature, Served {
     KvStore shared = gossipsKeys ? gossip : keys;
     externalKeys = shared == null ? null : new StoredKeyValues(shared, context.scheduler());
     fallback.compareAndSet(Fallback.REFUSE, Fallback.NONE);
+    if (gossip != null && gossips()) {
+      gossip.prefetch();
+    }
   }
 
   /// The name of the system that keeps what the nodes share.

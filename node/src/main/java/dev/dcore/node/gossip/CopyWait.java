@@ -1,0 +1,63 @@
+package dev.dcore.node.gossip;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.node.context.NodeContext;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/// The wait of a new member for its first copy of the replicated map. Until then, a key that the
+/// replica lacks may still exist. Thread-safe.
+final class CopyWait {
+  /// As long as a call on a replicated data type waits for other replicas.
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+  private final NodeContext context;
+  private volatile boolean over;
+
+  /// Guarded by this.
+  private boolean begun;
+
+  CopyWait(NodeContext context) {
+    this.context = context;
+  }
+
+  synchronized void begin() {
+    begun = begun || context.tell(new Questions.AwaitFirstCopy(), _ -> end());
+  }
+
+  /// The copy has arrived, or the replica has stopped and refuses calls itself.
+  synchronized void end() {
+    over = true;
+    notifyAll();
+  }
+
+  boolean isOver() {
+    return over;
+  }
+
+  /// Returns whether the wait ended in time.
+  synchronized boolean await(Duration timeout) throws InterruptedException {
+    begin();
+    return context.scheduler().await(this, timeout.toNanos(), () -> over);
+  }
+
+  /// Waits on behalf of one call, and completes with whether the wait ended in time. The time that
+  /// the replica takes to read its own disk does not count: its status comes after that.
+  CompletableFuture<Boolean> forCall() {
+    return context
+        .ask(new Questions.AskStatus())
+        .handle((_, _) -> true)
+        .thenCompose(_ -> context.scheduler().supply(() -> await(CALL_TIMEOUT)));
+  }
+
+  /// Returns the refusal of a call that has waited in vain.
+  KvStoreFailed missing() {
+    return new KvStoreFailed(
+        ErrorCode.UNAVAILABLE,
+        context.name()
+            + " has not yet copied the cluster's data: retry, or check that it reaches the other"
+            + " members, and run `dcore force-leave` for those that are gone for good");
+  }
+}

@@ -1,0 +1,119 @@
+package dev.dcore.sim.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.node.Coordinators;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.Setting;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.monitoring.Health;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
+
+/// What a member answers under the coordinator `gossip` before it has copied the cluster's data.
+@Tag("slow")
+@ExtendWith(InSimulator.class)
+class NewMemberTest {
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  @Test
+  void itsFirstCallsSeeTheClustersData() throws Exception {
+    try (Node first = filled();
+        Node second = member("n2", first).start();
+        Node third = member("n3", second, first).admin().start();
+        DcoreClient client = DcoreClient.connect(third.dataDirectory())) {
+      assertEquals(Optional.of("red"), client.keyValues().get("colour"));
+      assertEquals("production", database(second).get());
+      assertEquals(1, third.services().healthy("web").size());
+    }
+  }
+
+  @Test
+  void withoutACopyItSaysSoAndIsNotReadyEvenAmongOtherNewMembers() throws Exception {
+    Node first = filled();
+    try (Node second = member("n2", first).start().awaitUp(SOON)) {
+      first.halt();
+      try (Node third = member("n3", second).start().awaitUp(SOON)) {
+        Setting<String> database = database(third);
+        for (Executable call :
+            List.<Executable>of(
+                () -> third.keyValues().get("colour"),
+                () -> third.keyValues().put("colour", "blue"),
+                third::services)) {
+          assertEquals(ErrorCode.UNAVAILABLE, assertThrows(DcoreException.class, call).code());
+        }
+        assertFalse(database.known());
+        assertFalse(Health.ready(third).ok());
+
+        try (Node _ = member("n1", second).start().awaitUp(SOON)) {
+          Thread.sleep(Duration.ofSeconds(10));
+          assertEquals("production", database.get());
+          assertEquals(Optional.of("red"), third.keyValues().get("colour"));
+          assertEquals(List.of(), Health.ready(third).reasons());
+        }
+      }
+    }
+  }
+
+  @Test
+  void anUnusedClusterAnswersAtOnceAndStaysDormant() throws Exception {
+    try (Node first = member("n1").start();
+        Node second = member("n2", first).start();
+        Node third = member("n3", second, first).start()) {
+      for (Node node : List.of(third, second, first)) {
+        var _ = node.awaitUp(SOON);
+        long begun = Simulated.nanos();
+        assertEquals(Optional.empty(), node.keyValues().get("colour"));
+        assertTrue(Simulated.nanos() - begun < Duration.ofMillis(300).toNanos());
+        assertFalse(node.ask(new Questions.AskStatus()).join().get().active());
+      }
+    }
+  }
+
+  @Test
+  void aMemberThatRestartsWithItsDataNeedsNoOther() throws Exception {
+    Node first = filled();
+    Node second = member("n2", first).start();
+    assertEquals(Optional.of("red"), second.keyValues().get("colour"));
+    first.halt();
+    second.halt();
+    try (Node again = member("n2", first).start()) {
+      assertEquals(Optional.of("red"), again.keyValues().get("colour"));
+    }
+  }
+
+  private static Setting<String> database(Node node) {
+    return node.configuration().setting("database", String.class, "localhost");
+  }
+
+  private static Node filled() throws Exception {
+    Node node = member("n1").start();
+    var _ = node.configuration().set("database", "production".getBytes(StandardCharsets.UTF_8));
+    node.keyValues().put("colour", "red");
+    var _ = node.services().register("web", 80, () -> true);
+    return node;
+  }
+
+  private static NodeBuilder member(String name, Node... seeds) {
+    return Node.builder()
+        .name(name)
+        .coordinator(Coordinators.gossip())
+        .sharedKeys(true)
+        .crdtReplicas(3)
+        .seeds(Arrays.stream(seeds).map(each -> each.address().toString()).toArray(String[]::new));
+  }
+}
