@@ -499,6 +499,7 @@ final class ClusterScenario {
     };
     dcore.run(Transcript.ANY_EXIT, "overview --agent=n1", reported);
     n1.ask("GET /v1/overview", reported);
+    n1.ask("GET /v1/mismatches");
     dcore.run(
         Transcript.ANY_EXIT,
         "app list --agent=n1",

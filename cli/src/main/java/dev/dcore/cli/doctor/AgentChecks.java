@@ -70,6 +70,10 @@ final class AgentChecks {
 
   private boolean replicated;
   private boolean coordinatedElsewhere;
+  private boolean optionsCompared;
+
+  /// Whether a finding has named an option that keeps the agents from sharing their data.
+  private boolean split;
 
   AgentChecks(Path dataDirectory) {
     this(dataDirectory, DataDirectory.isOfOneAgent(dataDirectory));
@@ -231,13 +235,14 @@ final class AgentChecks {
       // An agent of 0.2 sends no code; with Raft, it refuses only while its store is unavailable.
       if (e.code() == ErrorCode.UNAVAILABLE || coordinator.coordinator().equals("raft")) {
         store.unavailable(check, who + ": " + e.getMessage());
-      } else if (!coordinator.sharesKeys()) {
+      } else if (!coordinator.sharesKeys() && !split) {
         found.add(
             Finding.note(
                 check,
                 who
                     + " keeps a store of its own, which no other agent shares: if it should share"
-                    + " one, start it with an empty directory and --expect"));
+                    + " one, give it the other agents' --coordinator and --shared-keys, or for raft"
+                    + " start it with an empty directory and --expect"));
       }
     }
   }
@@ -283,6 +288,7 @@ final class AgentChecks {
     views.put(check, Output.shown(caller.call(MembersApi.MEMBERS)));
     chaos(caller);
     stableView(caller);
+    options(client);
     crdts.ask(caller);
     alerts.ask(check, who, client);
     if (replicated || alone) {
@@ -298,6 +304,26 @@ final class AgentChecks {
       String why = status.phaseDetail() == null ? "" : " (" + status.phaseDetail() + ")";
       found.add(Finding.wrong(check, is + why + ": see its log, " + log));
       explained.add(Alert.NOT_JOINED);
+    }
+  }
+
+  /// One agent asks all members.
+  private void options(AdminClient client) {
+    if (optionsCompared) {
+      return;
+    }
+    try {
+      Caller patient = Caller.of(client.within(COORDINATOR_TIMEOUT));
+      for (var each : Output.shown(patient.call(MembersApi.MISMATCHES)).mismatches()) {
+        split |= each.splitsData();
+        found.add(
+            each.splitsData()
+                ? Finding.wrong("options", each.problem())
+                : Finding.note("options", each.problem()));
+      }
+      optionsCompared = true;
+    } catch (IOException _) {
+      // Releases up to 0.4 lack the route.
     }
   }
 

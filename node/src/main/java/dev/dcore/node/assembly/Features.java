@@ -22,7 +22,9 @@ import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.crdt.CrdtFeature;
 import dev.dcore.node.dashboard.DashboardFeature;
 import dev.dcore.node.diagnostics.DiagnosticsFeature;
+import dev.dcore.node.members.CommonOptions;
 import dev.dcore.node.members.MembersFeature;
+import dev.dcore.node.members.OptionComparison;
 import dev.dcore.node.members.StoppingMembers;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.queue.QueueFeature;
@@ -78,7 +80,7 @@ final class Features implements Feature {
       EntryTimes times,
       @Nullable Faults faults,
       @Nullable Coordinator<?> coordinator,
-      boolean sharedKeys,
+      CommonOptions common,
       Deployment deployment,
       CredentialsSetup credentials) {}
 
@@ -95,9 +97,10 @@ final class Features implements Feature {
                 setup.options,
                 setup.loop.state().name(),
                 coordinated,
-                setup.sharedKeys));
+                setup.common.sharedKeys()));
     messaging = add(setup.messaging);
     members = add(new MembersFeature(context, store, messages));
+    add(new OptionComparison(context, messages, setup.common));
     stopping = new StoppingMembers(context, store, messages);
     all.addFirst(stopping); // It stops last.
     chaos = add(new ChaosFeature(context, store, messages, setup.faults));

@@ -37,6 +37,7 @@ import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.crdt.CrdtFeature;
+import dev.dcore.node.members.CommonOptions;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.security.AuthorityDirectory;
 import dev.dcore.node.security.CertificateHosts;
@@ -495,10 +496,20 @@ public final class MemberBuilder extends NodeBuilder {
                 times,
                 faults,
                 coordinator,
-                sharedKeys,
+                commonOptions(store),
                 deployment,
                 security));
     return begin(node, faults);
+  }
+
+  private CommonOptions commonOptions(GroupSetup.Start store) {
+    boolean grouped = store.group() != null;
+    String builtIn = grouped ? "raft" : null;
+    return CommonOptions.of(
+        coordinator == null ? builtIn : coordinator.name(),
+        sharedKeys,
+        swim,
+        grouped && replica ? history : null);
   }
 
   private int crdtReplicasMin() {

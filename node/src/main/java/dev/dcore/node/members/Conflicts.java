@@ -98,11 +98,15 @@ final class Conflicts {
           .add(report.name());
     }
     if (names.size() > 1) {
-      sentences.add(
-          names.entrySet().stream()
-              .map(each -> each.getKey() + " at " + names(each.getValue(), "members"))
-              .collect(Collectors.joining("; ", what + " differs: ", "")));
+      sentences.add(what + " differs: " + listed(names));
     }
+  }
+
+  /// @param names of the members that have each value
+  static String listed(Map<String, List<String>> names) {
+    return names.entrySet().stream()
+        .map(each -> each.getKey() + " at " + names(each.getValue(), "members"))
+        .collect(Collectors.joining("; "));
   }
 
   private static String names(List<String> names, String what) {

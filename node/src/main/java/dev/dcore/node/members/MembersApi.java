@@ -64,6 +64,11 @@ public final class MembersApi {
           .returns(Overview.class)
           .needs(Role.READ);
 
+  public static final Endpoint<None, Mismatches> MISMATCHES =
+      Endpoint.get("/v1/mismatches", "Compares the options that should be equal on all members.")
+          .returns(Mismatches.class)
+          .needs(Role.READ);
+
   public static final Endpoint<None, ViewInfo> STABLE_VIEW =
       Endpoint.get("/v1/stable-view", "Returns the agent's current stable view.")
           .returns(ViewInfo.class)
@@ -177,6 +182,12 @@ public final class MembersApi {
       return phase.equals("leaving") || phase.equals("down") || rejection != null;
     }
   }
+
+  public record Mismatches(List<Mismatch> mismatches) {}
+
+  public record Mismatch(
+      @Field("Which members have which value, and the remedy.") String problem,
+      @Field("Whether the members have different data as a result.") boolean splitsData) {}
 
   public record MemberInfo(
       String name,

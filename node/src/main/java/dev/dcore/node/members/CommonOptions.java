@@ -1,0 +1,105 @@
+package dev.dcore.node.members;
+
+import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.cluster.swim.SwimConfig;
+import dev.dcore.kernel.store.HistoryLimits;
+import dev.dcore.node.members.MembersApi.Mismatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One member's values of the options that all members should have in common, and whose difference
+/// would not fail a join. A null is not compared.
+///
+/// @param coordinator null for a member that uses none, which fits into any cluster
+/// @param history null for a member without a replica of the Raft store
+public record CommonOptions(
+    @Nullable String coordinator,
+    boolean sharedKeys,
+    long probePeriodMillis,
+    @Nullable String history) {
+  private record Rule(
+      String what,
+      Function<CommonOptions, @Nullable Object> value,
+      boolean splits,
+      String remedy) {}
+
+  private static final List<Rule> RULES =
+      List.of(
+          new Rule(
+              "the coordinator",
+              CommonOptions::coordinator,
+              true,
+              "they do not see each other's keys and services; start all with the same --coordinator"),
+          new Rule(
+              "--shared-keys",
+              each -> each.sharedKeys ? "on" : "off",
+              true,
+              "they do not see each other's keys; start all with --coordinator gossip --shared-keys"
+                  + " (NodeBuilder.sharedKeys), or none"),
+          new Rule(
+              "the probe period",
+              each -> TypedSpan.text(each.probePeriodMillis),
+              false,
+              "start all with the same --detect-within (NodeBuilder.swim)"),
+          new Rule(
+              "the store's history",
+              CommonOptions::history,
+              false,
+              "it changes with the leader; start all with the same --history and --history-size"));
+
+  public static CommonOptions of(
+      @Nullable String coordinator,
+      boolean sharedKeys,
+      SwimConfig swim,
+      @Nullable HistoryLimits history) {
+    return new CommonOptions(
+        coordinator,
+        sharedKeys,
+        Duration.ofNanos(swim.probe().periodNanos()).toMillis(),
+        history == null ? null : text(history));
+  }
+
+  private static String text(HistoryLimits history) {
+    return TypedSpan.text(Duration.ofNanos(history.nanos()).toMillis())
+        + (history.bytes() == 0 ? "" : " within " + history.bytes() + " bytes");
+  }
+
+  /// Whether these are the defaults of an agent, or those of a local cluster.
+  boolean areDefaults() {
+    return areDefaults(HistoryLimits.DEFAULT.bytes()) || areDefaults(HistoryLimits.SHARE_BYTES_MIN);
+  }
+
+  private boolean areDefaults(long historyBytes) {
+    HistoryLimits limits = new HistoryLimits(HistoryLimits.DEFAULT.nanos(), historyBytes);
+    CommonOptions defaults = of("raft", false, SwimConfig.DEFAULT, limits);
+    return mismatches(new TreeMap<>(Map.of("default", defaults, "own", this))).isEmpty();
+  }
+
+  /// @param members by name
+  static List<Mismatch> mismatches(SortedMap<String, CommonOptions> members) {
+    List<Mismatch> found = new ArrayList<>();
+    for (Rule rule : RULES) {
+      Map<String, List<String>> names = new TreeMap<>();
+      members.forEach(
+          (name, options) -> {
+            Object value = rule.value.apply(options);
+            if (value != null) {
+              names.computeIfAbsent(value.toString(), _ -> new ArrayList<>()).add(name);
+            }
+          });
+      if (names.size() > 1) {
+        String sentence =
+            "the members differ in %s (%s): %s"
+                .formatted(rule.what, Conflicts.listed(names), rule.remedy);
+        found.add(new Mismatch(sentence, rule.splits));
+      }
+    }
+    return found;
+  }
+}

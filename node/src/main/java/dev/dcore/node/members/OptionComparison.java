@@ -1,0 +1,153 @@
+package dev.dcore.node.members;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.node.MemberChange;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.endpoints.Served;
+import dev.dcore.node.endpoints.Server;
+import dev.dcore.node.json.JsonRecords;
+import dev.dcore.node.members.MembersApi.Mismatches;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Compares this member's [CommonOptions] with those of the others. Both sides log a difference,
+/// and neither refuses the other, so a rolling restart can change an option. Thread-safe.
+///
+/// Only a member whose options are not the defaults begins a comparison. Releases up to 0.4 do not
+/// answer.
+public final class OptionComparison implements Feature, Served {
+  private static final Logger LOG = LoggerFactory.getLogger(OptionComparison.class);
+  private static final String NAME = "dcore-options";
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /// A member can join before it has registered its handlers.
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private static final int ATTEMPTS_MAX = 5;
+
+  /// About so many members compare with one that appears, however large the cluster is.
+  private static final int WITNESSES = 8;
+
+  /// The latest warnings, which are not repeated.
+  private static final int LOGGED_MAX = 64;
+
+  private final NodeContext context;
+  private final Messages messages;
+  private final CommonOptions own;
+
+  /// Guarded by this.
+  private final SequencedSet<String> logged = new LinkedHashSet<>();
+
+  public OptionComparison(NodeContext context, Messages messages, CommonOptions own) {
+    this.context = context;
+    this.messages = messages;
+    this.own = own;
+    messages.onUnordered(
+        NAME,
+        (theirs, from) -> {
+          var _ = compare(from, theirs);
+          return JsonRecords.MESSAGES.encode(own);
+        });
+  }
+
+  @Override
+  public void start() {
+    if (!own.areDefaults()) {
+      Subscription _ = context.subscribe(context.memberChanges(), this::onChange);
+    }
+  }
+
+  @Override
+  public void serve(Server server) {
+    server.serve(MembersApi.MISMATCHES, _ -> askAll());
+  }
+
+  private void onChange(MemberChange change) {
+    if (change instanceof MemberChange.Resync all) {
+      all.members().forEach(this::onAppeared);
+    } else if (change instanceof MemberChange.Changed(_, var event)) {
+      switch (event.kind()) {
+        case JOINED, RESTARTED, REVIVED -> onAppeared(event.member());
+        case SUSPECTED, REFUTED, DIED, LEFT, UPDATED, REAPED, REPLACED -> {}
+      }
+    }
+  }
+
+  private void onAppeared(Member member) {
+    if (member.state().participates() && !member.name().equals(context.name())) {
+      var _ = context.scheduler().supply(() -> greet(member));
+    }
+  }
+
+  /// @return whether the member has answered
+  private boolean greet(Member member) throws IOException, InterruptedException {
+    int pair = member.id().hashCode() ^ context.name().hashCode();
+    if (Math.floorMod(pair, others().size() + 1) >= WITNESSES) {
+      return false;
+    }
+    for (int attempt = 0; attempt < ATTEMPTS_MAX && !context.isStopped(); attempt++) {
+      try {
+        var _ = compare(member, ask(member).get());
+        return true;
+      } catch (ExecutionException _) {
+        context.scheduler().sleep(PAUSE);
+      }
+    }
+    return false;
+  }
+
+  private Mismatches askAll() throws IOException, InterruptedException {
+    Map<Member, CompletableFuture<byte[]>> asked = new LinkedHashMap<>();
+    for (Member member : others()) {
+      asked.put(member, ask(member));
+    }
+    SortedMap<String, CommonOptions> all = new TreeMap<>(Map.of(context.name(), own));
+    for (var each : asked.entrySet()) {
+      try {
+        all.put(each.getKey().name(), compare(each.getKey(), each.getValue().get()));
+      } catch (ExecutionException _) {
+        // It is gone, or of an earlier release.
+      }
+    }
+    return new Mismatches(CommonOptions.mismatches(all));
+  }
+
+  private List<Member> others() {
+    return context.members().stream().skip(1).filter(it -> it.state().participates()).toList();
+  }
+
+  private CompletableFuture<byte[]> ask(Member member) throws IOException {
+    byte[] request = JsonRecords.MESSAGES.encode(own);
+    return messages.request(member.id().toString(), NAME, request, byte[].class, TIMEOUT);
+  }
+
+  /// Logs the differences, and returns the member's options.
+  private synchronized CommonOptions compare(Member member, byte[] message) throws IOException {
+    CommonOptions theirs = JsonRecords.MESSAGES.decode(message, CommonOptions.class);
+    SortedMap<String, CommonOptions> both = new TreeMap<>(Map.of(member.name(), theirs));
+    both.put(context.name(), own);
+    for (MembersApi.Mismatch each : CommonOptions.mismatches(both)) {
+      if (logged.add(member.incarnation() + " " + each.problem())) {
+        LOG.warn("{}", each.problem());
+      }
+      if (logged.size() > LOGGED_MAX) {
+        logged.removeFirst();
+      }
+    }
+    return theirs;
+  }
+}
