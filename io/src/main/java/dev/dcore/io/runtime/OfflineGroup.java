@@ -130,6 +130,7 @@ public final class OfflineGroup {
         inDirectory(directory, () -> RestoreFiles.begin(directory, staged));
       }
       for (Path directory : dataDirectories) {
+        inDirectory(directory, () -> rights.saveSecrets(directory));
         inDirectory(directory, () -> replace(backup, directory, options, staged, replicated));
       }
     } finally {

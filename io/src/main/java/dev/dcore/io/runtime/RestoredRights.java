@@ -41,11 +41,13 @@ final class RestoredRights {
       before = before.merge(own);
       merged = merged.merge(own.restored(backup, IdentityDirectory.settle(directory), nowMillis));
     }
-    for (Path directory : directories) {
-      SecretsFile.restore(directory, merged);
-    }
     note("left out the backup's grants that were replaced or revoked here", ended(backup));
     note("the backup has a later grant or revocation for", ended(before));
+  }
+
+  /// Call it once no node can start with the old store, which the backup's tokens must not open.
+  void saveSecrets(Path directory) throws IOException {
+    SecretsFile.restore(directory, merged);
   }
 
   /// Returns the holders whose grant the merge has replaced or removed.

@@ -36,6 +36,7 @@ import dev.dcore.node.context.Pass;
 import dev.dcore.node.etcd.EtcdAccounts;
 import dev.dcore.node.etcd.EtcdService;
 import dev.dcore.node.store.OfflineRestore;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,13 +186,7 @@ final class RestoredRightsTest {
 
   @Test
   void theStoreRefusesAReplacedGrantAndAcceptsTheKeptOne() throws Exception {
-    Credentials.makeAuthority(root.resolve("authority"), "dcore");
-    for (String name : List.of("a", "b")) {
-      Path home = root.resolve(name);
-      Peer peer = new Peer("dcore", name, Node.identity(home));
-      Credentials.issue(
-          root.resolve("authority"), peer, List.of(), home.resolve(Credentials.DIRECTORY));
-    }
+    certify("a", "b");
     start("a", "b");
     long replaced = grant("old");
     addUsersAndBackUp();
@@ -204,6 +199,32 @@ final class RestoredRightsTest {
     assertFalse(accepts(replaced));
     assertTrue(accepts(kept));
     assertTrue(notes.getFirst().endsWith("revoked here: alice"), notes::toString);
+  }
+
+  @Test
+  void aRefusedRestoreAddsNoGrant() throws Exception {
+    certify("a", "b");
+    start("a");
+    long _ = grant("foreign");
+    addUsersAndBackUp();
+    stop();
+    Path damaged = Files.writeString(root.resolve("b/restore.access"), "damaged");
+
+    assertThrows(IOException.class, () -> restore("b"));
+    Files.delete(damaged);
+    start("b");
+
+    assertEquals(0, nodes.get("b").ask(new SecretSharing.Read()).get().version("access/alice"));
+  }
+
+  private void certify(String... names) throws Exception {
+    Credentials.makeAuthority(root.resolve("authority"), "dcore");
+    for (String name : names) {
+      Path home = root.resolve(name);
+      Peer peer = new Peer("dcore", name, Node.identity(home));
+      Credentials.issue(
+          root.resolve("authority"), peer, List.of(), home.resolve(Credentials.DIRECTORY));
+    }
   }
 
   private long grant(String value) throws Exception {
