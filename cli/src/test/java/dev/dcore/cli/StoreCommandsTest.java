@@ -104,6 +104,21 @@ class StoreCommandsTest {
     succeeds("quota", "remove", "team/");
     succeeds("kv", "put", "team/2", half);
     assertEquals(1, run("quota", "remove", "team/").exitCode());
+    assertTrue(succeeds("audit", "--name", "team/").contains("[bytes=1024]"));
+  }
+
+  @Test
+  void aDeletionSaysIfItRemovesTheSettingsHistory() throws Exception {
+    succeeds("config", "set", "full/limit", "1");
+    assertEquals("", run("config", "delete", "full/limit").succeeded().err());
+    succeeds("config", "rollback", "full/limit");
+    succeeds("quota", "set", "full/", "1KiB");
+    Dcore.Ended deleted = run("config", "delete", "full/limit");
+    succeeds("quota", "remove", "full/");
+    assertTrue(deleted.succeeded().err().contains("history is removed"), deleted::toString);
+
+    run("config", "purge", "full%2Flimit").says(1, "has no key");
+    assertEquals("removed 1 change of full/limit\n", succeeds("config", "purge", "full/limit"));
   }
 
   @Test

@@ -242,9 +242,21 @@ public final class ConfigCommand extends CommandGroup {
   static final class Delete extends OfKey {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.line(
-          ask(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user())),
-          _ -> "deleted " + ShownText.of(key));
+      var deleted = ask(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user()));
+      if (isWholeHistory(deleted.change())) {
+        System.err.println(
+            "warning: the store or a quota was full, so the key's history is removed too");
+      }
+      return output.line(deleted, _ -> "deleted " + ShownText.of(key));
+    }
+
+    private boolean isWholeHistory(ChangeInfo deletion) throws InterruptedException {
+      try {
+        return ask(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key)).changes().stream()
+            .allMatch(each -> each.version().change().equals(deletion));
+      } catch (CommandFailed _) {
+        return false; // The deletion has succeeded, so the command must too.
+      }
     }
   }
 

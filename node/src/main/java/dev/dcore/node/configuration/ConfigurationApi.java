@@ -67,6 +67,7 @@ public final class ConfigurationApi {
       Endpoint.delete("/v1/config/history", "Removes the earlier values of a key for good.")
           .takes(Key.class)
           .returns(Purged.class)
+          .refuses(404, "The key has no history.")
           .refuses(409, "A concurrent change came first.")
           .needs(Need.write(Kind.SETTINGS, Key::key).confirmed());
 

@@ -50,9 +50,7 @@ final class ConfigurationRoutes {
     server.serve(ConfigurationApi.LIST, (_, request) -> list(request));
     server.serve(ConfigurationApi.HISTORY, this::history);
     server.serve(ConfigurationApi.ROLLBACK, this::rollback);
-    server.serve(
-        ConfigurationApi.PURGE,
-        asked -> new ConfigurationApi.Purged(member, asked.key(), writable().purge(asked.key())));
+    server.serve(ConfigurationApi.PURGE, this::purge);
   }
 
   private VersionedConfiguration writable() throws RequestRefused, InterruptedException {
@@ -110,6 +108,15 @@ final class ConfigurationRoutes {
       throw none(asked.key());
     }
     return new ConfigurationApi.History(member, asked.key(), listed(all.reversed()).reversed());
+  }
+
+  private ConfigurationApi.Purged purge(ConfigurationApi.Key asked)
+      throws KvStoreFailed, RequestRefused, InterruptedException {
+    int removed = writable().purge(asked.key());
+    if (removed == 0 && feature.configuration().history(asked.key()).isEmpty()) {
+      throw none(asked.key());
+    }
+    return new ConfigurationApi.Purged(member, asked.key(), removed);
   }
 
   private Changed rollback(ConfigurationApi.Rollback asked)

@@ -13,6 +13,7 @@ import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.store.Quota;
 import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Server;
 import dev.dcore.node.store.QuotaApi.Allowance;
@@ -96,6 +97,7 @@ public record QuotaRoutes(StoreFeature store) {
   }
 
   private Changed set(QuotaApi.SetQuota request) throws RequestRefused {
+    AuditEntry.CURRENT.get().detail("bytes", request.bytes());
     String prefix = request.prefix().isBlank() ? request.prefix() : prefixIn(request.prefix());
     List<Quota> set = submit(new QuotaMachine.SetLimit(prefix, request.bytes()));
     if (set.isEmpty()) {
