@@ -151,6 +151,13 @@ class CompactedLogTest {
       IOException failed = assertThrows(IOException.class, () -> log.scan(_ -> {}));
       assertTrue(failed.getMessage().contains("no such patch"), failed.getMessage());
 
+      patching.set(
+          (_, _) -> {
+            throw new OutOfMemoryError("Java heap space");
+          });
+      failed = assertThrows(IOException.class, () -> log.compact(new WholePlanner(), 0));
+      assertTrue(failed.getMessage().contains("ran out of memory"), failed.getMessage());
+
       patching.set((base, _) -> base);
       assertTrue(log.compact(new WholePlanner(), 0));
       assertEquals(KEYS, count(log));

@@ -359,7 +359,11 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
     try {
       return work.drive(nowNanos, effects);
     } catch (RuntimeException | Error e) {
-      var failure = new FileResult.Failed("the versions of a key cannot be merged: " + e);
+      String why =
+          e instanceof OutOfMemoryError
+              ? "the process ran out of memory; give it more: "
+              : "the versions of a key cannot be merged: ";
+      var failure = new FileResult.Failed(why + e);
       if (work.equals(scan)) {
         onScan(failure, effects);
       } else {
