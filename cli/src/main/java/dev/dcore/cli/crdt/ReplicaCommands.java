@@ -75,9 +75,16 @@ final class ReplicaCommands {
       name = "forget",
       description = {
         "Stops counting a member that is gone for good as a replica.",
-        "Stop the member first. If it does return, updates that only it had may be lost."
+        "Stop the member first.",
+        Forget.RISK
       })
   static final class Forget extends AskingCommand {
+    static final String RISK =
+        "If a forgotten member returns, updates that only forgotten members had can be lost. A key"
+            + " that two of them overwrote can lose its old value too. To keep such keys, bring the"
+            + " members back one at a time, and wait after each until `dcore crdt status` shows the"
+            + " same digest on all replicas.";
+
     @Parameters(index = "0", paramLabel = "MEMBER", description = "Name of the member.")
     private String member = "";
 
@@ -90,6 +97,7 @@ final class ReplicaCommands {
             ErrorCode.NOT_FOUND,
             "\"" + member + "\" is not a replica; `dcore crdt status` lists those that are");
       }
+      System.err.println(RISK);
       return output.line(answer, _ -> "forgot " + ShownText.of(member) + leastCounted(agent));
     }
 

@@ -14,8 +14,9 @@ import java.util.List;
 /// the member lost its disk after the write, the report must come from a member that had the value.
 ///
 /// A discard does not excuse the loss of an earlier value of the key, with two exceptions: an
-/// exposed member has also retired writers, or another exposed member has written the same key.
-/// Each side can then discard what the other wrote over that value.
+/// exposed member has also retired writers, or exposed members have two writes of the same key.
+/// Each side can then discard what the other wrote over that value. A lost disk alone exposes
+/// nobody.
 final class Discards {
   private static final class Written {
     final Replica author;
@@ -25,6 +26,9 @@ final class Discards {
 
     /// Its author has been exposed or has lost its disk, and the replicas have not agreed since.
     boolean atRisk;
+
+    /// Its author, or another member that had it, was exposed at a retirement that missed it.
+    boolean stranded;
 
     boolean orphan;
     boolean reported;
@@ -108,10 +112,14 @@ final class Discards {
   }
 
   private void endanger(Written write) {
+    write.stranded |=
+        exposure.anyExposed(
+            each -> each == write.author || each.hasObserved(write.row, write.value));
     boolean contested =
-        written.stream()
-            .filter(each -> each.author != write.author && each.row.equals(write.row))
-            .anyMatch(each -> each.atRisk && !each.discards.isEmpty());
+        write.stranded
+            && written.stream()
+                .filter(each -> each.author != write.author && each.row.equals(write.row))
+                .anyMatch(each -> each.atRisk && each.stranded);
     write.discards.add(
         retiredOnBothSides || contested
             ? session.delete(write.row).replaces(List.of(write.value))

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Tracks the *exposed* members: those whose writers the others may retire without having all their
 /// updates. Only an exposed member may discard updates. `docs/guarantees.md` names the three cases:
@@ -38,6 +39,10 @@ final class Exposure {
 
   boolean isExposed(Replica member) {
     return forgotten.contains(member) || behind.contains(member);
+  }
+
+  boolean anyExposed(Predicate<Replica> test) {
+    return forgotten.stream().anyMatch(test) || behind.stream().anyMatch(test);
   }
 
   boolean wasEverExposed(Replica member) {

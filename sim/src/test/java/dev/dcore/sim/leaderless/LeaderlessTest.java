@@ -292,6 +292,27 @@ class LeaderlessTest {
     assertEquals(List.of("new"), trio.values(trio.n1, "replaced"));
   }
 
+  /// This is what `dcore crdt forget` advises.
+  @Test
+  void forgottenMembersThatReturnOneAtATimeKeepAKeyThatBothOverwrote() {
+    Trio trio = Trio.enrolled(HASTY, 4);
+    List<SimProcess> away = trio.cluster.nodes().subList(2, 4);
+    for (SimProcess node : away) {
+      trio.isolate(node);
+      trio.put(node, "first", node.name());
+      node.losePower();
+      trio.await(
+          "it is forgotten", () -> trio.ask(trio.n1, new Questions.Forget(node.name())).ok());
+    }
+    retireAllWriters(trio);
+    trio.heal();
+    for (SimProcess node : away) {
+      trio.start(node);
+      trio.settle();
+      assertEquals(List.of("n3"), trio.values(node, "first"));
+    }
+  }
+
   @Test
   void noWriterIsRetiredWhileAMemberIsAway() {
     Trio trio = Trio.enrolled(HASTY);
