@@ -6,14 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.node.Crdts;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.crdt.CrdtApi;
 import dev.dcore.node.crdt.CrdtApi.Level;
 import dev.dcore.node.crdt.CrdtApi.Target;
 import dev.dcore.node.endpoints.Caller;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.InSimulator;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /// `dcore crdt` and its routes, on agents that share no store.
 @ExtendWith(InSimulator.class)
@@ -158,7 +165,7 @@ class CrdtCommandsTest {
   }
 
   @Test
-  void forgettingAMemberSaysThatQuorumsStillCountTheLeastNumber() throws Exception {
+  void forgettingAMemberSaysWhatItRisksAndThatQuorumsStillCountTheLeastNumber() throws Exception {
     var _ = out("add last" + ALL);
     Dcore.await("n2 enrols", PATIENCE, () -> out("status --agent=n1").contains("n2 "));
     run("forget n2 --agent=n1").is(1, "still running");
@@ -168,7 +175,37 @@ class CrdtCommandsTest {
         Duration.ofMinutes(1),
         () -> !agents.node("n1").members().getLast().state().participates());
 
-    assertTrue(out("forget n2 --agent=n1").startsWith("forgot n2; quorums still count 2 replicas"));
+    Dcore.Ended forgot = run("forget n2 --agent=n1").succeeded();
+    assertTrue(forgot.out().startsWith("forgot n2; quorums still count 2 replicas"));
+    assertTrue(forgot.err().contains("two of them overwrote"), forgot.err());
+  }
+
+  @Test
+  void aMemberWithAFullDiskNamesTheObjectsWhoseListenersHaveEnded() throws Exception {
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.dcore.node.crdt.LocalCrdts");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(ch.qos.logback.classic.Level.WARN);
+    Crdts crdts = agents.node("n1").crdts();
+    try {
+      var _ = crdts.set("earlier").onChange((_, _) -> {});
+      World.current().simulation().processes().getFirst().disk().capacity(0);
+      assertThrows(
+          DcoreException.class,
+          () -> {
+            for (int i = 0; i < 1_000; i++) {
+              crdts.map("filler", String.class).put("filler", "x".repeat(30_000));
+            }
+          });
+      Dcore.await("a warning", PATIENCE, () -> log.list.toString().contains("earlier"));
+
+      var _ = crdts.set("later").onChange((_, _) -> {});
+      assertTrue(log.list.getLast().toString().contains("later"), log.list::toString);
+    } finally {
+      logger.setLevel(null);
+      logger.detachAppender(log);
+    }
   }
 
   @Test

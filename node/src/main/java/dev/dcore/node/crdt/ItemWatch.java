@@ -64,11 +64,20 @@ final class ItemWatch implements Watch<Notice> {
   /// @throws IllegalStateException if the node is stopped or overloaded
   void open() {
     if (!context.tell(subscription, _ -> {})) {
-      close();
-      throw context.isStopped()
-          ? new IllegalStateException("the node is stopped")
-          : new TooManyRequests();
+      throw refuse();
     }
+  }
+
+  /// Closes a watch whose question the node did not take, and returns the reason.
+  IllegalStateException refuse() {
+    close();
+    return context.isStopped()
+        ? new IllegalStateException("the node is stopped")
+        : new TooManyRequests();
+  }
+
+  ObjectId object() {
+    return object;
   }
 
   /// On the loop.

@@ -18,6 +18,7 @@ import dev.dcore.node.base.Texts;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.gossip.GossipStore;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// The node's own replica.
 final class LocalCrdts implements CrdtPort {
@@ -41,7 +43,7 @@ final class LocalCrdts implements CrdtPort {
   private final Set<ItemWatch> watches = new OrderedSet<>();
   private final AtomicBoolean awaitsStop = new AtomicBoolean();
 
-  /// Why the replica has stopped, once a client's watch has asked.
+  /// Why the replica has stopped, once a watch has asked.
   private volatile @Nullable String stopped;
 
   LocalCrdts(NodeContext context) {
@@ -129,24 +131,31 @@ final class LocalCrdts implements CrdtPort {
 
   @Override
   public Subscription subscribe(ObjectId object, Consumer<Notice> listener) {
-    return context.subscribe(watch(object), listener);
+    ItemWatch watch = watch(object);
+    String why = stopped;
+    if (why != null) {
+      endWatches(why);
+    }
+    return context.subscribe(watch, listener);
   }
 
-  /// @throws IllegalStateException if the node is stopped
+  /// Returns a watch that ends when the replica stops.
+  ///
+  /// @throws IllegalStateException if the node is stopped or overloaded
   private ItemWatch watch(ObjectId object) {
     ItemWatch watch = new ItemWatch(context, this, object, watches::remove);
     watches.add(watch);
     watch.open();
+    if (!awaitsStop.getAndSet(true) && !context.tell(new Questions.AwaitStop(), this::onStopped)) {
+      awaitsStop.set(false);
+      throw watch.refuse();
+    }
     return watch;
   }
 
-  /// A watch that ends when the replica stops, so that its client continues at another agent.
+  /// A stopped replica refuses, so that the client continues at another agent.
   ItemWatch watchForClient(ObjectId object) throws DcoreException {
     ItemWatch watch = watch(object);
-    if (!awaitsStop.getAndSet(true) && !context.tell(new Questions.AwaitStop(), this::onStopped)) {
-      awaitsStop.set(false);
-      watch.close();
-    }
     String why = stopped;
     if (why != null) {
       watch.close();
@@ -157,7 +166,23 @@ final class LocalCrdts implements CrdtPort {
 
   private void onStopped(String why) {
     stopped = why;
-    context.scheduler().execute(this::closeWatches);
+    context.scheduler().execute(() -> endWatches(why));
+  }
+
+  /// A member's own listeners cannot move to another replica, and have no call that could fail.
+  private void endWatches(String why) {
+    Set<ObjectId> logged = new LinkedHashSet<>();
+    for (ItemWatch watch : List.copyOf(watches)) {
+      watch.close();
+      if (logged.add(watch.object())) {
+        LoggerFactory.getLogger(LocalCrdts.class)
+            .warn(
+                "Listeners of {} receive no more changes from {}: {}",
+                CrdtNames.describe(watch.object()),
+                context.name(),
+                why);
+      }
+    }
   }
 
   /// Answers once the replica has handed its data over, or has given up and logged that.
