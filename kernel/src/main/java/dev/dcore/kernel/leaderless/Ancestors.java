@@ -58,11 +58,7 @@ final class Ancestors {
       return siblings;
     }
     List<Sibling> all = new ArrayList<>(siblings);
-    all.subList(SIBLINGS_MAX, all.size())
-        .replaceAll(
-            each ->
-                new Sibling(
-                    each.dot(), each.timestamp(), each.value(), List.of(), each.ttlMillis()));
+    all.subList(SIBLINGS_MAX, all.size()).replaceAll(Sibling::withoutAncestors);
     return List.copyOf(all);
   }
 

@@ -19,8 +19,9 @@ import java.util.TreeSet;
 /// return, and a concurrent renewal survives, because it has a dot of its own. It sends no delta:
 /// each replica has its own timer, and [Repair] reaches those that are late or run release 0.3.
 ///
-/// A replica counts on its monotonic clock from when it got the sibling, which is never before the
-/// write. Only a replica that loads a sibling from its disk has to ask the wall clock for its age.
+/// A copy carries the age that its sender has counted, and the receiver continues on its monotonic
+/// clock. The time in transit is not counted, so no copy is older than its write. Only a replica
+/// that loads a sibling from its disk, or from a restored backup, has to ask the wall clock.
 final class Expiry {
   /// Siblings that one step deletes, which takes a few milliseconds.
   private static final int STEP_SIBLINGS = 1_024;
@@ -46,6 +47,7 @@ final class Expiry {
     this.replica = replica;
     this.timer = host.timers(_ -> deleteDue(host.nowNanos(), () -> {}));
     replica.observe(this::onChanged);
+    replica.ageWith(this::aged);
   }
 
   /// @param then runs once nothing is left of what expired while the member was down
@@ -75,8 +77,22 @@ final class Expiry {
   }
 
   private long millisLeft(Sibling sibling) {
-    long ageMillis = loaded ? 0 : host.wallMillis() - HybridClock.millis(sibling.timestamp());
-    return sibling.ttlMillis() - Math.clamp(ageMillis, 0, sibling.ttlMillis());
+    long wallAgeMillis = loaded ? 0 : host.wallMillis() - HybridClock.millis(sibling.timestamp());
+    return Math.max(0, sibling.ttlMillis() - Math.max(sibling.ageMillis(), wallAgeMillis));
+  }
+
+  private List<Sibling> aged(List<Sibling> siblings) {
+    return byDot.isEmpty() ? siblings : siblings.stream().map(this::withPresentAge).toList();
+  }
+
+  /// Rounds the age down, so that no number of copies makes a sibling expire early.
+  private Sibling withPresentAge(Sibling sibling) {
+    Deadline deadline = sibling.expires() ? byDot.get(sibling.dot()) : null;
+    if (deadline == null) {
+      return sibling;
+    }
+    long leftMillis = Math.ceilDiv(deadline.nanos() - host.nowNanos(), 1_000_000);
+    return sibling.withAge(Math.clamp(sibling.ttlMillis() - leftMillis, 0, sibling.ttlMillis()));
   }
 
   private void deleteDue(long untilNanos, Runnable then) {

@@ -74,6 +74,7 @@ final class Formats {
           .bytes(6, Sibling::value)
           .list(7, DOT, Sibling::ancestors)
           .number(8, Sibling::ttlMillis)
+          .number(9, Sibling::ageMillis)
           .build(
               in ->
                   new Sibling(
@@ -81,7 +82,8 @@ final class Formats {
                       timestamp(in.number(5)),
                       in.bytes(6),
                       in.list(7, DOT),
-                      ttl(in.number(8))));
+                      ttl(in.number(8)),
+                      ttl(in.number(9))));
 
   static final RecordCodec<Stored> STORED =
       RecordCodec.<Stored>of("row")

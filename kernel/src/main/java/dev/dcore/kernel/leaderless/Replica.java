@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated state: a map of [Row]s and one version vector for all of them (Gonçalves et al.,
@@ -57,6 +58,7 @@ final class Replica {
 
   private long bytes;
   private LongConsumer onSize = _ -> {};
+  private UnaryOperator<List<Sibling>> aging = UnaryOperator.identity();
   private boolean sweeping;
 
   Replica(Consumer<TraceEvent> trace, Storage storage, HybridClock clock, Counters counters) {
@@ -69,15 +71,20 @@ final class Replica {
     observe(held::onChanged);
   }
 
+  void ageWith(UnaryOperator<List<Sibling>> presentAges) {
+    aging = presentAges;
+  }
+
   void observe(Observer observer) {
     observers.add(observer);
   }
 
   // ----------------------------------------------------------------------------------------- rows
 
+  /// Returns a row with the present ages of its siblings. Every row in a message comes from here.
   Row get(Key key) {
     Stored stored = decode(stored(key));
-    return new Row(key, stored.siblings(), residual(stored));
+    return new Row(key, aging.apply(stored.siblings()), residual(stored));
   }
 
   /// Decodes a stored row for the application.

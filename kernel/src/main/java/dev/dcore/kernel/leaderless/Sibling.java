@@ -12,11 +12,27 @@ import java.util.List;
 /// @param ancestors the last dot of each recent writer whose value it replaced, directly or not;
 ///   empty for a counter, and if release 0.3 wrote or relayed it
 /// @param ttlMillis see [Expiry]; 0 if it does not expire, and if release 0.3 relayed it
-public record Sibling(Dot dot, long timestamp, byte[] value, List<Dot> ancestors, long ttlMillis)
+/// @param ageMillis how much of the time to live had passed, at least, when this copy was made; 0
+///   if release 0.4 relayed it
+public record Sibling(
+    Dot dot, long timestamp, byte[] value, List<Dot> ancestors, long ttlMillis, long ageMillis)
     implements Dotted {
+  /// A sibling that has just been written.
+  public Sibling(Dot dot, long timestamp, byte[] value, List<Dot> ancestors, long ttlMillis) {
+    this(dot, timestamp, value, ancestors, ttlMillis, 0);
+  }
+
   /// A sibling that does not expire.
   public Sibling(Dot dot, long timestamp, byte[] value, List<Dot> ancestors) {
     this(dot, timestamp, value, ancestors, 0);
+  }
+
+  Sibling withAge(long millis) {
+    return new Sibling(dot, timestamp, value, ancestors, ttlMillis, millis);
+  }
+
+  Sibling withoutAncestors() {
+    return new Sibling(dot, timestamp, value, List.of(), ttlMillis, ageMillis);
   }
 
   boolean expires() {

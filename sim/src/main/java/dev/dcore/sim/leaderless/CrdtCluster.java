@@ -63,7 +63,7 @@ final class CrdtCluster implements Observer {
     this.machines = new Cluster(simulation);
     for (SimProcess process : machines.add(founders + SPARES, founders + SPARES)) {
       process.services(List.of(host -> new Leaderless(host, config)));
-      Replica replica = new Replica(process, machines, history);
+      Replica replica = new Replica(process, machines, history, expiries);
       replica.member = all.size() < founders;
       all.add(replica);
     }
@@ -141,6 +141,7 @@ final class CrdtCluster implements Observer {
   void onJoining(Replica replica) {
     replica.member = true;
     grown = true;
+    expiries.onNewDisk(replica);
     safety.endQuorumSessions();
   }
 
@@ -170,7 +171,7 @@ final class CrdtCluster implements Observer {
 
   @Override
   public void started(SimProcess process) {
-    expiries.onStarted();
+    expiries.onStarted(all.get(process.index()));
     all.get(process.index()).onStarted();
   }
 

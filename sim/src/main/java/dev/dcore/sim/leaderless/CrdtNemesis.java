@@ -106,6 +106,10 @@ final class CrdtNemesis implements Nemesis {
       return;
     }
     new Operator<>(period, PACE, actions).schedule(() -> true, this::perform);
+    Choice replaces = simulation.choices("operator").choice("replaces-a-holder");
+    if (workload.expires() && replaces.chance(0.5)) {
+      simulation.queue().at(beginNanos, () -> replaceHolder(replaces));
+    }
     // Departures change the size of a majority only if quorums expect few members.
     double share = cluster.config.replicasMin() == 1 ? 0.8 : 0.3;
     if (simulation.choices("operator").choice("stops-members").chance(share)) {
@@ -194,6 +198,16 @@ final class CrdtNemesis implements Nemesis {
     victim.ask(new Questions.HandOver(HAND_OVER_NANOS), _ -> victim.after(0, stop));
   }
 
+  /// A member is replaced late in a value's life. It is then cut off, so that only its own count
+  /// can remove its copy.
+  private void replaceHolder(Choice how) {
+    List<Replica> members = cluster.members();
+    Replica victim = members.get(how.below(members.size()));
+    workload.writeExpiring(victim, Duration.ofNanos(8 * SLOT_NANOS));
+    after(5 * SLOT_NANOS, () -> empty(victim));
+    after(7 * SLOT_NANOS, () -> cutOff(7 * SLOT_NANOS, victim));
+  }
+
   private void jump(Replica victim, Choice how) {
     long most = JUMPS.get(how.below(JUMPS.size())).toMillis();
     long millis = how.between(1, most);
@@ -238,6 +252,7 @@ final class CrdtNemesis implements Nemesis {
     report(Action.EMPTIED_DISK, victim, "restarts with an empty disk", 0);
     powerOff(victim);
     victim.process.disk().wipe();
+    cluster.expiries.onNewDisk(victim);
     cluster.onDiskLost(victim, 0);
     after(QUICK_NANOS, () -> cluster.start(victim));
   }

@@ -118,6 +118,7 @@ public final class CrdtScenario {
       }
       cluster.expireExcuses();
       simulation.runFor(POLL_NANOS);
+      cluster.expiries.overdue(cluster.all(), POLL_NANOS).forEach(cluster::violate);
     }
   }
 

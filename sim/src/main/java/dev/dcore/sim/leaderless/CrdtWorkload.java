@@ -108,6 +108,17 @@ final class CrdtWorkload {
     return key;
   }
 
+  /// Returns whether this run writes values with a time to live.
+  boolean expires() {
+    return expiringShare > 0;
+  }
+
+  /// Writes an expiring value that no random call replaces.
+  void writeExpiring(Replica replica, Duration ttl) {
+    Row key = new Row(Data.MAP, "new" + written);
+    put(replica, List.of(key), 0, ttl.toMillis(), Consistency.ONE, () -> {});
+  }
+
   /// Makes a local write over an old value that the random calls have left behind, if there is one.
   void overwriteOldKey(Replica replica) {
     IntStream.range(HOT_KEYS, HOT_KEYS + calls / CALLS_PER_KEY)

@@ -5,26 +5,52 @@ import dev.dcore.sim.leaderless.Data.Row;
 import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
-/// Says when a value with a time to live may vanish. From then on the history has a pending
-/// deletion of that value alone, so an earlier expiry, or one that takes a renewal with it, is a
-/// lost update.
+/// Says when a value with a time to live may vanish, and when it must. Once it may, the history has
+/// a pending deletion of that value alone, so an earlier expiry, or one that takes a renewal with
+/// it, is a lost update.
 ///
 /// A value may expire early only if a wall clock has jumped and a member has started after the
 /// write.
+///
+/// A copy may outlive its source only by its time in transit, which began after the source had the
+/// value and after the receiver's disk was new. So replacing members does not prolong a value.
 final class Expiries {
   /// The part of a time to live that has passed when the fastest monotonic clock has counted it.
   private static final double DRIFT = 0.8;
 
+  /// The rate of the slowest monotonic clock.
+  private static final double RATE_MIN = 0.95;
+
+  /// Covers the sync of a deletion, and stalls that are too short for [#overdue] to notice.
+  private static final long SLACK_NANOS = Duration.ofSeconds(1).toNanos();
+
   private record Written(Row row, long value) {}
+
+  /// @param sinceNanos when the replica got the value
+  /// @param dueNanos when its count ends, at the latest
+  private record Copy(long sinceNanos, long dueNanos) {}
+
+  /// @param copies all that have ever existed
+  /// @param held those that are still on their disks, or have expired there
+  private record Lifetime(long nanos, List<Copy> copies, Map<Replica, Copy> held) {}
 
   private final Simulation simulation;
   private final Session<Row, Long> session;
   private final List<Written> written = new ArrayList<>();
   private final Set<Written> allowed = new LinkedHashSet<>();
+  private final Map<Written, Lifetime> lifetimes = new LinkedHashMap<>();
+  private final Map<Replica, Long> newSinceNanos = new LinkedHashMap<>();
+
+  /// The clock of the upper bound. It stops while a process or a disk is stalled.
+  private long steadyNanos;
+
+  private List<Replica> busy = List.of();
   private int writtenBeforeLastStart;
   private boolean jumped;
 
@@ -36,11 +62,74 @@ final class Expiries {
   void onWriting(Row row, long value, long ttlMillis) {
     Written write = new Written(row, value);
     written.add(write);
+    long longestNanos = (long) (Duration.ofMillis(ttlMillis).toNanos() / RATE_MIN);
+    lifetimes.put(write, new Lifetime(longestNanos, new ArrayList<>(), new LinkedHashMap<>()));
     long nanos = (long) (DRIFT * Duration.ofMillis(ttlMillis).toNanos());
     simulation.queue().in(nanos, () -> allow(write));
   }
 
-  void onStarted() {
+  /// The replica's listener has seen a value. After a wall clock has jumped, a restart may have
+  /// renewed it.
+  void onHeld(Replica replica, Row row, long value) {
+    Lifetime life = lifetimes.get(new Written(row, value));
+    if (life == null || life.held.containsKey(replica)) {
+      return;
+    }
+    long newNanos = newSinceNanos.getOrDefault(replica, 0L);
+    long leftNanos =
+        life.copies.stream()
+            .mapToLong(source -> source.dueNanos - Math.max(source.sinceNanos, newNanos))
+            .max()
+            .orElse(life.nanos);
+    Copy copy = new Copy(steadyNanos, steadyNanos + (jumped ? life.nanos : Math.max(0, leftNanos)));
+    life.copies.add(copy);
+    life.held.put(replica, copy);
+  }
+
+  /// The replica joins, or replaces its former self.
+  void onNewDisk(Replica replica) {
+    newSinceNanos.put(replica, steadyNanos);
+  }
+
+  /// The replica's copies say nothing about what it will hold after its next start.
+  void forgetCopies(Replica replica) {
+    lifetimes.values().forEach(life -> life.held.remove(replica));
+  }
+
+  /// Returns a violation for each value that a running replica should have removed by now.
+  ///
+  /// @param passedNanos since the last call
+  List<String> overdue(List<Replica> replicas, long passedNanos) {
+    if (lifetimes.isEmpty()) {
+      return List.of();
+    }
+    List<Replica> before = busy;
+    busy = replicas.stream().filter(each -> each.process.running() && !each.isSaved()).toList();
+    steadyNanos += busy.stream().anyMatch(before::contains) ? 0 : passedNanos;
+    List<String> found = new ArrayList<>();
+    lifetimes.forEach(
+        (write, life) ->
+            life.held.forEach(
+                (replica, copy) -> {
+                  if (steadyNanos > copy.dueNanos + SLACK_NANOS
+                      && replica.process.running()
+                      && holds(replica, write)) {
+                    found.add(
+                        replica.name()
+                            + " keeps "
+                            + write.value
+                            + " in "
+                            + write.row
+                            + " beyond its time to live");
+                  }
+                }));
+    return found;
+  }
+
+  void onStarted(Replica replica) {
+    if (jumped) {
+      forgetCopies(replica);
+    }
     writtenBeforeLastStart = written.size();
     allowEarly();
   }
@@ -52,8 +141,11 @@ final class Expiries {
 
   /// Returns whether the replica's listener knows of no value with a time to live.
   boolean areOver(Replica replica) {
-    return written.stream()
-        .noneMatch(each -> replica.mirror().getOrDefault(each.row, List.of()).contains(each.value));
+    return written.stream().noneMatch(each -> holds(replica, each));
+  }
+
+  private static boolean holds(Replica replica, Written write) {
+    return replica.mirror().getOrDefault(write.row, List.of()).contains(write.value);
   }
 
   private void allowEarly() {

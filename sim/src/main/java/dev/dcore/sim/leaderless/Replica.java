@@ -38,6 +38,7 @@ final class Replica {
 
   private final Cluster machines;
   private final ReplicaHistory<Row, Long> history;
+  private final Expiries expiries;
   private Session<Row, Long> client;
   private Session<Row, Long> listener;
 
@@ -47,7 +48,9 @@ final class Replica {
   /// All values that the listener has observed since the replica last lost its data.
   private final Map<Row, Set<Long>> observed = new LinkedHashMap<>();
 
-  Replica(SimProcess process, Cluster machines, ReplicaHistory<Row, Long> history) {
+  Replica(
+      SimProcess process, Cluster machines, ReplicaHistory<Row, Long> history, Expiries expiries) {
+    this.expiries = expiries;
     this.process = process;
     this.machines = machines;
     this.history = history;
@@ -74,6 +77,7 @@ final class Replica {
     client = history.session(name() + "'s client");
     listener = history.session(name() + "'s listener", List.of(MONOTONIC_READS));
     observed.clear();
+    expiries.forgetCopies(this);
   }
 
   void onStarted() {
@@ -87,7 +91,12 @@ final class Replica {
 
   private void onFound(Row key, List<Long> values) {
     mirror.putIfAbsent(key, values);
+    onObserved(key, values);
+  }
+
+  private void onObserved(Row key, List<Long> values) {
     observed.computeIfAbsent(key, _ -> new LinkedHashSet<>()).addAll(values);
+    values.forEach(value -> expiries.onHeld(this, key, value));
   }
 
   private void listen(ObjectId object) {
@@ -96,7 +105,7 @@ final class Replica {
           Row key = Row.of(object, entry);
           List<Long> values = Data.values(object, entry);
           mirror.put(key, values);
-          observed.computeIfAbsent(key, _ -> new LinkedHashSet<>()).addAll(values);
+          onObserved(key, values);
           read(listener, key).returned(values);
         };
     send(new Questions.Subscribe(object, onChange), _ -> {});

@@ -7,6 +7,7 @@ import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions.Update;
@@ -57,6 +58,43 @@ class ExpiryTest {
     assertEverywhere("k", List.of("v"));
     pass(4);
     assertEverywhere("k", List.of());
+  }
+
+  @Test
+  void replacingEveryMemberNeitherProlongsNorShortensAValue() {
+    put(trio.n1, "k", "v");
+    pass(1);
+    trio.n2.kill();
+    trio.n3.kill();
+    SimProcess holder = trio.n1;
+    for (int i = 0; i < 3; i++) {
+      SimProcess next =
+          trio.cluster.simulation().add("simulated", "n" + (4 + i), List.of(holder.name()));
+      next.services(List.of(host -> new Leaderless(host, trio.config)));
+      next.clock().wallAhead(Duration.ofDays(i - 1).toMillis());
+      next.start();
+      trio.cluster.runFor(Duration.ofMillis(2_900));
+      assertEquals(List.of("v"), trio.values(next, "k"), next.name());
+      holder.kill();
+      holder = next;
+    }
+    pass(1);
+    assertEquals(List.of(), trio.values(holder, "k"));
+  }
+
+  @Test
+  void aRestartWithASlowWallClockKeepsTheAgeOfACopy() {
+    trio.n3.losePower();
+    put(trio.n1, "k", "v");
+    pass(6);
+    trio.n3.start();
+    pass(2);
+    trio.isolate(trio.n3);
+    trio.n3.clock().wallAhead(-Duration.ofDays(1).toMillis());
+    trio.restart(trio.n3);
+    assertEquals(List.of("v"), trio.values(trio.n3, "k"));
+    pass(5);
+    assertEquals(List.of(), trio.values(trio.n3, "k"));
   }
 
   @Test

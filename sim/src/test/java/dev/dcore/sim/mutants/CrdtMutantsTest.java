@@ -136,6 +136,12 @@ class CrdtMutantsTest {
               "rest.clear();",
               10),
           new Mutant(
+              "restarts-a-time-to-live-at-each-copy",
+              PACKAGE + "Expiry.java",
+              "replica.ageWith(this::aged);",
+              "replica.ageWith(siblings -> siblings);",
+              66),
+          new Mutant(
               "keeps-the-rows-of-deleted-keys",
               PACKAGE + "Residuals.java",
               "if (seen.covers(residual.context)) {",
