@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The registrations of a client, whose keys have the lease of its session and so end with it. A
@@ -59,7 +61,9 @@ final class EphemeralRegistrations implements Duty {
   }
 
   /// The write that registers an instance in the current session. Waits until there is one.
-  synchronized KvMutation register(Registration registration, Duration timeout)
+  ///
+  /// @param lost the lease of a session that the store does not know, or 0
+  synchronized KvOp.Put register(Registration registration, long lost, Duration timeout)
       throws KvStoreFailed, InterruptedException {
     KvOp.Put put = (KvOp.Put) CatalogueKeys.register(registration);
     CompletableFuture<KvStoreFailed> denied = new CompletableFuture<>();
@@ -71,7 +75,9 @@ final class EphemeralRegistrations implements Duty {
               .whenComplete((_, failure) -> onProbed(failure, denied));
     }
     if (!scheduler.await(
-        this, timeout.toNanos(), () -> lease != 0 || !denial.isEmpty() || denied.isDone())) {
+        this,
+        timeout.toNanos(),
+        () -> (lease != 0 && lease != lost) || !denial.isEmpty() || denied.isDone())) {
       throw new KvStoreFailed(
           ErrorCode.UNAVAILABLE, "the store grants no lease, so nothing was registered");
     }
@@ -94,14 +100,19 @@ final class EphemeralRegistrations implements Duty {
     }
   }
 
-  /// This client has removed these instances at that revision.
-  void forget(String service, Predicate<Address> which, long revision) {
+  /// Returns the revisions of this client's registrations, including those that it has lost.
+  Stream<Long> revisions() {
+    return own.values().stream().map(each -> each.item.revision());
+  }
+
+  /// This client has removed the instances with these revisions.
+  void forget(String service, Predicate<Address> which, LongPredicate revisions) {
     own.values()
         .removeIf(
             each ->
                 each.registration.service().equals(service)
                     && which.test(each.registration.address())
-                    && each.item.revision() <= revision);
+                    && revisions.test(each.item.revision()));
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Subscription;
@@ -31,8 +32,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One program's copy of the service catalogue, and its writes to it. Thread-safe.
@@ -154,17 +157,13 @@ public final class ServiceRegistry {
   /// @param atHost whether it moves along when this member starts at another address
   public Instance register(Registration registration, boolean atHost)
       throws KvStoreFailed, InterruptedException {
-    KvMutation write;
-    if (ephemeral == null) {
-      write =
-          atHost
-              ? CatalogueKeys.registerAtAgent(registration)
-              : CatalogueKeys.register(registration);
-    } else {
-      boolean _ = control.join().takePart();
-      write = ephemeral.register(registration, READ_TIMEOUT);
-    }
-    KvAnswer.Stored stored = StoreCalls.await(store.execute(write), KvAnswer.Stored.class);
+    KvAnswer.Stored stored =
+        ephemeral == null
+            ? put(
+                atHost
+                    ? CatalogueKeys.registerAtAgent(registration)
+                    : CatalogueKeys.register(registration))
+            : putInSession(ephemeral, registration);
     Supplier<Optional<Instance>> known =
         () ->
             instances(registration.service()).stream()
@@ -181,39 +180,77 @@ public final class ServiceRegistry {
                     ErrorCode.INDETERMINATE, "it was removed at once, or this node lags"));
   }
 
+  private KvAnswer.Stored put(KvMutation write) throws KvStoreFailed, InterruptedException {
+    return StoreCalls.await(store.execute(write), KvAnswer.Stored.class);
+  }
+
+  /// Waits for the next session if the lease has expired, or belongs to an agent that the client
+  /// has left.
+  private KvAnswer.Stored putInSession(EphemeralRegistrations own, Registration registration)
+      throws KvStoreFailed, InterruptedException {
+    boolean _ = control.join().takePart();
+    long end = scheduler.nanoTime() + READ_TIMEOUT.toNanos();
+    for (long lost = 0; ; ) {
+      Duration left = Duration.ofNanos(Math.max(0, end - scheduler.nanoTime()));
+      KvOp.Put write = own.register(registration, lost, left);
+      try {
+        return put(write);
+      } catch (KvStoreFailed e) {
+        if (e.code() != ErrorCode.NOT_FOUND) {
+          throw e;
+        }
+        lost = write.lease();
+      }
+    }
+  }
+
   private static boolean isChecked(Instance instance) {
     return instance.health().registered() == instance.registered();
   }
 
   /// @return whether the service had any instance
   public boolean remove(String service) throws KvStoreFailed, InterruptedException {
+    List<Long> seen = revisions(service);
     KvAnswer.Deleted deleted =
         StoreCalls.await(store.execute(CatalogueKeys.remove(service)), KvAnswer.Deleted.class);
-    awaitRemoved(service, deleted.revision(), _ -> true);
+    awaitRemoved(service, deleted.revision(), seen, _ -> true);
     return deleted.keys() > 0;
   }
 
   /// @return whether the instance was there
   public boolean remove(String service, Address address)
       throws KvStoreFailed, InterruptedException {
+    List<Long> seen = revisions(service);
     KvAnswer.Decided decided =
         StoreCalls.await(
             store.execute(CatalogueKeys.remove(service, address)), KvAnswer.Decided.class);
-    awaitRemoved(service, decided.revision(), address::equals);
+    awaitRemoved(service, decided.revision(), seen, address::equals);
     return decided.answers().getFirst() instanceof KvAnswer.Deleted deleted && deleted.keys() > 0;
   }
 
+  private List<Long> revisions(String service) {
+    return Stream.concat(
+            instances(service).stream().map(Instance::registered),
+            ephemeral == null ? Stream.empty() : ephemeral.revisions())
+        .toList();
+  }
+
   /// Waits until this program has seen a removal, so that it reads its own write.
-  private void awaitRemoved(String service, long revision, Predicate<Address> which)
+  ///
+  /// @param seen the revisions of the registrations before the removal. Under gossip they may be
+  ///   another agent's, and then cannot be compared with that of the removal
+  private void awaitRemoved(
+      String service, long revision, List<Long> seen, Predicate<Address> which)
       throws KvStoreFailed, InterruptedException {
+    LongPredicate removed = registered -> registered <= revision || seen.contains(registered);
     if (ephemeral != null) {
-      ephemeral.forget(service, which, revision);
+      ephemeral.forget(service, which, removed);
     }
     BooleanSupplier gone =
         () ->
             instances(service).stream()
                 .filter(it -> which.test(it.address()))
-                .allMatch(it -> it.registered() > revision);
+                .noneMatch(it -> removed.test(it.registered()));
     if (!scheduler.await(this, READ_TIMEOUT.toNanos(), gone)) {
       throw new KvStoreFailed(
           ErrorCode.INDETERMINATE, "it was removed, but this node lags and still lists it");

@@ -86,7 +86,7 @@ class EphemeralRegistrationsTest {
 
   private KvItem register(long lease) throws Exception {
     review(lease);
-    store.execute(duty.register(WEB, Duration.ZERO)).join();
+    store.execute(duty.register(WEB, 0, Duration.ZERO)).join();
     duty.onKey(stored());
     return stored();
   }
@@ -121,7 +121,7 @@ class EphemeralRegistrationsTest {
     long first = grant();
     KvItem item = register(first);
     delete(item, new KvMutation.RevokeLease(first));
-    duty.forget("web", _ -> true, item.revision() + 1);
+    duty.forget("web", _ -> true, revision -> revision == item.revision());
     assertEquals(0, review(grant()));
   }
 
