@@ -326,7 +326,10 @@ final class GroupDisk {
     if (!logComplete) {
       all.add(
           "this replica does not vote until it knows what it has lost from its log or its ballot:"
-              + " start the other voters");
+              + " start the other voters"
+              + (ballot().lost()
+                  ? ", and if they elect no leader, recover as from the loss of a majority"
+                  : ""));
     }
     if (!logComplete && damaged.exists()) {
       all.add(damagedLogAdvice());
