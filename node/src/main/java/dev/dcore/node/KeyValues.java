@@ -61,8 +61,7 @@ public abstract class KeyValues {
   ///   no keys were left
   public abstract CompletableFuture<KvAnswer.Deleted> deleteAll(byte[] prefix, int keysMax);
 
-  /// Sets a key if it has the expected value. The key keeps its lease. With an expected value this
-  /// is a read and then a write, so it is not ordered with other writes in flight; [#transact] is.
+  /// Sets a key if it has the expected value. The key keeps its lease.
   ///
   /// @param expected the expected value, or null if the key must not exist
   /// @return whether the comparison succeeded; if not, the result's only answer has the key's

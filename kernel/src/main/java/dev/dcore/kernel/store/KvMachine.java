@@ -120,7 +120,9 @@ public final class KvMachine implements StateMachine {
     return switch (mutation) {
       case KvOp.Put put -> writes.put(put);
       case KvOp.Delete(KeyRange range) -> writes.delete(range);
-      case KvMutation.Txn txn -> decide(txn, state, writes);
+      case KvMutation.Txn txn ->
+          decide(
+              state.version() >= KvSwap.VERSION ? KvSwap.resolve(txn, state) : txn, state, writes);
       case KvMutation.PutForTime put -> writes.put(put);
       case KvMutation.GrantLease grant -> writes.grant(grant);
       case KvMutation.RevokeLease(long lease) -> writes.revoke(lease);
@@ -336,7 +338,7 @@ public final class KvMachine implements StateMachine {
         Refusal refusal = refusal(delete);
         yield refusal.isEmpty() || !deletesOneKey(delete, state) ? refusal : Refusal.NONE;
       }
-      case KvMutation.Txn txn -> refusal(txn, state);
+      case KvMutation.Txn txn -> refusal(KvSwap.resolve(txn, state), state);
       case KvMutation.PutForTime(byte[] key, byte[] value, long _) -> {
         // This lease is not meant to be renewed, so any time to live is allowed.
         KvOp.Put put = new KvOp.Put(key, value);

@@ -417,7 +417,8 @@ public final class ReplicatedState {
       return EtcdMessages.limitsOf(command).requestBytesMax()
           + (EtcdMessages.isMarked(command) ? 1 : 0);
     }
-    return command.length > requestBytesMax && LargePut.isIn(command)
+    return command.length > requestBytesMax
+            && (LargePut.isIn(command) || (version >= KvSwap.VERSION && KvSwap.isIn(command)))
         ? LargePut.COMMAND_BYTES_MAX
         : requestBytesMax;
   }

@@ -99,6 +99,18 @@ class KvMachineTest {
         new KvMachine(SMALL).codedRefusal(new byte[] {77}, state.reader()).code());
   }
 
+  @Test
+  void aSwapOnlyReadsUntilAllReplicasKnowIt() throws Exception {
+    KvMutation swap = KvSwap.of(bytes("k"), bytes("old"), bytes("new"), KvSwap.KEPT_LEASE);
+    apply(put("k", "old"));
+    for (int version : List.of(KvSwap.VERSION - 1, KvSwap.VERSION)) {
+      var _ =
+          state.apply(
+              ++position, new ReplicatedEntry(0, new Operation.AllowVersion(version)).encode());
+      assertEquals(version == KvSwap.VERSION, ((KvAnswer.Decided) apply(swap)).succeeded());
+    }
+  }
+
   private OptionalLong add(String key, long amount) throws Exception {
     return KvAddition.sum(apply(KvMessages.ADDITIONS.encode(new KvAddition(bytes(key), amount))));
   }

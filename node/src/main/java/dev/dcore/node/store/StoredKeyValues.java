@@ -12,6 +12,7 @@ import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvSwap;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchOptions;
@@ -22,7 +23,6 @@ import dev.dcore.node.KeyWatch;
 import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Scheduler;
-import dev.dcore.node.gossip.GossipStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,9 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// external coordinator. It turns each call into commands and queries, and each failed answer into
 /// a [GroupFailed]. Thread-safe.
 public final class StoredKeyValues extends KeyValues {
-  /// In place of a lease id: the key keeps its current lease.
-  private static final long KEPT_LEASE = -1;
-
   private static final int PAGE = 1_000;
 
   private final KvStore store;
@@ -116,7 +113,7 @@ public final class StoredKeyValues extends KeyValues {
   @Override
   public CompletableFuture<KvAnswer.Decided> compareAndSet(
       byte[] key, byte @Nullable [] expected, byte[] value) {
-    return compareAndSet(key, expected, value, KEPT_LEASE);
+    return compareAndSet(key, expected, value, KvSwap.KEPT_LEASE);
   }
 
   @Override
@@ -126,45 +123,73 @@ public final class StoredKeyValues extends KeyValues {
       KvOp put = new KvOp.Put(key.clone(), value.clone(), Math.max(0, lease));
       return transact(ifHolds(KvCompare.absent(key.clone()), put));
     }
-    return readThenSwap(key.clone(), expected.clone(), value.clone(), lease);
+    return new Swap(key.clone(), expected.clone(), value.clone(), lease).execute();
   }
 
-  /// Reads the key and compares its value here, then writes only if its revision is unchanged.
-  /// Comparing in the store would put two values into one log record, which may not fit. The read
-  /// also gives the key's lease.
-  private CompletableFuture<KvAnswer.Decided> readThenSwap(
-      byte[] key, byte[] expected, byte[] value, long lease) {
-    return query(new KvQuery.Get(key, 0), ReadLevel.LINEARIZABLE)
-        .thenCompose(
-            found -> {
-              if (found.items().isEmpty()
-                  || !Arrays.equals(found.items().getFirst().value(), expected)) {
-                return differs(found);
-              }
-              KvItem held = found.items().getFirst();
-              KvOp put =
-                  new KvOp.Put(
-                      key, value, lease == KEPT_LEASE ? KvMachine.keeping(held.lease()) : lease);
-              return transact(ifHolds(KvCompare.revisionIs(key, held.revision()), put))
-                  .thenCompose(
-                      decided ->
-                          decided.succeeded()
-                              ? CompletableFuture.completedFuture(decided)
-                              // The key was rewritten, but may still have the expected value.
-                              : readThenSwap(key, expected, value, lease));
-            });
-  }
+  /// A compare-and-set with an expected value. It is one command where the store knows [KvSwap].
+  /// Elsewhere that command only reads the key, and a second one writes it.
+  private final class Swap {
+    private final byte[] key;
+    private final byte[] expected;
+    private final byte[] value;
+    private final long lease;
 
-  /// A store without transactions refuses a compare-and-set whatever value the key has.
-  private CompletableFuture<KvAnswer.Decided> differs(KvAnswer.Found found) {
-    var decided = new KvAnswer.Decided(found.revision(), false, List.of(found));
-    if (replica != null) {
-      return CompletableFuture.completedFuture(decided);
+    Swap(byte[] key, byte[] expected, byte[] value, long lease) {
+      this.key = key;
+      this.expected = expected;
+      this.value = value;
+      this.lease = lease;
     }
-    return scheduler
-        .supply(() -> store.guarantees().transactionStepsMax() == 0) // A client may have to ask.
-        .exceptionally(_ -> false)
-        .thenApply(refuses -> valueOrThrow(decided, refuses ? GossipStore.needsConsensus() : null));
+
+    CompletableFuture<KvAnswer.Decided> execute() {
+      return transact(KvSwap.of(key, expected, value, lease))
+          .exceptionallyCompose(this::onFailed)
+          .thenCompose(this::onDecided);
+    }
+
+    /// A mismatch needs neither room nor the right to write, so a read decides after such a
+    /// refusal.
+    private CompletableFuture<KvAnswer.Decided> onFailed(Throwable failure) {
+      ErrorCode code = ErrorCode.of(failure);
+      if (code != ErrorCode.LIMIT_EXCEEDED
+          && code != ErrorCode.STORE_FULL
+          && code != ErrorCode.PERMISSION_DENIED) {
+        return CompletableFuture.failedFuture(failure);
+      }
+      return query(new KvQuery.Get(key, 0), ReadLevel.LINEARIZABLE)
+          .handle(
+              (found, unread) -> {
+                if (unread != null || (matches(found) && !mayPassByRevision(code, found))) {
+                  throw new CompletionException(Failures.causeOf(failure));
+                }
+                return new KvAnswer.Decided(found.revision(), false, List.of(found));
+              });
+    }
+
+    /// A write that compares the revision carries one value instead of two. It also proves that a
+    /// lease of somebody else's is the one that the key already has.
+    private boolean mayPassByRevision(ErrorCode refusal, KvAnswer.Found found) {
+      return refusal == ErrorCode.LIMIT_EXCEEDED
+          || (refusal == ErrorCode.PERMISSION_DENIED
+              && lease > 0
+              && lease == found.items().getFirst().lease());
+    }
+
+    private CompletableFuture<KvAnswer.Decided> onDecided(KvAnswer.Decided decided) {
+      if (!(decided.answers().getFirst() instanceof KvAnswer.Found found && matches(found))) {
+        return CompletableFuture.completedFuture(decided);
+      }
+      KvItem held = found.items().getFirst();
+      long next = lease == KvSwap.KEPT_LEASE ? KvMachine.keeping(held.lease()) : lease;
+      KvOp put = new KvOp.Put(key, value, next);
+      // If the key is rewritten meanwhile, it may still have the expected value.
+      return transact(ifHolds(KvCompare.revisionIs(key, held.revision()), put))
+          .thenCompose(this::onDecided);
+    }
+
+    private boolean matches(KvAnswer.Found found) {
+      return !found.items().isEmpty() && Arrays.equals(found.items().getFirst().value(), expected);
+    }
   }
 
   private static KvMutation.Txn ifHolds(KvCompare compare, KvOp put) {

@@ -72,6 +72,10 @@ final class Pipelines implements FeatureWorkload {
       case 1 -> new Call("message number", handles.topic.publish(index));
       case 2 ->
           new Call("revision", handles.keys.transact(transaction).thenApply(KvAnswer::revision));
+      case 3 -> {
+        var swap = handles.keys.compareAndSet(key, Bytes.ofLong(index - 1L), value);
+        yield new Call("revision", swap.thenApply(KvAnswer::revision));
+      }
       default -> new Call("revision", handles.keys.put(key, value).thenApply(KvAnswer::revision));
     };
   }

@@ -1,0 +1,75 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Bytes;
+import java.util.Arrays;
+import java.util.List;
+
+/// A compare-and-set in one command, which can leave the key its current lease.
+///
+/// It is encoded as a transaction, so rights, quotas and the audit log treat it as one:
+///
+/// ```text
+/// if    the key has the expected value, and its version is below 0
+/// then  put the key
+/// else  get the key
+/// ```
+///
+/// The second comparison never holds, and carries a mark in its unused operand. From [#VERSION] on,
+/// the store ignores it. Earlier versions and other stores only read the key: a caller that gets
+/// the expected value back must write with a second command.
+@Internal
+public final class KvSwap {
+  /// In place of a lease id: the key keeps its current lease.
+  public static final long KEPT_LEASE = -1;
+
+  static final int VERSION = 6;
+
+  private static final byte[] KEEPS_LEASE = Bytes.utf8("dcore/swap");
+  private static final byte[] SETS_LEASE = Bytes.utf8("dcore/swap-lease");
+
+  private KvSwap() {}
+
+  /// @param lease the key's new lease, 0 for none, or [#KEPT_LEASE]
+  public static KvMutation.Txn of(byte[] key, byte[] expected, byte[] value, long lease) {
+    boolean keeps = lease == KEPT_LEASE;
+    byte[] mark = (keeps ? KEEPS_LEASE : SETS_LEASE).clone();
+    return new KvMutation.Txn(
+        List.of(
+            KvCompare.valueIs(key, expected),
+            new KvCompare(key, KvCompare.Target.VERSION, KvCompare.Relation.LESS, 0, mark)),
+        List.of(new KvOp.Put(key, value, keeps ? 0 : lease)),
+        List.of(new KvOp.Get(key)));
+  }
+
+  static boolean isIn(byte[] command) {
+    KvMutation.Txn txn = KvResultSize.transactionIn(command);
+    return txn != null && !StoreTransaction.isIn(command) && is(txn);
+  }
+
+  private static boolean is(KvMutation.Txn txn) {
+    return txn.compares().size() == 2
+        && txn.compares().getLast().target() == KvCompare.Target.VERSION
+        && (hasMark(txn, KEEPS_LEASE) || hasMark(txn, SETS_LEASE))
+        && txn.then().size() == 1
+        && txn.then().getFirst() instanceof KvOp.Put;
+  }
+
+  private static boolean hasMark(KvMutation.Txn txn, byte[] mark) {
+    return Arrays.equals(txn.compares().getLast().value(), mark);
+  }
+
+  /// Returns the plain transaction that a swap means in this state, and any other one unchanged.
+  static KvMutation.Txn resolve(KvMutation.Txn txn, StateReader state) {
+    if (!is(txn)) {
+      return txn;
+    }
+    KvOp.Put put = (KvOp.Put) txn.then().getFirst();
+    KvItem held = hasMark(txn, KEEPS_LEASE) ? KvState.item(state, put.key()) : null;
+    long lease = held == null ? put.lease() : KvMachine.keeping(held.lease());
+    return new KvMutation.Txn(
+        List.of(txn.compares().getFirst()),
+        List.of(new KvOp.Put(put.key(), put.value(), lease)),
+        txn.otherwise());
+  }
+}
