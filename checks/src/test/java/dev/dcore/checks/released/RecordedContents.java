@@ -179,7 +179,9 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
     assertEquals(1, calls.post("/v1/lease/revoke", "lease", lease).number("keys"));
     assertRefused(404, () -> calls.get("/v1/kv", "key", prefix + "leased"));
-    assertTrue(calls.post("/v1/lease", "ttl", Calls.MONTH_MILLIS).number("lease") > lease);
+    long granted = calls.post("/v1/lease", "ttl", Calls.MONTH_MILLIS).number("lease");
+    // An id above the recorded position is a standalone store's, which is random at each start.
+    assertTrue(lease > recorded ? granted != lease : granted > lease);
   }
 
   private void jobsWork(String queue, boolean fromBackup) throws IOException {

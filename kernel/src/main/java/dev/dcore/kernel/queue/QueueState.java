@@ -234,7 +234,7 @@ final class QueueState {
     List<QueuedJob> given = new ArrayList<>();
     List<Entry> due = state.list(due(queue, false, now), max, Order.ASCENDING);
     for (QueuedJob job : jobs(state, queue, due)) {
-      QueuedJob taken = job.taken(state.position(), after(now, Math.max(1, take.nanos())));
+      QueuedJob taken = job.taken(state.uniqueId(), after(now, Math.max(1, take.nanos())));
       replace(queue, job, taken);
       given.add(taken);
     }

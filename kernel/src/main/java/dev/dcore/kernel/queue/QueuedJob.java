@@ -11,7 +11,7 @@ import dev.dcore.kernel.annotations.Api;
 /// @param putNanos the time at which it was put
 /// @param dueNanos the time from which on the next worker may take it; after the last attempt, from
 ///   which on it is dead
-/// @param taken the position of the entry that gave it to a worker, or 0 when none has it
+/// @param taken the unique id of the entry that gave it to a worker, or 0 when none has it
 @Api
 public record QueuedJob(
     long number,

@@ -553,6 +553,9 @@ public final class ReplicatedState {
       quotas.upgrade(writer);
       changes.addAll(writer.changes());
     }
+    if (hasKeyValues() && version < IdOffset.VERSION && allowed >= IdOffset.VERSION) {
+      changes.addAll(IdOffset.choose(latest()));
+    }
     version = Math.max(version, allowed);
     byte[] record = ByteBuffer.allocate(Integer.BYTES).putInt(version).array();
     changes.add(new Change.Overwrite(systemKey(VERSION), record));

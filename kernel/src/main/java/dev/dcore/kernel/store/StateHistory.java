@@ -84,6 +84,10 @@ public final class StateHistory implements StateReader {
     return ReplicatedState.version(view);
   }
 
+  long idOffset() {
+    return IdOffset.of(view);
+  }
+
   /// Returns whether etcd's cluster id derives from the cluster's label; see
   /// [ReplicatedState#hasLabelId].
   boolean hasLabelId() {

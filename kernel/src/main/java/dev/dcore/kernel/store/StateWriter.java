@@ -1,6 +1,7 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -62,6 +63,16 @@ public final class StateWriter implements StateReader {
   @Override
   public long position() {
     return position;
+  }
+
+  /// Returns an id for what this command creates. It rises with the position, and equals it in a
+  /// replicated store. Another agent's standalone store is very unlikely to use it at the same
+  /// time.
+  ///
+  /// @hidden
+  @Internal
+  public long uniqueId() {
+    return position + base.idOffset();
   }
 
   /// Returns the logical time of this command.

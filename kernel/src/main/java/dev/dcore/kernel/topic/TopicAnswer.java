@@ -22,7 +22,7 @@ public sealed interface TopicAnswer {
   /// @param more whether the command is to be repeated, since it did a part
   record Changed(boolean changed, boolean more) implements TopicAnswer {}
 
-  /// @param born the position at which the topic began, or 0 when there is none
+  /// @param born the unique id of the entry that created the topic, or 0 when there is none
   /// @param first number of the oldest message that is kept
   /// @param next number that the next message gets
   /// @param batches from that on which has the message that was asked for. One without bodies

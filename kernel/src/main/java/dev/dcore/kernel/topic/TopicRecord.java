@@ -4,7 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 
 /// A topic without its messages.
 ///
-/// @param born the position at which it began
+/// @param born the unique id of the entry that created it
 /// @param first number of the oldest message that is kept; that of the next one when there is none
 /// @param next number that the next message gets
 /// @param bytes that its messages take of the store

@@ -140,7 +140,7 @@ final class TopicState {
 
   private TopicRecord begun(String topic) {
     TopicRecord found = find(state, topic);
-    return found == null ? TopicRecord.bornAt(state.position()) : found;
+    return found == null ? TopicRecord.bornAt(state.uniqueId()) : found;
   }
 
   // ---------------------------------------------------------------------------------------- writes
@@ -226,7 +226,7 @@ final class TopicState {
     }
     long next = same ? Math.clamp(follow.next(), before.next(), topic.next()) : before.next();
     boolean ends = follow.nanos() == 0;
-    long reader = same ? before.reader() : state.position();
+    long reader = same ? before.reader() : state.uniqueId();
     long until = ends ? 0 : now + Math.min(follow.nanos(), Long.MAX_VALUE - now);
     if (state.version() >= 2 && follow.nanos() > leaseNanos) {
       var _ = state.overwrite(lease(name, follow.subscriber()), Bytes.ofLong(follow.nanos()));

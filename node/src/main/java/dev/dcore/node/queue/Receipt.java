@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /// Names one attempt at a job. Its text is like `17-23`.
 ///
 /// @param job the job's number
-/// @param taken the position in the log at which a worker took it: the attempt's fencing token
+/// @param taken the unique id of the entry that gave it to a worker: the attempt's fencing token
 public record Receipt(long job, long taken) {
   private static final Pattern TEXT = Pattern.compile("(\\d{1,19})-(\\d{1,19})");
 
