@@ -13,6 +13,7 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.monitoring.Health;
+import dev.dcore.sim.machines.World;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,6 +68,29 @@ class GossipHealthTest {
 
       cluster.heal();
       await(() -> isHealthy(other) && isHealthy(stalled) && Health.ready(stalled).ok());
+    }
+  }
+
+  @Test
+  void aFailedCheckNeedsNoCapacity() throws Exception {
+    World.current().memory(4 << 20);
+    try (LocalCluster cluster = start()) {
+      Node owner = cluster.node(1);
+      AtomicBoolean works = new AtomicBoolean(true);
+      var _ = owner.services().register("web", 80, works::get);
+      await(() -> isHealthy(cluster.node(2)));
+      GroupFailed refused =
+          assertThrows(
+              GroupFailed.class,
+              () -> {
+                for (int i = 0; i < 100; i++) {
+                  owner.keyValues().put("fill/" + i, "x".repeat(30_000));
+                }
+              });
+      assertEquals(ErrorCode.STORE_FULL, refused.code());
+      assertFalse(Health.ready(owner).ok());
+      works.set(false);
+      await(() -> !isHealthy(cluster.node(2)));
     }
   }
 
