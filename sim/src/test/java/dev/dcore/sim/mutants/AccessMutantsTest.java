@@ -27,7 +27,7 @@ class AccessMutantsTest extends ScenarioMutantsTest {
               "node/src/main/java/dev/dcore/node/store/AllowedKeys.java",
               "keys.stream().allMatch(key -> rights.allows(Action.WRITE, key))",
               "true",
-              1),
+              9),
           new Mutant(
               "role-does-not-bind-certificates",
               GRANTS,

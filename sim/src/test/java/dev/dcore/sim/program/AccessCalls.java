@@ -142,7 +142,7 @@ record AccessCalls(SecuredAgents agents, String agent) {
     if (!pass.isValid(Scheduler.SYSTEM) || !pass.rights().allows(Action.WRITE, key)) {
       return Outcome.REFUSED;
     }
-    try (EtcdService etcd = node.etcd()) {
+    try (EtcdService etcd = etcd()) {
       var _ = await(etcd.caughtUp());
       return served(await(pass.call(() -> etcd.put(EtcdRequest.Put.of(key, VALUE, 0)))));
     }
@@ -150,7 +150,7 @@ record AccessCalls(SecuredAgents agents, String agent) {
 
   /// A password stands for its hash.
   private Outcome byAccount(Credential who, byte[] key) throws Exception {
-    try (EtcdService etcd = agents.node(agent).etcd();
+    try (EtcdService etcd = etcd();
         EtcdAccounts copy = etcd.accounts(() -> {})) {
       Accounts all = await(copy.refresh()).accounts();
       boolean allowed =
@@ -166,10 +166,18 @@ record AccessCalls(SecuredAgents agents, String agent) {
 
   /// Changes etcd's users as their administrator.
   void change(AccountChange change) throws Exception {
-    try (EtcdService etcd = agents.node(agent).etcd();
+    try (EtcdService etcd = etcd();
         EtcdAccounts copy = etcd.accounts(() -> {})) {
       var _ = await(copy.refresh());
       var _ = await(Pass.lasting("root", Role.ADMINISTER).call(() -> copy.change(change)));
+    }
+  }
+
+  private EtcdService etcd() throws IOException {
+    try {
+      return agents.node(agent).etcd();
+    } catch (IllegalStateException e) {
+      throw new IOException(agent + " is paused or down", e);
     }
   }
 

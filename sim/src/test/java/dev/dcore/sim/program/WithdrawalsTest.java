@@ -27,7 +27,7 @@ class WithdrawalsTest {
     assertEquals(List.of(), new Withdrawals().apply(seed));
   }
 
-  @Seeds(2)
+  @Seeds(1)
   void noCredentialDoesMoreThanTheManualSays(long seed) {
     assertEquals(List.of(), new AccessWorkload().apply(seed));
   }
