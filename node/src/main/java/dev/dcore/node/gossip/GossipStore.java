@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,6 +105,7 @@ public final class GossipStore implements KvStore {
   private final Mirror mirror;
   private final Commands commands;
   private final CopyWait firstCopy;
+  private volatile Supplier<LongConsumer> observer = () -> _ -> {};
   private final Witness witness;
 
   // Guarded by this.
@@ -239,7 +241,22 @@ public final class GossipStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
-    return enqueue(Commands.ranges(command), () -> commands.plan(command));
+    LongConsumer onDurable = observer.get();
+    CompletableFuture<KvAnswer> answer =
+        enqueue(Commands.ranges(command), () -> commands.plan(command));
+    var _ =
+        answer.thenAccept(
+            done -> {
+              if (done instanceof KvAnswer.Stored || done instanceof KvAnswer.Deleted) {
+                onDurable.accept(done.revision());
+              }
+            });
+    return answer;
+  }
+
+  /// @param next called on each writer's thread; its result gets the revision of a successful write
+  public void observeWrites(Supplier<LongConsumer> next) {
+    observer = next;
   }
 
   private synchronized CompletableFuture<KvAnswer> enqueue(List<KeyRange> ranges, Planner planner) {

@@ -311,6 +311,13 @@ public final class StoreFeature implements Feature, Served {
     return sharesKeyValues() && !gossipsKeys;
   }
 
+  /// Observes the writes that no replica of a Raft log sees.
+  public void observeGossipedWrites(ReplicaClient.WriteObserver observer) {
+    if (gossip != null) {
+      gossip.observeWrites(observer::begin);
+    }
+  }
+
   /// Whether services and settings replicate by gossip.
   public boolean gossips() {
     return gossipsKeys || !sharesKeyValues();

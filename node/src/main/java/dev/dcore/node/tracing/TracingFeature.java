@@ -54,11 +54,15 @@ public final class TracingFeature implements Feature, Served {
   }
 
   /// A write that is over, and is to be explained.
+  ///
+  /// @param gossiped whether it has waited only for this node's disk, and has no entry in a Raft
+  ///   log
   private record Write(
       long began,
       long took,
       @Nullable Parent caller,
       long revision,
+      boolean gossiped,
       boolean slow,
       List<Listener> interested) {}
 
@@ -85,7 +89,8 @@ public final class TracingFeature implements Feature, Served {
       NodeContext context, StoreFeature store, Messages messages, EntryTimes times) {
     this.context = context;
     this.replicas = new ReplicaTimes(context, store.home(), messages, times);
-    store.homeReplica().observeWrites(this::begin);
+    store.homeReplica().observeWrites(() -> begin(false));
+    store.observeGossipedWrites(() -> begin(true));
   }
 
   @Override
@@ -124,13 +129,13 @@ public final class TracingFeature implements Feature, Served {
     };
   }
 
-  private LongConsumer begin() {
+  private LongConsumer begin(boolean gossiped) {
     long began = context.loopNanos();
     Parent caller = TraceContext.current();
-    return revision -> onEnded(began, caller, revision);
+    return revision -> onEnded(began, caller, revision, gossiped);
   }
 
-  private void onEnded(long began, @Nullable Parent caller, long revision) {
+  private void onEnded(long began, @Nullable Parent caller, long revision, boolean gossiped) {
     long now = context.loopNanos();
     long took = now - began;
     boolean slow = took > slowNanos || now - keptNanos > BAR_NANOS;
@@ -141,7 +146,7 @@ public final class TracingFeature implements Feature, Served {
       }
     }
     if (slow || !interested.isEmpty()) {
-      add(new Write(began, took, caller, revision, slow, interested));
+      add(new Write(began, took, caller, revision, gossiped, slow, interested));
     }
   }
 
@@ -168,11 +173,18 @@ public final class TracingFeature implements Feature, Served {
   private void collect() {
     for (List<Write> writes = take(); !writes.isEmpty(); writes = take()) {
       List<ReplicaTimes.Reply> replies =
-          replicas.query(writes.stream().mapToLong(Write::revision).toArray());
+          writes.stream().allMatch(Write::gossiped)
+              ? List.of()
+              : replicas.query(writes.stream().mapToLong(Write::revision).toArray());
       Instant zero = context.scheduler().now().minusNanos(context.loopNanos());
       for (int i = 0; i < writes.size(); i++) {
         Write write = writes.get(i);
-        WriteTrace trace = trace(write, zero, ReplicaTimes.parts(replies, i, write.began));
+        Duration took = Duration.ofNanos(write.took);
+        List<Part> parts =
+            write.gossiped
+                ? List.of(new Part(context.name(), false, "log", true, Duration.ZERO, took))
+                : ReplicaTimes.parts(replies, i, write.began);
+        WriteTrace trace = trace(write, zero, parts);
         if (write.slow) {
           keep(trace);
         }

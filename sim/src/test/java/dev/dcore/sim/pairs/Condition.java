@@ -152,9 +152,20 @@ enum Condition {
 
   GOSSIP("gossip") {
     @Override
-    void prove(Site site, Caller caller) {
-      assertEquals("gossip", site.node("n1").coordinator());
-      assertEquals(Optional.empty(), site.node("n1").group());
+    List<Caller> callers(Site site) throws Exception {
+      return List.of(site.member("n2"), site.adminClient());
+    }
+
+    @Override
+    void begin(Site site, Caller caller) throws Exception {
+      FAILOVER.begin(site, caller);
+    }
+
+    @Override
+    void prove(Site site, Caller caller) throws Exception {
+      FAILOVER.prove(site, caller);
+      assertEquals("gossip", site.witness().coordinator());
+      assertEquals(Optional.empty(), site.witness().group());
     }
   };
 
@@ -186,12 +197,12 @@ enum Condition {
 
   /// Whether it holds before any handle is opened.
   boolean isPermanent() {
-    return this == MEMBER || this == TEAM || this == GOSSIP;
+    return this == MEMBER || this == TEAM;
   }
 
   /// Whether it begins with an outage, in which any call may fail as retryable or indeterminate.
   boolean interrupts() {
-    return this == FAILOVER || this == DISK || this == RESTORE;
+    return this == FAILOVER || this == DISK || this == RESTORE || this == GOSSIP;
   }
 
   private static void assertFails(ErrorCode code, Executable call) {

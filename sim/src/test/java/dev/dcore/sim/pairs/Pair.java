@@ -78,8 +78,12 @@ final class Pair {
     return true;
   }
 
-  private static boolean isHeld(Use.Hold hold) throws Exception {
+  private boolean isHeld(Use.Hold hold) throws Exception {
     boolean actual = hold.actual().call();
+    if (!actual && condition == Condition.GOSSIP) {
+      // Gossip hides a dead agent's leased keys before their holder's next renewal.
+      eventually(() -> !hold.believed().getAsBoolean());
+    }
     require(actual || !hold.believed().getAsBoolean(), "the holder has not noticed its loss");
     return actual;
   }
@@ -128,7 +132,11 @@ final class Pair {
     return switch (round) {
       // The column of the team's token shows which calls it is denied from the start.
       case BEFORE, UNSAVED, LIFTED ->
-          outcome == Outcome.WORKS || (outcome == Outcome.DENIED && caller.kind().equals("team"));
+          outcome == Outcome.WORKS
+              || (outcome == Outcome.DENIED && caller.kind().equals("team"))
+              || (condition == Condition.GOSSIP
+                  && outcome == Outcome.REFUSED
+                  && outcome == outcome());
       case DURING -> outcome == outcome() || (condition.interrupts() && duringOutage);
       case SETTLED -> outcome != Outcome.WRONG;
     };
