@@ -69,8 +69,8 @@ final class QuotaLedger {
     }
   }
 
-  /// Adds what [#TEAMS_VERSION] begins to count to the existing quotas. No team could make ordinary
-  /// use of those areas before, so they are small enough for one step.
+  /// Adds what [#TEAMS_VERSION] begins to count to the existing quotas. It runs once, and in one
+  /// step: a large Vert.x cluster below a quota delays that entry.
   void upgrade(StateWriter state) {
     for (Quota quota : QuotaMachine.all(state.before().of(QUOTAS))) {
       long[] found = {0};
