@@ -157,14 +157,14 @@ class AccessTest {
   }
 
   @Test
-  void aJoinTokenOutlivesItsMakersNewTokenButNotItsRole() throws Exception {
+  void aJoinTokenEndsWhenItsMakersTokenIsReplaced() throws Exception {
     String token =
         granted("inviter", "administer").post("/v1/tokens", "expires", 600_000).exact("token");
     NodeBuilder guest = Node.builder().seeds(first.node().address().toString()).joinToken(token);
 
-    granted("inviter", "administer");
+    granted("bystander", "administer");
     guest.name("guest").dataDirectory(directory.resolve("guest")).start().close();
-    granted("inviter", "operate");
+    granted("inviter", "administer");
     guest.name("stranger").dataDirectory(directory.resolve("stranger"));
 
     NodeFailed refused = assertThrows(NodeFailed.class, guest::start);

@@ -128,9 +128,9 @@ record Grant(
   }
 
   /// Returns this grant, limited to the lifetime of another.
-  Grant derivedFrom(Grant maker) {
+  Grant derivedFrom(Grant maker, String storedAs) {
     Instant until = ends == null || maker.hasExpired(ends) ? maker.ends : ends;
-    return new Grant(name, role, read, write, hash, until, maker.hash);
+    return new Grant(storedAs, role, read, write, hash, until, maker.hash);
   }
 
   boolean hasRightsByName() {

@@ -21,9 +21,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Grants and revokes access. A change goes into the shared secrets, from which agents take their
@@ -93,24 +93,28 @@ final class Grants {
     if (maker != null && maker.source() != null) {
       throw new RequestRefused(403, "a dashboard's token cannot create another");
     }
-    Grant grant = maker == null ? wanted : wanted.derivedFrom(maker);
+    Secrets stored = read();
+    Grant grant =
+        maker == null
+            ? wanted
+            : wanted.derivedFrom(maker, reusedName(maker, all, stored).orElse(wanted.name()));
     SortedMap<String, byte[]> changes = roomAmong(all);
     Instant now = context.scheduler().now();
-    Secrets stored = read();
-    Stream.concat(
-            Passes.storedIn(stored).stream()
-                .filter(each -> each.isForDashboard() && each.hasExpired(now)),
-            all.stream()
-                .filter(each -> each.source() != null && each.source().equals(grant.source()))
-                .sorted(
-                    Comparator.comparingLong(
-                            (Grant each) -> stored.version(Passes.ABOUT + each.name()))
-                        .reversed())
-                .skip(DERIVED_MAX - 1))
+    Passes.storedIn(stored).stream()
+        .filter(each -> each.isForDashboard() && each.hasExpired(now))
         .forEach(each -> changes.put(Passes.ABOUT + each.name(), SharedSecrets.NONE));
     changes.put(Passes.ABOUT + grant.name(), grant.value());
     change(changes);
     return grant;
+  }
+
+  /// At the limit, a derived grant replaces its maker's oldest, and so leaves no tombstone.
+  private static Optional<String> reusedName(Grant maker, List<Grant> all, Secrets stored) {
+    List<String> own =
+        all.stream().filter(each -> maker.hash().equals(each.source())).map(Grant::name).toList();
+    return own.size() < DERIVED_MAX
+        ? Optional.empty()
+        : own.stream().min(Comparator.comparingLong(name -> stored.version(Passes.ABOUT + name)));
   }
 
   /// Also completes a revocation that failed in the store, although the name is then unknown.
@@ -137,7 +141,7 @@ final class Grants {
   }
 
   /// Writes a name's grant, and ends what came from its earlier rights: the rights of its
-  /// certificates, and its join tokens unless it still administers.
+  /// certificates, and its join tokens.
   ///
   /// @param next null to revoke
   /// @param changes others to make at the same time
@@ -146,9 +150,7 @@ final class Grants {
     confirmCaller();
     String entry = Passes.ABOUT + name;
     changes.put(entry, next == null ? SharedSecrets.NONE : next.value());
-    if (next == null || next.role() != Role.ADMINISTER) {
-      changes.putAll(Issuance.withoutTokensOf(name, read()));
-    }
+    changes.putAll(Issuance.withoutTokensOf(name, read()));
     boolean binds = next != null || !Grant.isDashboardName(name);
     if (binds) {
       changes.put(entry + Passes.NAMED, MARK);

@@ -141,10 +141,11 @@ final class SecurityRoutes {
             Passes.hash(token),
             ends,
             null);
-    audit(holder(grant, List.of()));
     if (grant.isForDashboard() && DASHBOARD_TTL.equals(expires)) {
       grant = grants.derive(grant);
+      audit(grant);
     } else {
+      audit(grant); // First, because a grant that fails may still have taken effect.
       grants.add(grant);
     }
     List<String> warnings =
@@ -155,20 +156,21 @@ final class SecurityRoutes {
     return new Granted(holder(grant, grants.list()), token, warnings);
   }
 
-  private static void audit(Holder given) {
+  private static void audit(Grant given) {
     AuditEntry entry = AuditEntry.CURRENT.get();
     entry.detail("role", Objects.toString(given.role(), "none"));
     entry.detail("ends", Objects.toString(given.ends(), "never"));
-    given.read().forEach(prefix -> entry.detail("read", prefix));
-    given.write().forEach(prefix -> entry.detail("write", prefix));
+    texts(given.read()).forEach(prefix -> entry.detail("read", prefix));
+    texts(given.write()).forEach(prefix -> entry.detail("write", prefix));
   }
 
   private Granted dashboardAccess(SecurityApi.DashboardAccess asked) throws RequestRefused {
     Role role = asked.role() == null ? Objects.requireNonNull(Pass.current().role()) : asked.role();
     Server.require(Pass.current().refusal(role));
     String name = Grant.DASHBOARD + JoinToken.random(DASHBOARD_NAME_BYTES);
-    AuditEntry.CURRENT.get().name(name);
-    return grantAccess(new GrantAccess(name, role, List.of(), List.of(), DASHBOARD_TTL));
+    Granted granted = grantAccess(new GrantAccess(name, role, List.of(), List.of(), DASHBOARD_TTL));
+    AuditEntry.CURRENT.get().name(granted.holder().name());
+    return granted;
   }
 
   private RevokedAccess revokeAccess(RevokeAccess asked) throws RequestRefused {

@@ -12,8 +12,8 @@ class AccessMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "dashboard-token-outlives-its-maker",
               GRANTS,
-              "Grant grant = maker == null ? wanted : wanted.derivedFrom(maker);",
-              "Grant grant = wanted;",
+              ": wanted.derivedFrom(maker, reusedName(maker, all, stored).orElse(wanted.name()));",
+              ": wanted;",
               8),
           new Mutant(
               "restore-compares-the-counters-of-two-installations",
