@@ -312,7 +312,14 @@ public final class GossipStore implements KvStore {
 
   @Override
   public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
-    return copied().thenApply(_ -> leases.keys(lease));
+    // Before the first copy, no key can have been attached.
+    return copied()
+        .thenApply(_ -> leases.keys(lease))
+        .exceptionallyCompose(
+            e ->
+                firstCopy.isOver()
+                    ? CompletableFuture.failedFuture(e)
+                    : CompletableFuture.completedFuture(List.of()));
   }
 
   /// Accepts a lease that another store has just granted or renewed.

@@ -56,6 +56,7 @@ class NewMemberTest {
                 third::services)) {
           assertEquals(ErrorCode.UNAVAILABLE, assertThrows(DcoreException.class, call).code());
         }
+        assertEquals(List.of(), third.keyValues().bytes().store().leaseKeys(1).get());
         assertFalse(database.known());
         assertFalse(Health.ready(third).ok());
 
