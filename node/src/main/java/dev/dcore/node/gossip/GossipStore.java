@@ -226,12 +226,18 @@ public final class GossipStore implements KvStore {
       if (!status.ok()) {
         return Optional.of(status.refusal().sentence());
       }
-      return status.get().bytes() < bytesMax
+      return status.get().bytes() < bytesMax || !isUsed()
           ? missingCopy(patience)
           : Optional.of("replicated data has reached its limit; delete some of it");
     } catch (CompletionException _) {
       return Optional.of("the replica of the shared data is still loading, or does not answer");
     }
+  }
+
+  /// All members reach the capacity together. That must not take a program out of service that only
+  /// uses the replicated data types.
+  private synchronized boolean isUsed() {
+    return thread != null;
   }
 
   @Override

@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class InboundDispatcher implements Messenger.Application {
   private static final Logger LOG = LoggerFactory.getLogger(InboundDispatcher.class);
 
-  /// Begins the refusal of an unknown name, in all releases.
-
   private static final byte[] NOTHING = {};
 
   /// Begins the names of what nodes ask each other, which they answer until they have left.

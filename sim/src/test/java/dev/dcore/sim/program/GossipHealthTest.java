@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.GroupFailed;
@@ -91,6 +92,26 @@ class GossipHealthTest {
       assertFalse(Health.ready(owner).ok());
       works.set(false);
       await(() -> !isHealthy(cluster.node(2)));
+    }
+  }
+
+  @Test
+  void aMemberThatUsesOnlyDataTypesStaysReadyAtTheCapacity() throws Exception {
+    World.current().memory(4 << 20);
+    try (Node node = Node.builder().name("n1").start().awaitUp(SOON)) {
+      DcoreException refused =
+          assertThrows(
+              DcoreException.class,
+              () -> {
+                for (int i = 0; i < 100; i++) {
+                  node.crdts().map("fill", String.class).put("k" + i, "x".repeat(30_000));
+                }
+              });
+      assertEquals(ErrorCode.STORE_FULL, refused.code());
+      assertTrue(Health.ready(node).ok());
+
+      var _ = node.services();
+      assertFalse(Health.ready(node).ok());
     }
   }
 
