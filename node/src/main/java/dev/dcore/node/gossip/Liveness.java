@@ -1,9 +1,11 @@
 package dev.dcore.node.gossip;
 
+import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.leaderless.Status;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +33,13 @@ final class Liveness {
 
   /// A crashed majority looks like a partition, and must not stay healthy for ever.
   private static final long CUT_OFF_NANOS_MAX = Duration.ofMinutes(15).toNanos();
+
+  /// A roll call begins with this many members, or each death would make all members ask all
+  /// others.
+  private static final int SAMPLE = 16;
+
+  /// If more of the sample stay silent, the next round asks all members.
+  private static final int SAMPLE_SILENT_MAX = 2;
 
   /// The names of the members at one moment.
   ///
@@ -60,7 +69,7 @@ final class Liveness {
     }
   }
 
-  /// @param rollCall whether all running members are asked
+  /// @param rollCall whether it finds out if this member is cut off
   record Round(long nanos, Census census, Set<String> asked, boolean rollCall) {}
 
   private record Belief(long run, long untilNanos) {}
@@ -79,6 +88,9 @@ final class Liveness {
 
   /// Until it has been part of the cluster, a member goes by the configured size.
   private boolean joined;
+
+  /// Whether the last round's sample was inconclusive.
+  private boolean unsure;
 
   private boolean cutOff;
   private long connectedNanos;
@@ -120,10 +132,14 @@ final class Liveness {
     boolean rollCall = cutOff ? due : loses;
     Set<String> asked = new TreeSet<>(census.running);
     asked.remove(self);
-    if (!rollCall) {
-      asked.retainAll(owners);
-      asked.removeIf(name -> !due && beliefs.containsKey(name) && !doubted.contains(name));
-    }
+    List<String> roll =
+        asked.stream()
+            .sorted(Comparator.comparingLong(name -> Mix.combine(Mix.combine(0, self), name)))
+            .limit(!rollCall ? 0 : cutOff || unsure ? asked.size() : SAMPLE)
+            .toList();
+    asked.retainAll(owners);
+    asked.removeIf(name -> !due && beliefs.containsKey(name) && !doubted.contains(name));
+    asked.addAll(roll);
     return new Round(nowNanos, census, asked, rollCall);
   }
 
@@ -133,6 +149,14 @@ final class Liveness {
     Census census = round.census;
     behindSinceNanos.keySet().retainAll(answers.keySet());
     answers.forEach((name, vouch) -> onAnswer(round.nanos, name, vouch, digests));
+    unsure =
+        round.rollCall
+            && !census.running.stream()
+                .allMatch(name -> name.equals(self) || round.asked.contains(name))
+            && round.asked.size() - answers.size() > SAMPLE_SILENT_MAX;
+    if (unsure) {
+      return;
+    }
     if (round.rollCall) {
       silent.addAll(round.asked);
     }

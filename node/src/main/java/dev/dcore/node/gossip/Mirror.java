@@ -280,7 +280,12 @@ final class Mirror {
     }
     count(before, -1);
     count(now, 1);
-    if (before != null && before.row.isLeasedBy(context.name())) {
+    boolean keepsLease =
+        before != null
+            && now != null
+            && now.row.isLeasedBy(context.name())
+            && now.row.lease() == before.row.lease();
+    if (before != null && before.row.isLeasedBy(context.name()) && !keepsLease) {
       leases.detach(key, before.row);
     }
     if (now == null) {

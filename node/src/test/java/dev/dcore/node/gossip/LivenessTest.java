@@ -42,6 +42,18 @@ class LivenessTest {
   }
 
   @Test
+  void aLargeClusterCallsTheWholeRollOnlyIfASampleStaysSilent() {
+    String others = "fghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    assertEquals("bcde", believedAfter(1, "abcde" + others, "bcde" + others));
+    questions = 0;
+    assertEquals("bcd", believedAfter(1, "abcd" + others, "bcd" + others));
+    assertEquals(16, questions);
+
+    assertEquals("bcd", believedAfter(2, "abc" + others, ""));
+    assertTrue(liveness.cutOff());
+  }
+
+  @Test
   void forgettingACrashedMajorityEndsTheCutOff() {
     assertEquals("bcde", believedAfter(1, "abcde", "bcde"));
     assertEquals("bcde", believedAfter(30, "ab", "b"));
