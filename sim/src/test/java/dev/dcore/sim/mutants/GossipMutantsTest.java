@@ -13,13 +13,38 @@ class GossipMutantsTest extends ScenarioMutantsTest {
               NODE + "gossip/Mirror.java",
               "if (before != null && now != null && before.dot.equals(now.dot)) {",
               "if (before != null && now != null && !before.dot.writer().equals(now.dot.writer())) {",
-              1),
+              3),
           new Mutant(
               "forgets-the-leases-of-its-keys-at-a-restart",
               NODE + "gossip/OwnLeases.java",
               "(held == null ? resume(row.lease(), row.ttlNanos()) : held).keys.add(key);",
               "(held == null ? new Held() : held).keys.add(key);",
-              11));
+              1),
+          new Mutant(
+              "believes-in-dead-owners-again-when-it-is-cut-off",
+              NODE + "gossip/Witness.java",
+              "private long probedNanos;\nmirror.believe(runs);",
+              "private long probedNanos; private final Map<String, Long> ever = new TreeMap<>();\n"
+                  + "ever.putAll(runs); mirror.believe(cutOff ? ever : runs);",
+              6),
+          new Mutant(
+              "vouches-for-its-instances-although-it-cannot-write",
+              NODE + "gossip/Witness.java",
+              "checkReplica();",
+              ";",
+              8),
+          new Mutant(
+              "standalone-stores-grant-the-same-lease-ids",
+              NODE + "store/ReplicaClient.java",
+              "return leaseIds == null ? command : leaseIds.assign(command);",
+              "return command;",
+              12),
+          new Mutant(
+              "new-member-answers-before-its-first-copy",
+              "kernel/src/main/java/dev/dcore/kernel/leaderless/Leaderless.java",
+              "firstCopy.whenComplete(() -> call.onceSaved(true));",
+              "call.onceSaved(true);",
+              10));
 
   GossipMutantsTest() {
     super(MUTANTS, GossipRun.class);

@@ -17,6 +17,6 @@ public final class GossipRun extends ScenarioRun {
   @Override
   ScenarioResult run(long seed, RunChoices log) {
     Trial trial = new Trial(seed, 3, FaultChoice.DRAWN, log, _ -> {});
-    return Simulated.attempt(trial, new GossipScenario()).result("gossip", trial, Map.of());
+    return Simulated.attempt(trial, GossipScenario.of(seed)).result("gossip", trial, Map.of());
   }
 }

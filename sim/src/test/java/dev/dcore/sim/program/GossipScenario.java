@@ -1,209 +1,335 @@
 package dev.dcore.sim.program;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static dev.dcore.sim.program.GossipCluster.AGENTS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Catalogue;
-import dev.dcore.node.Configuration;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Dcore;
-import dev.dcore.node.GroupFailed;
-import dev.dcore.node.KeyChange;
+import dev.dcore.node.KeyValues;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Setting;
-import dev.dcore.node.TextKeyValues;
-import dev.dcore.node.Watch;
-import java.nio.charset.StandardCharsets;
+import dev.dcore.sim.program.AnswerChecker.Kind;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Every member writes keys, settings and services under gossip while the faults last. Afterwards
-/// all members, their watches and their settings must agree, and have every acknowledged write.
-public final class GossipScenario implements Simulated.Program {
-  private static final int MEMBERS = 3;
-  private static final Duration WORK = Duration.ofSeconds(30);
-  private static final Duration RECOVERY = Duration.ofSeconds(90);
-  private static final Duration POLL = Duration.ofMillis(1);
+/// Three agents under gossip and their clients go through the simulator's faults, and through
+/// faults that outlast every timeout. The [AnswerChecker] judges their answers throughout.
+///
+/// Each member and client has an instance of a service with its own name. Each excuse states a rule
+/// of `docs/gossip.md`.
+public final class GossipScenario {
+  private static final Duration TTL = Duration.ofSeconds(5);
 
-  /// The keys and services that one writer has put or deleted for good, and whether they exist.
-  private final Map<String, Boolean> keys = new ConcurrentSkipListMap<>();
+  private final long seed;
+  private final GossipCluster cluster;
+  private final AnswerChecker checker = new AnswerChecker();
+  private final Random random;
+  private final IdentityHashMap<Dcore, Setting<String>> settings = new IdentityHashMap<>();
 
-  private final Map<String, Boolean> services = new ConcurrentSkipListMap<>();
-  private final List<String> violations = new CopyOnWriteArrayList<>();
+  /// Shuffled before each fault, which strikes the first ones.
+  private final List<String> agents = new ArrayList<>(AGENTS);
 
-  /// What a program on one run of a member follows.
-  private record Follower(
-      Node node, Watch<KeyChange> watch, SortedMap<String, String> watched, Setting<String> mode) {
-    static Follower of(Node node) throws Exception {
-      return new Follower(
-          node,
-          node.keyValues().watch("key/"),
-          new TreeMap<>(),
-          node.configuration().setting("mode", String.class, "none"));
-    }
+  /// Makes names and values unique.
+  private int serial;
 
-    void catchUp() throws InterruptedException {
-      for (KeyChange change = watch.poll(POLL); change != null; change = watch.poll(POLL)) {
-        switch (change) {
-          case KeyChange.Snapshot snapshot -> {
-            watched.clear();
-            watched.putAll(snapshot.keys());
-          }
-          case KeyChange.Put put -> watched.put(put.key(), put.value());
-          case KeyChange.Deleted deleted -> watched.remove(deleted.key());
-        }
-      }
-    }
+  private GossipScenario(long seed) throws IOException {
+    this.seed = seed;
+    cluster = new GossipCluster(seed % 2 != 0);
+    random = new Random(new SplittableRandom(seed).nextLong());
   }
 
-  private final Map<Integer, Follower> followers = new ConcurrentSkipListMap<>();
+  /// The agents share their keys if the seed is odd. Each pair of seeds begins with the next fault,
+  /// whatever the schedule, so a mutant's recorded seed keeps finding it early.
+  public static Simulated.Program of(long seed) {
+    return () -> new GossipScenario(seed).run();
+  }
 
   static LocalCluster start(Consumer<NodeBuilder> more) throws Exception {
     return LocalCluster.start(
-        MEMBERS, node -> more.accept(node.coordinator(Coordinators.gossip()).sharedKeys(true)));
+        AGENTS.size(),
+        node -> more.accept(node.coordinator(Coordinators.gossip()).sharedKeys(true)));
   }
 
-  @Override
-  public void run() throws Exception {
-    LocalCluster cluster = start(_ -> {});
-    long end = Simulated.nanos() + WORK.toNanos();
-    List<Thread> writers = new ArrayList<>();
-    for (int i = 1; i <= MEMBERS; i++) {
-      int number = i;
-      writers.add(Thread.startVirtualThread(() -> work(cluster, number, end)));
+  private void run() throws Exception {
+    setUp();
+    List<Simulated.Program> faults =
+        Arrays.asList(
+            this::loseAgent,
+            this::drawFaults,
+            this::loseMajority,
+            this::partition,
+            this::fillDisk,
+            this::loseNewMembers);
+    Collections.rotate(faults, -Math.floorMod(seed / 2, faults.size()));
+    Collections.shuffle(faults.subList(1, faults.size()), random);
+    for (Simulated.Program fault : faults) {
+      Collections.shuffle(agents, random);
+      fault.run();
+      checker.awaitRightAnswers();
     }
-    for (Thread writer : writers) {
-      writer.join();
-    }
+  }
+
+  private void setUp() throws Exception {
     Simulated.heal();
-    cluster.awaitHealthy();
-    for (int number = 1; number <= MEMBERS; number++) {
-      try {
-        cluster.node(number).keyValues().put("probe", "");
-      } catch (GroupFailed _) {
-        var _ = cluster.restart(number); // A replica whose disk has failed waits for that.
-      }
+    for (String name : AGENTS) {
+      cluster.start(name);
     }
-    assertEquals(List.of(), violations);
-    assertTrue(keys.containsValue(true), "no write was acknowledged");
-    long deadline = Simulated.nanos() + RECOVERY.toNanos();
-    while (!difference(cluster).isEmpty() && Simulated.nanos() < deadline) {
-      Thread.sleep(Duration.ofSeconds(1));
+    for (String agent : AGENTS) {
+      admit(agent);
+      String name = "client-of-" + agent;
+      Dcore client = cluster.connect(agent).withName(name);
+      var _ = client.services().register(name, 80, () -> true);
+      expectHealth(Kind.LIVE, name, name);
+      checker.follow(name, () -> client);
     }
-    assertEquals("", difference(cluster));
-    for (Node writer : cluster.nodes()) {
-      writer.keyValues().put("key/last", writer.name());
-      for (Node reader : cluster.nodes()) {
-        Optional<String> wanted = Optional.of(writer.name());
-        assertEquals(
-            wanted, Awaited.value(() -> reader.keyValues().get("key/last"), wanted::equals));
-      }
+    Node first = cluster.node("n1");
+    var _ = first.configuration().set("database", "production".getBytes(UTF_8));
+    checker.expect(Kind.STORED, "setting", "n1", it -> database(it).equals("production"));
+    checker.expect(Kind.STORED, "service", "n1", it -> !it.services().instances("n1").isEmpty());
+    if (cluster.sharedKeys) {
+      first.keyValues().put("colour", "red");
+      checker.expect(Kind.STORED, "key", "n1", it -> it.keyValues().get("colour").isPresent());
+    }
+    checker.awaitRightAnswers();
+  }
+
+  // ----------------------------------------------------------------------------------- the faults
+
+  private void loseAgent() throws Exception {
+    String victim = agents.getFirst();
+    Runnable failCheck = registerChecked(agents.getLast());
+    if (cluster.sharedKeys) {
+      KeyValues store = cluster.node(victim).keyValues().bytes();
+      byte[] key = "leased".getBytes(UTF_8);
+      Dcore.await(store.put(key, key, Dcore.await(store.grantLease(TTL)).lease()));
+    }
+    boolean orderly = random.nextBoolean();
+    checker.during(victim + (orderly ? " is stopped" : " is dead"));
+    if (orderly) {
+      cluster.node(victim).close();
+    }
+    crash(victim);
+    failCheck.run();
+    outlastBound();
+    restart(victim);
+    // A lease restarts with its agent.
+    Thread.sleep(TTL);
+    if (cluster.sharedKeys) {
+      checker.expect(Kind.EXPIRED, "leased", victim, it -> it.keyValues().get("leased").isEmpty());
     }
   }
 
-  private Follower follower(LocalCluster cluster, int number) throws Exception {
-    Node node = cluster.node(number);
-    Follower follower = followers.get(number);
-    if (follower == null || !follower.node.equals(node)) {
-      follower = Follower.of(node);
-      followers.put(number, follower);
-    }
-    follower.catchUp();
-    return follower;
+  private void drawFaults() throws Exception {
+    GossipWrites writes = new GossipWrites(cluster);
+    checker.during("the simulator's faults strike");
+    checker.excuse((_, _) -> true); // Any agent may be cut off or taken for dead.
+    writes.runUnderFaults();
+    checker.during("the simulator's faults have ended");
+    writes.checkConvergence();
   }
 
-  private void work(LocalCluster cluster, int number, long end) {
-    Random random = new Random(ThreadLocalRandom.current().nextLong());
-    for (int step = 0; Simulated.nanos() < end; step++) {
-      try {
-        Thread.sleep(random.nextLong(100, 900));
-        write(follower(cluster, number), "w" + number + "-" + step, random);
-      } catch (DcoreException | IllegalStateException _) {
-        // The member is down or its disk fails, so the write may or may not have happened.
-      } catch (Exception e) {
-        violations.add(e.toString());
-      }
+  private void loseMajority() throws Exception {
+    String first = agents.getFirst();
+    String second = agents.get(1);
+    boolean atOnce = random.nextBoolean();
+    checker.during(first + " and " + second + (atOnce ? " die at once" : " die in turn"));
+    crash(first);
+    if (atOnce) {
+      // The survivor believes itself cut off, and keeps the last known health.
+      checker.excuse(
+          (_, fact) -> fact.kind == Kind.DEAD && List.of(first, second).contains(fact.owner));
+    } else {
+      awaitDeclaredDead(first);
+      checker.awaitRightAnswers();
+    }
+    crash(second);
+    outlastBound();
+    restart(second);
+    restart(first);
+  }
+
+  private void partition() throws Exception {
+    loseNewMember(); // It must stay dead on both sides.
+    String victim = agents.getFirst();
+    Runnable failCheck = registerChecked(agents.getLast());
+    checker.during(victim + " is cut off");
+    // No news crosses a partition, and the larger side drops the smaller side's instances. A client
+    // may be on either side.
+    List<String> larger = List.copyOf(agents.subList(1, agents.size()));
+    checker.excuse(
+        (reader, fact) ->
+            fact.kind == Kind.LIVE
+                ? !larger.contains(fact.owner) && !reader.equals(fact.owner)
+                : fact.kind != Kind.STORED && !larger.contains(reader));
+    cluster.cutOff(victim);
+    failCheck.run();
+    outlastBound();
+    assertNotEquals(AGENTS.size(), cluster.node(victim).cluster().alive().size());
+    cluster.reconnect();
+    checker.during(victim + " is reconnected");
+  }
+
+  private void fillDisk() throws Exception {
+    String victim = agents.getFirst();
+    Runnable failCheck = registerChecked(victim);
+    checker.during("the disk of " + victim + " is full");
+    // An agent that cannot write refuses reads, and vouches for no instance.
+    checker.excuseRefusals((reader, _) -> reader.equals(victim));
+    checker.excuse(
+        (reader, fact) ->
+            fact.kind == Kind.LIVE && (fact.owner.equals(victim) || reader.equals(victim)));
+    cluster.fillDisk(victim);
+    failCheck.run();
+    outlastBound();
+    cluster.crash(victim);
+    cluster.freeDisk(victim);
+    restart(victim);
+  }
+
+  /// With the one that dies before the partition, the dead outnumber the living.
+  private void loseNewMembers() throws Exception {
+    for (int i = 0; i < AGENTS.size(); i++) {
+      loseNewMember();
+    }
+    outlastBound();
+  }
+
+  private void loseNewMember() throws Exception {
+    String name = "new-" + ++serial;
+    checker.during(name + " joins");
+    cluster.start(name);
+    admit(name);
+    Runnable expire = putExpiring(name);
+    long expiryNanos = Simulated.nanos() + TTL.toNanos();
+    checker.awaitRightAnswers();
+    checker.during(name + " is dead");
+    crash(name);
+    awaitDeclaredDead(name);
+    Thread.sleep(Duration.ofNanos(expiryNanos - Simulated.nanos()));
+    expire.run();
+    checker.awaitRightAnswers();
+    if (random.nextBoolean()) {
+      cluster.node(agents.getLast()).crdts().forget(name);
     }
   }
 
-  private void write(Follower follower, String name, Random random) throws Exception {
-    TextKeyValues store = follower.node.keyValues();
-    String own = "key/" + name;
-    String contended = "key/contended-" + random.nextInt(3);
-    boolean stays = random.nextBoolean();
-    switch (random.nextInt(6)) {
-      case 0 -> store.put(contended, name);
-      case 1 -> store.delete(contended);
-      case 2 -> follower.mode.set(name);
-      case 3 -> {
-        keys.put(own, false);
-        byte[] key = own.getBytes(StandardCharsets.UTF_8);
-        Dcore.await(store.bytes().put(key, key, Duration.ofSeconds(5)));
-      }
-      case 4 -> {
-        store.put(own, name);
-        if (!store.get(own).equals(Optional.of(name)) || (!stays && !store.delete(own))) {
-          violations.add("a member does not read its own write of " + own);
-        }
-        keys.put(own, stays);
-      }
-      default -> {
-        Catalogue catalogue = follower.node.services();
-        var _ = catalogue.register(name, 80, List.of(), "", Duration.ofSeconds(5));
-        services.put(name, stays || !catalogue.remove(name));
-      }
+  private void awaitDeclaredDead(String name) throws Exception {
+    var members = cluster.node(agents.getLast()).cluster();
+    assertTrue(
+        Awaited.within(
+            AnswerChecker.BOUND, () -> !members.member(name).orElseThrow().state().participates()));
+  }
+
+  // ------------------------------------------------------------------------------------ the facts
+
+  /// Writes at an agent that the fault has spared, and keeps the fault until all must know that.
+  private void outlastBound() throws Exception {
+    String writer = agents.getLast();
+    String value = "value-" + ++serial;
+    checker.withdraw("the setting");
+    var _ = cluster.node(writer).configuration().set("latest", value.getBytes(UTF_8));
+    checker.expect(
+        Kind.CURRENT,
+        "the setting",
+        writer,
+        it ->
+            it.configuration()
+                .get("latest")
+                .filter(version -> new String(version.value(), UTF_8).equals(value))
+                .isPresent());
+    if (cluster.sharedKeys) {
+      checker.withdraw("the key");
+      cluster.node(writer).keyValues().put("latest", value);
+      checker.expect(
+          Kind.CURRENT,
+          "the key",
+          writer,
+          it -> it.keyValues().get("latest").equals(Optional.of(value)));
+    }
+    Runnable expire = putExpiring(writer);
+    Thread.sleep(TTL);
+    expire.run();
+    Thread.sleep(AnswerChecker.BOUND.minus(TTL).plusMillis(random.nextLong(2_000, 7_000)));
+    checker.awaitRightAnswers();
+  }
+
+  private void admit(String name) throws Exception {
+    checker.follow(name, () -> cluster.node(name));
+    var _ = cluster.node(name).services().register(name, 80, List.of(), "", Catalogue.INTERVAL);
+    expectHealth(Kind.LIVE, name, name);
+    if (cluster.sharedKeys) {
+      String key = "unexpired-" + name;
+      byte[] bytes = key.getBytes(UTF_8);
+      Dcore.await(cluster.node(name).keyValues().bytes().put(bytes, bytes, Duration.ofDays(1)));
+      checker.expect(Kind.STORED, key, name, it -> it.keyValues().get(key).isPresent());
     }
   }
 
-  /// Returns the first violation that time could still mend, or an empty string.
-  private String difference(LocalCluster cluster) throws Exception {
-    Set<Object> states = new LinkedHashSet<>();
-    for (int number = 1; number <= MEMBERS; number++) {
-      Follower follower = follower(cluster, number);
-      Node node = follower.node;
-      SortedMap<String, String> listed = node.keyValues().list("key/");
-      Catalogue catalogue = node.services();
-      for (var each : keys.entrySet()) {
-        if (listed.containsKey(each.getKey()) != each.getValue()) {
-          return node.name() + (each.getValue() ? " lacks " : " still has ") + each.getKey();
-        }
-      }
-      for (var each : services.entrySet()) {
-        int wanted = each.getValue() ? 1 : 0;
-        if (catalogue.healthy(each.getKey()).size() != wanted
-            || catalogue.instances(each.getKey()).size() != wanted) {
-          return node.name()
-              + " lists "
-              + each.getKey()
-              + " as "
-              + catalogue.instances(each.getKey());
-        }
-      }
-      if (!listed.equals(follower.watched)) {
-        return node.name() + " has " + listed + ", but its watch has " + follower.watched;
-      }
-      Optional<Configuration.Version> mode = node.configuration().get("mode");
-      String stored = mode.map(it -> new String(it.value(), StandardCharsets.UTF_8)).orElse("none");
-      if (!stored.equals(follower.mode.get())) {
-        return node.name() + " has the setting " + stored + ", but uses " + follower.mode.get();
-      }
-      states.add(List.of(listed, catalogue.services(), stored));
+  private void crash(String name) {
+    cluster.crash(name);
+    expectHealth(Kind.DEAD, name, name);
+  }
+
+  private void restart(String name) throws Exception {
+    checker.during(name + " returns");
+    expectHealth(Kind.LIVE, name, name);
+    cluster.start(name);
+  }
+
+  /// @return makes the instance's health check fail for good
+  private Runnable registerChecked(String owner) throws Exception {
+    String service = "checked-" + ++serial;
+    AtomicBoolean healthy = new AtomicBoolean(true);
+    var _ = cluster.node(owner).services().register(service, 80, healthy::get);
+    expectHealth(Kind.LIVE, service, owner);
+    checker.awaitRightAnswers();
+    return () -> {
+      healthy.set(false);
+      expectHealth(Kind.DEAD, service, owner);
+    };
+  }
+
+  /// @return to be called once the time to live has passed
+  private Runnable putExpiring(String owner) throws Exception {
+    if (!cluster.sharedKeys) {
+      return () -> {};
     }
-    return states.size() == 1 ? "" : "the members differ: " + states;
+    String key = "key-" + ++serial;
+    byte[] bytes = key.getBytes(UTF_8);
+    Dcore.await(cluster.node(owner).keyValues().bytes().put(bytes, bytes, TTL));
+    return () -> checker.expect(Kind.EXPIRED, key, owner, it -> it.keyValues().get(key).isEmpty());
+  }
+
+  private void expectHealth(Kind kind, String service, String owner) {
+    int healthy = kind == Kind.LIVE ? 1 : 0;
+    checker.expect(kind, service, owner, it -> it.services().healthy(service).size() == healthy);
+  }
+
+  /// Reads a setting that each run of a program declares once.
+  private String database(Dcore reader) throws Exception {
+    Setting<String> setting = settings.get(reader);
+    if (setting == null) {
+      setting = reader.configuration().setting("database", String.class, "localhost");
+      settings.put(reader, setting);
+    }
+    if (!setting.known()) {
+      throw new IllegalStateException("the setting is not known yet");
+    }
+    return setting.get();
   }
 }

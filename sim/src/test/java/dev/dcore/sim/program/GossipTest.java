@@ -45,8 +45,8 @@ class GossipTest {
   private static final Duration TWO_SWEEPS = Duration.ofSeconds(65);
 
   @Seeds(1)
-  void everythingConvergesAfterTheFaults(long seed) {
-    Simulated.run(seed, new GossipScenario());
+  void wrongAnswersAreBoundedAndEverythingConverges(long seed) {
+    Simulated.run(seed, GossipScenario.of(seed));
   }
 
   @Test
