@@ -58,7 +58,7 @@ record BackupReport(BackupContents contents) {
           (merged().isEmpty() ? "replicated data" : String.join(", ", merged()))
               + ": merged, not rolled back, so later changes and deletions stay if any member has them");
       all.add(
-          "to return to the backup's values instead, stop all members, delete dcore-crdt-* from every member's data directory, and restore again");
+          "to return to the backup's values instead, stop all members, delete dcore-crdt-* from every member's data directory, restore again, and start the restored agent first");
     }
     return all;
   }

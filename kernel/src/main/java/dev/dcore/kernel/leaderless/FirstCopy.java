@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// and pulls from those that have data. It is complete when it has pulled from a complete member,
 /// or when no member has anything more. The question wakes no dormant replica, except that releases
 /// up to 0.4 do not know it and are pulled from instead.
+///
+/// Absent seeds and former members may have data. But a new or unused cluster whose members start
+/// one at a time looks the same, so they can only delay an empty start, and are then reported.
 ///
 /// ```text
 ///   request   empty
@@ -41,6 +45,12 @@ final class FirstCopy {
 
   private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
   private static final long CALL_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /// The wait for former members; well within the 90 s that systemd allows for a start.
+  private static final long FORMER_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /// Members that start together have met by then, and are not reported.
+  private static final long REPORT_NANOS = Duration.ofSeconds(5).toNanos();
 
   /// @param sinceNanos when the member first gave this reply
   private record Reply(int flags, long sinceNanos) {
@@ -60,14 +70,23 @@ final class FirstCopy {
   /// Members that died during an earlier run. They would hold up an unused cluster's restart.
   private final Set<NodeId> longGone = new LinkedHashSet<>();
 
+  private final int replicasMin;
+  private final Timers<Boolean> report;
+  private Questions.UseAbsent absent = new Questions.UseAbsent(List::of, List::of);
+  private Consumer<List<String>> onUnasked = _ -> {};
+  private long formerDeadlineNanos = Long.MAX_VALUE;
   private int turn;
   private boolean complete;
 
   /// @param woken wakes the replica, and returns its parts if it is running
-  FirstCopy(Host host, Supplier<@Nullable Parts> woken) {
+  FirstCopy(Host host, int replicasMin, Supplier<@Nullable Parts> woken) {
     this.host = host;
     this.woken = woken;
     this.polls = host.timers(_ -> poll());
+    this.replicasMin = replicasMin;
+    this.report = host.timers(_ -> reportUnasked());
+    host.answer(Questions.UseAbsent.class, (given, _) -> absent = given);
+    host.answer(Questions.AwaitUnasked.class, (_, answer) -> onUnasked = answer);
   }
 
   void onStart(NodeId self) {
@@ -159,8 +178,33 @@ final class FirstCopy {
     Parts parts = live.isEmpty() ? null : woken.get();
     if (parts != null) {
       parts.pullSoon(live.get(next(live.size())));
-    } else if (sources.isEmpty() && hasHeardEnough(others)) {
+    } else if (sources.isEmpty() && hasHeardEnough(others) && !awaitsFormerMembers(others)) {
+      if (replies.values().stream().noneMatch(reply -> reply.says(HAS_DATA))
+          && !unasked().isEmpty()) {
+        report.set(true, REPORT_NANOS);
+      }
       complete();
+    }
+  }
+
+  private boolean awaitsFormerMembers(List<Member> others) {
+    formerDeadlineNanos = Math.min(formerDeadlineNanos, host.nowNanos() + FORMER_NANOS);
+    return host.nowNanos() < formerDeadlineNanos
+        && 1 + live(others).size() < replicasMin
+        && replies.values().stream().noneMatch(reply -> reply.says(COMPLETE))
+        && !absent.formerMembers().get().isEmpty();
+  }
+
+  private List<String> unasked() {
+    List<String> unasked = new ArrayList<>(absent.formerMembers().get());
+    unasked.addAll(absent.seeds().get());
+    return unasked;
+  }
+
+  private void reportUnasked() {
+    List<String> unasked = unasked();
+    if (!unasked.isEmpty()) {
+      onUnasked.accept(unasked);
     }
   }
 

@@ -100,7 +100,7 @@ public final class Leaderless implements Service {
     this.storage = new Storage(host::timers, keys, this::stop);
     this.loading = host.timers(this::load);
     this.period = host.timers(_ -> onPeriod());
-    this.firstCopy = new FirstCopy(host, this::woken);
+    this.firstCopy = new FirstCopy(host, config.replicasMin(), this::woken);
     host.serve(Peers.SUBJECT, this::onRequest);
     host.serve(FirstCopy.SUBJECT, (_, _, answer) -> answer.accept(firstCopy.reply(mayHaveData())));
     host.answer(Questions.AwaitFirstCopy.class, this::onAwaitFirstCopy);

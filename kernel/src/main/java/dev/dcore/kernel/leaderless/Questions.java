@@ -7,6 +7,7 @@ import dev.dcore.kernel.store.StateReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the application can ask [Leaderless].
@@ -98,6 +99,14 @@ public final class Questions {
   /// Answers once this replica has had a complete copy of the cluster's data, or knows that there
   /// is none, or has stopped.
   public record AwaitFirstCopy() implements Question<Boolean> {}
+
+  /// Answers with descriptions of the absent nodes that may have data, if this replica has begun
+  /// empty without them. Otherwise it is never answered.
+  public record AwaitUnasked() implements Question<List<String>> {}
+
+  /// Tells the replica how to describe the nodes that it cannot reach; never answered.
+  public record UseAbsent(Supplier<List<String>> seeds, Supplier<List<String>> formerMembers)
+      implements Question<Void> {}
 
   /// Answers why the replica has stopped, once it has. It then announces no more changes.
   public record AwaitStop() implements Question<String> {}

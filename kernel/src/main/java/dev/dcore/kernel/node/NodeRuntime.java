@@ -17,6 +17,7 @@ import dev.dcore.kernel.founding.Surroundings;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.identity.SavedIdentity;
+import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.monitoring.TraceEvent;
@@ -345,8 +346,9 @@ public final class NodeRuntime implements Loop {
       // Parts start first, so that a node whose part cannot start never joins the cluster.
       parts.forEach(part -> part.start(own));
       membership.start(found, snapshot);
-      services.startAll(own);
       seeds.remember(snapshot);
+      services.ask(new Questions.UseAbsent(seeds::unheardSeeds, seeds::formerMembers), _ -> {});
+      services.startAll(own);
       services.ask(new Surroundings.Attach(group.surroundings(seeds)), _ -> {});
       services.ask(new Era.Ask(), group::useEra);
       services.ask(

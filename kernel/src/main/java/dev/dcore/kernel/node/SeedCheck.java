@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Reports the seeds and former members that this node has not reached. The bootstrap waits for
 /// them, because they may already hold a store.
@@ -102,7 +103,19 @@ final class SeedCheck {
     return silent;
   }
 
-  private List<String> unheardSeeds() {
+  /// Describes the members that are unseen since the restart, dead or stopped, and may return.
+  List<String> formerMembers() {
+    var _ = unheardSeeds(); // Drops the remembered members that are back.
+    return Stream.concat(
+            remembered.stream().map(MembersSnapshot.Living::name),
+            swim.members().stream()
+                .filter(each -> !each.state().participates() && !isDismissed(each.id()))
+                .map(Member::name))
+        .map(name -> "the former member " + name)
+        .toList();
+  }
+
+  List<String> unheardSeeds() {
     Set<Address> listed = new LinkedHashSet<>();
     swim.members().stream()
         .filter(this::countsAsContact)

@@ -14,7 +14,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What a cluster says over DNS:
 ///
@@ -28,10 +34,22 @@ import java.util.stream.Stream;
 ///
 /// A name that only has others below it exists and has no records: resolvers take `NXDOMAIN` to
 /// cover all names below (RFC 8020).
-record ClusterZone(Node node) implements DnsZone {
+final class ClusterZone implements DnsZone {
   private static final List<String> KINDS = List.of("service", "node", "addr", "ns");
   private static final List<String> PROTOCOLS = List.of("_tcp", "_udp");
   private static final Optional<List<Entry>> NO_RECORDS = Optional.of(List.of());
+
+  /// A resolver gives up after 5 seconds, and should get its `SERVFAIL` before that.
+  private static final long OPEN_SECONDS = 3;
+
+  private final Node node;
+
+  /// The latest attempt to open the catalogue, which queries share. Guarded by this.
+  private @Nullable FutureTask<Catalogue> opening;
+
+  ClusterZone(Node node) {
+    this.node = node;
+  }
 
   @Override
   public String domain() {
@@ -93,9 +111,9 @@ record ClusterZone(Node node) implements DnsZone {
 
   private List<Instance> instances(String service) {
     try {
-      Catalogue catalogue = node.services();
-      return catalogue.instances(service);
-    } catch (KvStoreFailed e) {
+      var _ = opening().get(OPEN_SECONDS, TimeUnit.SECONDS);
+      return node.services().instances(service);
+    } catch (KvStoreFailed | ExecutionException | TimeoutException e) {
       throw new IllegalStateException(e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -103,6 +121,14 @@ record ClusterZone(Node node) implements DnsZone {
     } catch (IllegalArgumentException _) {
       return List.of(); // No service can have this name.
     }
+  }
+
+  private synchronized Future<Catalogue> opening() {
+    if (opening == null || opening.state() == Future.State.FAILED) {
+      opening = new FutureTask<>(node::services);
+      Thread.ofVirtual().name("dcore-dns-catalogue").start(opening);
+    }
+    return opening;
   }
 
   private Optional<List<Entry>> member(String name) {

@@ -6,10 +6,13 @@ import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.aggregation.Aggregation;
 import dev.dcore.kernel.aggregation.Summary;
 import dev.dcore.kernel.aggregation.Table;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Aggregate;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.MemberAggregates;
+import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.context.NodeContext;
@@ -40,6 +43,9 @@ public final class LocalAggregates extends MemberAggregates {
   /// The share of the cluster's names that one team can take.
   private static final int TEAM_NAMES_MAX = Table.NAMES_MAX / 4;
 
+  /// How long a read waits for this member to join.
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(2);
+
   /// Publishes for the member's own program.
   private static final Pass PROGRAM = Pass.lasting("this member", Role.OPERATE);
 
@@ -69,6 +75,17 @@ public final class LocalAggregates extends MemberAggregates {
   }
 
   Results results() throws DcoreException, InterruptedException {
+    if (context.phase().compareTo(Phase.UP) < 0 && !context.isStopped()) {
+      try {
+        context.awaitUp(JOIN_TIMEOUT);
+      } catch (NodeFailed e) {
+        throw new DcoreException(
+            ErrorCode.UNAVAILABLE,
+            context.name()
+                + " has not yet joined the cluster: retry, or check that it reaches its seeds",
+            e);
+      }
+    }
     var _ = Dcore.await(context.ask(new Aggregation.Load()));
     return new Results(Dcore.await(context.ask(new Aggregation.Read())));
   }

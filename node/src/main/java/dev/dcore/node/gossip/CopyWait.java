@@ -5,11 +5,16 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.node.context.NodeContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The wait of a new member for its first copy of the replicated map. Until then, a key that the
 /// replica lacks may still exist. Thread-safe.
 final class CopyWait {
+  private static final Logger LOG = LoggerFactory.getLogger(CopyWait.class);
+
   /// As long as a call on a replicated data type waits for other replicas.
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -24,7 +29,18 @@ final class CopyWait {
   }
 
   synchronized void begin() {
-    begun = begun || context.tell(new Questions.AwaitFirstCopy(), _ -> end());
+    begun =
+        begun
+            || (context.tell(new Questions.AwaitUnasked(), this::warn)
+                && context.tell(new Questions.AwaitFirstCopy(), _ -> end()));
+  }
+
+  private void warn(List<String> unasked) {
+    LOG.warn(
+        "{} began with no shared data and has not heard from {}: any keys, services and"
+            + " settings stored there read as absent until they join",
+        context.name(),
+        String.join(", ", unasked));
   }
 
   /// The copy has arrived, or the replica has stopped and refuses calls itself.

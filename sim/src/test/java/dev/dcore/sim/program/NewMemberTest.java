@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.dns.DnsZone;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Questions;
@@ -95,6 +96,57 @@ class NewMemberTest {
     try (Node again = member("n2", first).start()) {
       assertEquals(Optional.of("red"), again.keyValues().get("colour"));
     }
+  }
+
+  @Test
+  void itWaitsForAMemberThatItRemembers() throws Exception {
+    Node first = member("n1").start();
+    Node second = member("n2", first).start().awaitUp(SOON);
+    Thread.sleep(SOON);
+    second.halt();
+    first.keyValues().put("colour", "red");
+    first.halt();
+    try (Node again = member("n2").start().awaitUp(SOON)) {
+      assertUnavailable(() -> again.keyValues().get("colour"));
+      try (Node _ = member("n1", again).start().awaitUp(SOON)) {
+        assertEquals(Optional.of("red"), again.keyValues().get("colour"));
+      }
+    }
+  }
+
+  @Test
+  void anUnusedClusterRestartsOneAtATimeAndNamesWhoIsMissing() throws Exception {
+    try (Node first = member("n1").start();
+        Node _ = member("n2", first).start().awaitUp(SOON)) {
+      Thread.sleep(Duration.ofSeconds(5));
+    }
+    try (Node again = member("n1").start().awaitUp(SOON)) {
+      assertUnavailable(() -> again.keyValues().get("colour"));
+      var unasked = again.ask(new Questions.AwaitUnasked());
+      Thread.sleep(Duration.ofSeconds(35));
+      assertEquals(List.of("the former member n2"), unasked.getNow(List.of()));
+      assertEquals(List.of(), Health.ready(again).reasons());
+    }
+  }
+
+  @Test
+  void beforeItHasJoinedAggregatesAndDnsFailPromptly() throws Exception {
+    Node first = filled();
+    first.halt();
+    try (Node second = member("n2", first).start()) {
+      assertUnavailable(second.aggregates()::all);
+      var zones =
+          Class.forName("dev.dcore.node.agent.ClusterZone").getDeclaredConstructor(Node.class);
+      zones.setAccessible(true);
+      DnsZone zone = (DnsZone) zones.newInstance(second);
+      long begun = Simulated.nanos();
+      assertThrows(IllegalStateException.class, () -> zone.find("web.service"));
+      assertTrue(Simulated.nanos() - begun < Duration.ofSeconds(4).toNanos());
+    }
+  }
+
+  private static void assertUnavailable(Executable call) {
+    assertEquals(ErrorCode.UNAVAILABLE, assertThrows(DcoreException.class, call).code());
   }
 
   private static Setting<String> database(Node node) {
