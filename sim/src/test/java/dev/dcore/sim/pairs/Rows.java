@@ -68,6 +68,7 @@ import dev.dcore.node.diagnostics.DiagnosticsFeature;
 import dev.dcore.node.etcd.EtcdAccounts;
 import dev.dcore.node.etcd.EtcdService;
 import dev.dcore.node.members.MembersFeature;
+import dev.dcore.node.members.OptionComparison;
 import dev.dcore.node.members.StoppingMembers;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.queue.QueueFeature;
@@ -485,6 +486,12 @@ final class Rows {
           List<Member> all = caller.isMember() ? node().cluster().members() : dcore.members();
           assertTrue(all.stream().map(Member::name).toList().containsAll(Site.AGENTS));
         });
+  }
+
+  @Row(name = "compare the members' options", covers = OptionComparison.class)
+  Use options() {
+    return new Use.Query(
+        _ -> assertTrue(http().get("/v1/mismatches").list("mismatches").isEmpty()));
   }
 
   @Row(
