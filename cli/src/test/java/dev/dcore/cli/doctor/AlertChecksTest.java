@@ -34,6 +34,12 @@ class AlertChecksTest {
   @TempDir private Path directory;
 
   @Test
+  void anAgentThatIsCutOffIsAnError() {
+    assertEquals(
+        List.of(Finding.Level.WRONG), levels(Alert.GOSSIP_CUT_OFF, "dcore_gossip_cut_off 1\n"));
+  }
+
+  @Test
   void doctorReportsEachAlertWithItsSeverity() {
     for (Alert alert : Alert.values()) {
       Finding.Level level =

@@ -131,7 +131,7 @@ public final class GossipStore implements KvStore {
     this.leases = new OwnLeases(scheduler);
     this.mirror = new Mirror(context, view, leases);
     this.commands = new Commands(context.name(), mirror, view, leases);
-    this.witness = new Witness(context, messages, mirror, view);
+    this.witness = new Witness(context, messages, mirror, view, leases);
     this.firstCopy = new CopyWait(context);
     this.expiredNanos = scheduler.nanoTime();
     this.sweptNanos = expiredNanos;
@@ -313,7 +313,7 @@ public final class GossipStore implements KvStore {
                 leases.isImplicit(lease)
                     ? enqueue(List.of(), () -> commands.renew(lease))
                     : CompletableFuture.completedFuture(
-                        commands.renewal(lease, leases.renew(lease))));
+                        commands.renewal(lease, mirror.renew(lease))));
   }
 
   @Override

@@ -95,11 +95,13 @@ final class Liveness {
   private boolean cutOff;
   private long connectedNanos;
   private long askedNanos;
+  private long begunNanos;
 
   Liveness(String self, long nowNanos) {
     this.self = self;
     this.connectedNanos = nowNanos;
     this.askedNanos = nowNanos;
+    this.begunNanos = nowNanos;
   }
 
   boolean cutOff() {
@@ -129,6 +131,11 @@ final class Liveness {
     boolean loses =
         !census.running.containsAll(counted)
             || beliefs.keySet().stream().anyMatch(name -> hasLapsed(name, nowNanos, census));
+    if (!cutOff && nowNanos - begunNanos >= PERIOD_NANOS_MIN) {
+      // This member was paused. What expired meanwhile must not become its last known health.
+      beliefs.values().removeIf(belief -> nowNanos - belief.untilNanos >= 0);
+    }
+    begunNanos = nowNanos;
     boolean rollCall = cutOff ? due : loses;
     Set<String> asked = new TreeSet<>(census.running);
     asked.remove(self);

@@ -57,14 +57,25 @@ final class Mirror {
   ///
   /// @param runs of the owners that are believed, including this member
   /// @param frozen whether the replica takes no updates, so that any health may be stale
-  private record Filter(Map<String, Long> runs, boolean frozen) {
+  /// @param dormant by the owners that have [such leases][OwnLeases#dormant]
+  private record Filter(Map<String, Long> runs, boolean frozen, Map<String, Set<Long>> dormant) {
+    boolean isDormant(String owner, long lease) {
+      Set<Long> leases = dormant.get(owner);
+      return leases != null && leases.contains(lease);
+    }
+
     /// A lease resumes when its owner restarts, but an instance must be checked again.
     boolean shows(byte[] key, Row row) {
       if (!row.needsOwner()) {
         return true;
       }
       Long run = runs.get(row.owner());
-      return run != null && ((run == row.run() && !frozen) || !CatalogueKeys.isHealth(key));
+      if (run == null) {
+        return false;
+      }
+      return CatalogueKeys.isHealth(key)
+          ? run == row.run() && !frozen
+          : run == row.run() || !isDormant(row.owner(), row.lease());
     }
   }
 
@@ -76,7 +87,7 @@ final class Mirror {
   private final NavigableMap<byte[], Known> rows = new TreeMap<>(Arrays::compareUnsigned);
 
   private final Map<String, Owned> owners = new TreeMap<>();
-  private volatile Filter filter = new Filter(new TreeMap<>(), false);
+  private volatile Filter filter = new Filter(new TreeMap<>(), false, new TreeMap<>());
   private volatile long run;
 
   /// The owners of the rows that were hidden on arrival, since [#takeDoubted].
@@ -84,6 +95,9 @@ final class Mirror {
 
   /// By the owners of hidden rows that are no longer replicas.
   private Map<String, Long> goneSinceNanos = new TreeMap<>();
+
+  /// By the owners that are not believed.
+  private final Map<String, Long> hiddenSinceNanos = new TreeMap<>();
 
   Mirror(NodeContext context, KeyView view, OwnLeases leases) {
     this.context = context;
@@ -102,7 +116,11 @@ final class Mirror {
   }
 
   synchronized Vouch vouch() {
-    return new Vouch(true, run, owners.getOrDefault(context.name(), new Owned(0, 0)).digest);
+    return new Vouch(
+        true,
+        run,
+        owners.getOrDefault(context.name(), new Owned(0, 0)).digest,
+        leases.dormant().stream().map(Vouch.Dormant::new).toList());
   }
 
   /// Returns a digest of the rows that need each owner.
@@ -122,12 +140,49 @@ final class Mirror {
   synchronized void believe(Map<String, Long> others) {
     Map<String, Long> runs = new TreeMap<>(others);
     runs.put(context.name(), run);
-    use(new Filter(runs, filter.frozen));
+    long now = context.scheduler().nanoTime();
+    owners.keySet().forEach(name -> hiddenSinceNanos.putIfAbsent(name, now));
+    hiddenSinceNanos.keySet().removeIf(name -> runs.containsKey(name) || !owners.containsKey(name));
+    use(new Filter(runs, filter.frozen, filter.dormant));
+  }
+
+  /// Returns for how long an owner's rows have been hidden, or 0.
+  synchronized long hiddenNanos(String owner) {
+    long now = context.scheduler().nanoTime();
+    return now - hiddenSinceNanos.getOrDefault(owner, now);
+  }
+
+  /// Replaces an owner's dormant leases.
+  synchronized void hideDormant(String owner, List<Long> ids) {
+    Map<String, Set<Long>> dormant = new TreeMap<>(filter.dormant);
+    dormant.compute(owner, (_, _) -> ids.isEmpty() ? null : new TreeSet<>(ids));
+    if (!dormant.equals(filter.dormant)) {
+      use(new Filter(filter.runs, filter.frozen, dormant));
+    }
+  }
+
+  synchronized void hideOwnDormant() {
+    hideDormant(context.name(), leases.dormant());
+  }
+
+  Set<String> ownersOfDormant() {
+    return filter.dormant.keySet();
+  }
+
+  /// Renews a lease, and shows its keys if it was dormant. Any thread may call it.
+  ///
+  /// @return the same as [OwnLeases#renew]
+  long renew(long lease) {
+    long ttlNanos = leases.renew(lease);
+    if (filter.isDormant(context.name(), lease)) {
+      hideOwnDormant();
+    }
+    return ttlNanos;
   }
 
   /// Withdraws all health before the view fails, because catalogues keep what they saw last.
   synchronized void freeze(String why) {
-    use(new Filter(filter.runs, true));
+    use(new Filter(filter.runs, true, filter.dormant));
     view.fail(new KvStoreFailed(ErrorCode.UNAVAILABLE, why));
   }
 
@@ -136,7 +191,7 @@ final class Mirror {
   synchronized void thaw() {
     if (filter.frozen) {
       start();
-      use(new Filter(filter.runs, false));
+      use(new Filter(filter.runs, false, filter.dormant));
       view.fail(null);
     }
   }

@@ -1,9 +1,11 @@
 package dev.dcore.node.gossip;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +19,12 @@ import java.util.TreeSet;
 final class OwnLeases {
   /// About 30 MB of heap, and a few milliseconds for each search for expired ones.
   private static final int LEASES_MAX = 100_000;
+
+  /// Keeps a [Vouch] below 100 KiB.
+  private static final int DORMANT_MAX = 5_000;
+
+  /// An expired lease stays dormant until the deletion of its keys has spread.
+  private static final long SPREAD_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final class Held {
     private final NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
@@ -32,6 +40,11 @@ final class OwnLeases {
 
   private final Scheduler scheduler;
   private final NavigableMap<Long, Held> leases = new TreeMap<>();
+
+  /// The leases of users' keys from before the restart that nobody has renewed since.
+  private final NavigableMap<Long, Held> inherited = new TreeMap<>();
+
+  private long absentNanos;
 
   OwnLeases(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -60,6 +73,7 @@ final class OwnLeases {
 
   private Held resume(long id, long ttlNanos) {
     Held held = leases.computeIfAbsent(id, _ -> new Held());
+    inherited.remove(id);
     held.ttlNanos = ttlNanos;
     held.renewedNanos = scheduler.nanoTime();
     return held;
@@ -83,7 +97,33 @@ final class OwnLeases {
     Held resumed = leases.get(row.lease());
     if (row.expires() && resumed != null) {
       resumed.implicit = true;
+    } else if (resumed != null && held == null && !CatalogueKeys.ALL.contains(key)) {
+      inherited.put(row.lease(), resumed);
     }
+  }
+
+  synchronized boolean hasInherited() {
+    return !inherited.isEmpty();
+  }
+
+  /// Gives the inherited leases their full time, once their holders can renew them.
+  synchronized void restartInherited() {
+    inherited.values().forEach(held -> held.renewedNanos = scheduler.nanoTime());
+  }
+
+  /// Notes for how long another member has hidden this one's keys.
+  synchronized void onAbsence(long nanos) {
+    absentNanos = Math.max(absentNanos, nanos);
+  }
+
+  /// Returns the inherited leases that ran out while this member was absent. They can still be
+  /// renewed, but their keys stay hidden until then.
+  synchronized List<Long> dormant() {
+    return inherited.entrySet().stream()
+        .filter(each -> each.getValue().ttlNanos <= absentNanos)
+        .limit(DORMANT_MAX)
+        .map(each -> each.getKey())
+        .toList();
   }
 
   /// Whether the lease was granted for one put with a time to live.
@@ -124,6 +164,7 @@ final class OwnLeases {
       }
     }
     leases.values().removeIf(held -> held.ended && held.keys.isEmpty());
+    inherited.values().removeIf(held -> now - held.renewedNanos - SPREAD_NANOS >= held.ttlNanos);
     return keys;
   }
 

@@ -12,6 +12,7 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Witness {
   private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
 
-  /// An empty request, whose answer is a [Vouch].
+  /// Says for how many nanoseconds the sender has hidden the receiver's rows. A [Vouch] answers it.
   private static final String REQUEST = "dcore-vouch";
 
   /// A member that takes longer counts as silent in this round.
@@ -55,8 +56,10 @@ final class Witness {
   private final Messages messages;
   private final Mirror mirror;
   private final KeyView view;
+  private final OwnLeases leases;
 
   private volatile boolean loaded;
+  private volatile boolean questioned;
   private volatile boolean cutOff;
 
   // Guarded by this.
@@ -72,14 +75,15 @@ final class Witness {
   private @Nullable CompletableFuture<Answer<Long>> probe;
   private long probedNanos;
 
-  Witness(NodeContext context, Messages messages, Mirror mirror, KeyView view) {
+  Witness(NodeContext context, Messages messages, Mirror mirror, KeyView view, OwnLeases leases) {
     this.context = context;
     this.scheduler = context.scheduler();
     this.messages = messages;
     this.mirror = mirror;
     this.view = view;
+    this.leases = leases;
     this.liveness = new Liveness(context.name(), scheduler.nanoTime());
-    messages.onUnordered(REQUEST, (_, _) -> Vouch.CODEC.encode(vouch()));
+    messages.onUnordered(REQUEST, (request, _) -> Vouch.CODEC.encode(vouch(request)));
   }
 
   synchronized void start() {
@@ -98,6 +102,12 @@ final class Witness {
     Set<String> owners = new TreeSet<>(mirror.digests().keySet());
     owners.remove(context.name());
     boolean _ = scheduler.await(this, FIRST_ANSWERS.toNanos(), () -> hasJudged(owners));
+    if (leases.hasInherited()) {
+      // Only the others know how long this member was absent.
+      boolean _ = scheduler.await(this, PAUSE_MAX.toNanos(), () -> questioned);
+      leases.restartInherited();
+      mirror.hideOwnDormant();
+    }
   }
 
   private synchronized boolean hasJudged(Set<String> owners) {
@@ -126,7 +136,13 @@ final class Witness {
     return first.cutOff();
   }
 
-  private Vouch vouch() {
+  private Vouch vouch(byte[] request) {
+    leases.onAbsence(request.length < Long.BYTES ? 0 : ByteBuffer.wrap(request).getLong());
+    mirror.hideOwnDormant();
+    if (!questioned) {
+      questioned = true;
+      onNews();
+    }
     return loaded && view.failure() == null ? mirror.vouch() : Vouch.REFUSED;
   }
 
@@ -205,8 +221,16 @@ final class Witness {
   private void round(Set<String> urgent) throws KvStoreFailed, InterruptedException {
     Liveness.Census census = Liveness.Census.of(context.members(), mirror.status());
     Set<String> owners = mirror.digests().keySet();
+    urgent.addAll(mirror.ownersOfDormant());
     Liveness.Round round = liveness.begin(scheduler.nanoTime(), census, owners, urgent);
+    mirror.believe(liveness.runs());
     Map<String, Vouch> answers = ask(round.asked());
+    answers.forEach(
+        (name, vouch) -> {
+          if (vouch.given()) {
+            mirror.hideDormant(name, vouch.dormant().stream().map(Vouch.Dormant::lease).toList());
+          }
+        });
     if (view.failure() != null) {
       // The rows here are stale, so each owner's must match again once the disk is back.
       answers.replaceAll((_, _) -> Vouch.REFUSED);
@@ -229,7 +253,8 @@ final class Witness {
   private Map<String, Vouch> ask(Set<String> members) throws InterruptedException {
     Map<String, CompletableFuture<byte[]>> requests = new TreeMap<>();
     for (String name : members) {
-      requests.put(name, messages.request(name, REQUEST, new byte[0], byte[].class, TIMEOUT));
+      byte[] hidden = ByteBuffer.allocate(Long.BYTES).putLong(mirror.hiddenNanos(name)).array();
+      requests.put(name, messages.request(name, REQUEST, hidden, byte[].class, TIMEOUT));
     }
     Map<String, Vouch> answers = new TreeMap<>();
     for (var each : requests.entrySet()) {

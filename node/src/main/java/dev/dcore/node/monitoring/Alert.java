@@ -183,7 +183,7 @@ public enum Alert {
       "{agent} has stopped its replica of the replicated data types",
       "run `dcore crdt status` on it for the cause, then fix its disk and restart it"),
   GOSSIP_CUT_OFF(
-      WARNING,
+      CRITICAL,
       30,
       of(Metric.GOSSIP_CUT_OFF).above(0),
       "{agent} believes itself cut off, and serves the last known health of instances",

@@ -17,7 +17,7 @@ class LivenessTest {
   private static final Map<String, Long> DIGESTS = Map.of("b", 7L, "c", 7L, "d", 7L, "e", 7L);
 
   private final Liveness liveness = new Liveness("a", 0);
-  private Vouch answer = new Vouch(true, 1, 7);
+  private Vouch answer = new Vouch(true, 1, 7, List.of());
   private Set<String> gone = Set.of();
   private long nowNanos;
   private int questions;
@@ -39,6 +39,14 @@ class LivenessTest {
     assertTrue(liveness.cutOff());
     assertEquals("", believedAfter(15, "a", ""));
     assertFalse(liveness.cutOff());
+  }
+
+  @Test
+  void aVouchThatExpiredDuringAPauseIsNotKept() {
+    assertEquals("bcde", believedAfter(1, "abcde", "bcde"));
+    nowNanos += Duration.ofSeconds(16).toNanos();
+    assertEquals("b", believedAfter(1, "abcde", "b"));
+    assertTrue(liveness.cutOff());
   }
 
   @Test
@@ -71,7 +79,7 @@ class LivenessTest {
 
   @Test
   void anOwnerWithOtherRowsIsBelievedOnlyAfterTimeForRepair() {
-    answer = new Vouch(true, 1, 8);
+    answer = new Vouch(true, 1, 8, List.of());
     assertEquals("", believedAfter(5, "ab", "b"));
     assertEquals("b", believedAfter(1, "ab", "b"));
   }

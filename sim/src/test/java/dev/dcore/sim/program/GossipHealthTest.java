@@ -147,6 +147,38 @@ class GossipHealthTest {
     }
   }
 
+  @Test
+  void aLeaseThatRanOutWhileItsAgentWasDownReturnsOnlyIfRenewed() throws Exception {
+    try (LocalCluster cluster = start()) {
+      long _ = putLeased(cluster.node(3), 'a', Duration.ofSeconds(5));
+      long renewed = putLeased(cluster.node(3), 'b', Duration.ofSeconds(10));
+      long _ = putLeased(cluster.node(3), 'c', Duration.ofHours(1));
+      await(() -> has(cluster.node(1), "c"));
+      cluster.kill(3);
+      Thread.sleep(SOON);
+
+      Node owner = cluster.restart(3);
+      Callable<Boolean> revived = () -> has(owner, "a") || has(cluster.node(1), "a");
+      assertFalse(Awaited.within(Duration.ofSeconds(3), revived));
+      assertTrue(has(owner, "c") && has(cluster.node(1), "c"));
+      var _ = owner.keyValues().bytes().keepAlive(renewed).get();
+      assertTrue(has(owner, "b"));
+      assertFalse(Awaited.within(Duration.ofSeconds(4), revived));
+      assertTrue(has(cluster.node(1), "b"));
+    }
+  }
+
+  private static long putLeased(Node owner, char name, Duration ttl) throws Exception {
+    byte[] key = {(byte) name};
+    long lease = owner.keyValues().bytes().grantLease(ttl).get().lease();
+    var _ = owner.keyValues().bytes().put(key, key, lease).get();
+    return lease;
+  }
+
+  private static boolean has(Node observer, String key) throws Exception {
+    return observer.keyValues().get(key).isPresent();
+  }
+
   private static LocalCluster start() throws Exception {
     return LocalCluster.start(
         3, it -> it.coordinator(Coordinators.gossip()).sharedKeys(true).admin());
