@@ -71,12 +71,12 @@ record BackupReport(BackupContents contents) {
 
   /// Returns further lines for the output of `restore`, each after a line break.
   String restored(List<String> notes) {
+    List<String> others = parts();
+    if (hasOnlySharedKeys()) {
+      others.removeAll(merged()); // The first note counts them.
+    }
     StringBuilder lines =
-        new StringBuilder(
-            parts().isEmpty()
-                ? ""
-                : (hasOnlySharedKeys() ? "\nit holds " : "\nalso restored: ")
-                    + String.join(", ", parts()));
+        new StringBuilder(others.isEmpty() ? "" : "\nalso restored: " + String.join(", ", others));
     notes(notes).forEach(note -> lines.append('\n').append(Output.shown(note)));
     return lines.toString();
   }

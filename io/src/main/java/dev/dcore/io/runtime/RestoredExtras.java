@@ -67,7 +67,7 @@ final class RestoredExtras {
       read(backup, merge);
       if (merge.changed() > 0) {
         notes.accept(
-            "%s keeps a later change or deletion for %d of the merged entries"
+            "the directory %s keeps a later change or deletion for %d of the merged entries"
                 .formatted(directory, merge.changed()));
       }
       if (cluster.isEmpty()) {
