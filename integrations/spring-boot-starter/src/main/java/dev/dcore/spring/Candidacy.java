@@ -117,7 +117,7 @@ final class Candidacy {
     boolean reported = forbidden;
     forbidden = ErrorCode.of(failure) == ErrorCode.PERMISSION_DENIED;
     if (forbidden && !reported) {
-      LOG.error("This instance cannot lead {}: {}", name, failure.getMessage());
+      LOG.warn("This instance cannot lead {}: {}", name, failure.getMessage());
     } else {
       LOG.atLevel(warned || hasResigned() ? Level.DEBUG : Level.WARN)
           .log("The election of {} failed, and is retried: {}", name, failure.getMessage());
