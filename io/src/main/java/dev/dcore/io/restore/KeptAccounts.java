@@ -44,7 +44,18 @@ public record KeptAccounts(Source known, long position, long rank, Accounts want
   private static final String FILE = "restore.access";
 
   private static final RecordCodec<KeptAccounts> CODEC =
-      RecordCodec.plain("kept accounts", KeptAccounts.class, Source.CODEC, Accounts.CODEC);
+      RecordCodec.<KeptAccounts>of("kept accounts")
+          .record(1, Source.CODEC, KeptAccounts::known)
+          .number(2, KeptAccounts::position)
+          .number(3, KeptAccounts::rank)
+          .record(4, Accounts.CODEC, KeptAccounts::wanted)
+          .build(
+              in ->
+                  new KeptAccounts(
+                      in.record(1, Source.CODEC),
+                      in.number(2),
+                      in.number(3),
+                      in.record(4, Accounts.CODEC)));
 
   /// The accounts of a replica or a backup.
   ///
