@@ -166,9 +166,7 @@ final class CallAudit {
       case Status.NOT_FOUND -> ErrorCode.NOT_FOUND;
       case Status.FAILED_PRECONDITION, Status.OUT_OF_RANGE -> ErrorCode.FAILED_PRECONDITION;
       case Status.RESOURCE_EXHAUSTED ->
-          status.text().startsWith(EtcdError.NO_SPACE.text())
-              ? ErrorCode.STORE_FULL
-              : ErrorCode.LIMIT_EXCEEDED;
+          status.error() == EtcdError.NO_SPACE ? ErrorCode.STORE_FULL : ErrorCode.LIMIT_EXCEEDED;
       case Status.UNIMPLEMENTED -> ErrorCode.UNSUPPORTED;
       default -> request == null ? ErrorCode.UNAVAILABLE : ErrorCode.INDETERMINATE;
     };

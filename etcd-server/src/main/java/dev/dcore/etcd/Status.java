@@ -3,11 +3,14 @@ package dev.dcore.etcd;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The outcome of a call: a gRPC status code and its message.
-record Status(int code, String text) {
+///
+/// @param error the error of etcd's API that it reports, if any
+record Status(int code, String text, @Nullable EtcdError error) {
   static final int CANCELED = 1;
   static final int UNKNOWN = 2;
   static final int INVALID_ARGUMENT = 3;
@@ -35,31 +38,42 @@ record Status(int code, String text) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Status.class);
 
+  Status(int code, String text) {
+    this(code, text, null);
+  }
+
   /// Ends a call with a status. It has no stack trace, because it is an expected answer.
   static final class Refusal extends Exception {
     private static final long serialVersionUID = 1;
 
     private final int code;
+    private final @Nullable EtcdError error;
 
     Refusal(int code, String text) {
-      super(text, null, false, false);
-      this.code = code;
+      this(code, text, null);
     }
 
     Refusal(EtcdError error) {
-      this(error.code().number(), error.text());
+      this(error.code().number(), error.text(), error);
+    }
+
+    private Refusal(int code, String text, @Nullable EtcdError error) {
+      super(text, null, false, false);
+      this.code = code;
+      this.error = error;
     }
   }
 
   static Status of(EtcdError error) {
-    return new Status(error.code().number(), error.text());
+    return new Status(error.code().number(), error.text(), error);
   }
 
   /// Returns what the client is told about a failure. An unexpected one is logged.
   static Status of(Throwable failure) {
     return switch (failure) {
-      case EtcdFailed failed -> new Status(failed.code().number(), failed.text());
-      case Refusal refusal -> new Status(refusal.code, String.valueOf(refusal.getMessage()));
+      case EtcdFailed failed -> new Status(failed.code().number(), failed.text(), failed.error());
+      case Refusal refusal ->
+          new Status(refusal.code, String.valueOf(refusal.getMessage()), refusal.error);
       default -> {
         LOG.warn("a call of etcd's API failed unexpectedly", failure);
         yield new Status(INTERNAL, "dcore: the call failed unexpectedly; see the agent's log");
