@@ -7,6 +7,7 @@ import dev.dcore.kernel.store.KvEra;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.admin.Routes;
+import dev.dcore.node.audit.Actor;
 import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
@@ -16,15 +17,12 @@ import java.security.MessageDigest;
 /// Authenticates requests to an agent's admin API: by the agent's own token, which may do all, or
 /// by a granted one.
 public final class Access {
-  /// Holder of the agent's own token.
-  static final String OWNER = "owner";
-
   private static final String SCHEME = "Bearer ";
 
   /// A client of an operation that needs no token from it.
   public static final Pass WITHOUT_TOKEN = Pass.lasting("a client without a token", Role.READ);
 
-  private final Pass owner = Pass.lasting(OWNER, Role.ADMINISTER);
+  private final Pass owner = Pass.lasting(Actor.OWNER, Role.ADMINISTER);
   private final Passes passes;
   private final StoreFeature store;
   private final Scheduler clock;

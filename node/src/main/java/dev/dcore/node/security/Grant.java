@@ -7,6 +7,7 @@ import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.access.Scope;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.node.admin.Role;
+import dev.dcore.node.audit.Actor;
 import dev.dcore.node.context.Pass;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -52,9 +53,9 @@ record Grant(
 
   Grant {
     MemberName.require("a holder's name", name);
-    if (name.equals(Access.OWNER)) {
+    if (name.equals(Actor.OWNER)) {
       throw new IllegalArgumentException(
-          Access.OWNER + " stands for the agent's own token: choose another name");
+          Actor.OWNER + " stands for the agent's own token: choose another name");
     }
     boolean named = !read.isEmpty() || !write.isEmpty();
     if (role == null && !named) {

@@ -13,6 +13,7 @@ import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.Role;
+import dev.dcore.node.audit.Actor;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Server;
@@ -47,7 +48,7 @@ final class Grants {
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
 
   /// An administrator may replace its own token, and the store must still learn of that.
-  private static final Pass AGENT = Pass.lasting(Access.OWNER, Role.ADMINISTER);
+  private static final Pass AGENT = Pass.lasting(Actor.OWNER, Role.ADMINISTER);
 
   private final NodeContext context;
   private final StoreFeature store;
@@ -87,7 +88,7 @@ final class Grants {
   Grant derive(Grant wanted) throws RequestRefused {
     List<Grant> all = list();
     Grant maker = passes.grantOf(Pass.current()).orElse(null);
-    if (maker == null && !Pass.current().name().equals(Access.OWNER)) {
+    if (maker == null && !Pass.current().name().equals(Actor.OWNER)) {
       throw new RequestRefused(403, AccessMachine.WITHDRAWN);
     }
     if (maker != null && maker.source() != null) {

@@ -193,7 +193,7 @@ public final class Issuance {
     changes.put(entry, Bytes.utf8(token.kept(ends)));
     // The maker's entry looks like a token that no secret matches, so every release clears it.
     Pass.find()
-        .filter(maker -> !maker.name().equals(Access.OWNER))
+        .filter(maker -> !maker.name().equals(Actor.OWNER))
         .ifPresent(maker -> changes.put(entry + "/" + maker.name(), Bytes.utf8("- " + ends)));
     secrets.change(changes);
     return token.toString();
