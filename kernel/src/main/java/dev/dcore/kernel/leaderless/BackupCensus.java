@@ -16,7 +16,7 @@ public final class BackupCensus {
   private boolean gossiped;
   private long sharedKeys;
   private final Names services = new Names("dcore/service/");
-  private final Names settings = new Names("dcore/setting/");
+  private final Names settings = new Names(Limits.MIRRORED_SETTINGS);
 
   /// Counts the distinct names in ascending keys of the form `PREFIX NAME/…`.
   private static final class Names {

@@ -43,6 +43,9 @@ public final class Limits {
   /// The map of which each node keeps a second, decoded copy. Its rows count for both.
   public static final ObjectId MIRRORED = new ObjectId("dcore/keys", Kind.MAP);
 
+  /// The prefix of the settings in [#MIRRORED].
+  public static final String MIRRORED_SETTINGS = "dcore/setting/";
+
   /// The heap that a row takes in that copy, in addition to its bytes.
   static final int MIRROR_OVERHEAD_BYTES = 400;
 

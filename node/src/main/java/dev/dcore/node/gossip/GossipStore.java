@@ -64,7 +64,7 @@ public final class GossipStore implements KvStore {
   public static final ObjectId MAP = Limits.MIRRORED;
 
   /// The keys of the settings.
-  public static final String SETTINGS = "dcore/setting/";
+  public static final String SETTINGS = Limits.MIRRORED_SETTINGS;
 
   /// A replicated value, less room for the rest of its [Row].
   public static final int VALUE_BYTES_MAX = Limits.VALUE_BYTES_MAX - (1 << 10);
