@@ -223,9 +223,13 @@ final class Call {
     exchange.connection().onAuthenticated();
   }
 
-  /// Names the keys of the lease that the call revokes, for the audit log. Thread-safe.
-  void onLeaseKeys(List<byte[]> keys) {
-    later(() -> audit.onLeaseKeys(keys));
+  /// As [CallAudit#onLeaseKeys].
+  void onLeaseKeys(@Nullable List<byte[]> keys) {
+    audit.onLeaseKeys(keys);
+  }
+
+  boolean hasLeaseKeys() {
+    return audit.hasLeaseKeys();
   }
 
   Method.Kind kind() {

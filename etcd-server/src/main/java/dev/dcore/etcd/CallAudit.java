@@ -74,8 +74,17 @@ final class CallAudit {
     user = name;
   }
 
-  void onLeaseKeys(List<byte[]> keys) {
-    leaseKeys = keys;
+  /// Keeps the keys of the call's lease if the call revokes it. Null forgets them.
+  void onLeaseKeys(@Nullable List<byte[]> keys) {
+    leaseKeys = revokesLease() ? keys : null;
+  }
+
+  boolean hasLeaseKeys() {
+    return leaseKeys != null;
+  }
+
+  private boolean revokesLease() {
+    return method.endsWith("/LeaseRevoke");
   }
 
   void onRequest(Message message) {
@@ -123,7 +132,7 @@ final class CallAudit {
       if (request != null) {
         describe(entry, request);
       }
-      if (operation.equals("LeaseRevoke")) {
+      if (revokesLease()) {
         entry.revokes(leaseKeys);
       }
       if (code != 0 || entry.isNotable()) {

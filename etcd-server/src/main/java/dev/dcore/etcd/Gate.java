@@ -106,6 +106,7 @@ final class Gate {
           admittedFor = now;
           allowed.run();
         };
+    call.onLeaseKeys(null); // Those of an earlier attempt are outdated.
     checkLeases(demands.leases().iterator(), now, admit, denied);
   }
 
@@ -128,6 +129,7 @@ final class Gate {
         service.leaseKeys(leases.next(), level),
         found -> {
           if (caller.mayAll(Action.WRITE, found.keys())) {
+            call.onLeaseKeys(found.keys());
             checkLeases(leases, caller, allowed, denied);
           } else {
             denied.accept(new EtcdFailed(EtcdError.PERMISSION_DENIED));

@@ -132,12 +132,16 @@ final class Methods {
             call -> WatchCall.open(call, service, responses)));
   }
 
-  /// Reads the lease's keys first, for the audit log. A failure of that read stops no revocation.
+  /// Reads the lease's keys first, for the audit log, unless the [Gate] has read them. A failure of
+  /// that read stops no revocation.
   private CompletableFuture<EtcdResponse.Done> revoke(Call call, long lease) {
+    if (call.hasLeaseKeys()) {
+      return service.leaseRevoke(lease).copy();
+    }
     Pass pass = Pass.current();
     return Scheduler.SYSTEM
         .timeout(service.leaseKeys(lease, ReadLevel.FOLLOWER).copy(), LeaseKeys.TIMEOUT)
-        .thenAccept(found -> call.onLeaseKeys(found.keys()))
+        .thenAccept(found -> call.later(() -> call.onLeaseKeys(found.keys())))
         .exceptionally(_ -> null)
         .thenCompose(_ -> pass.call(() -> service.leaseRevoke(lease)));
   }

@@ -151,6 +151,23 @@ class GrantsTest {
     assertTrue(hasLine("cleaner", "LeaseRevoke", "[\"77\",\"held\"]"));
   }
 
+  @Test
+  void theTrailNamesTheKeysOfALeaseThatATeamRevokes() throws Exception {
+    var _ = grant("farm");
+    try (GrpcClient client = connectAs("farm")) {
+      Message.Builder asked = Wire.GrantRequest.newBuilder().setID(78).setTTL(600);
+      assertEquals("OK ", client.outcome("etcdserverpb.Lease/LeaseGrant", asked));
+      assertEquals(DENIED, client.outcome("etcdserverpb.KV/Put", putOf("other", utf8(""))));
+      assertEquals(
+          "OK ", client.outcome("etcdserverpb.KV/Put", putOf("farm/a", utf8("")).setLease(78)));
+      assertEquals(
+          "OK ",
+          client.outcome("etcdserverpb.Lease/LeaseRevoke", Wire.Lease.newBuilder().setID(78)));
+    }
+
+    GrpcClient.await("the trail has the keys", () -> hasLine("LeaseRevoke", "[\"78\",\"farm/a\"]"));
+  }
+
   private static boolean hasLine(String... parts) throws IOException {
     AuditFeature.logOf(MemberNode.of(agent.node()).features()).flush();
     return Files.readAllLines(home.resolve("audit.log")).stream()

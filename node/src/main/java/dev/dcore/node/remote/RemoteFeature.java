@@ -119,8 +119,8 @@ public final class RemoteFeature implements Feature, Served {
   private Answer execute(KvMutation mutation) throws RequestRefused {
     KvAnswer answer = null;
     try {
-      Server.require(calls.refusal(mutation));
-      answer = await(calls.execute(mutation, AuditEntry.CURRENT.get()::revokes));
+      Server.require(calls.refusal(mutation, AuditEntry.CURRENT.get()::revokes));
+      answer = await(calls.execute(mutation));
       return RemoteApi.EXECUTE.answer(new Executed(KvMessages.ANSWERS.encode(answer), null));
     } catch (CompletionException e) {
       return await(CompletableFuture.failedFuture(e)); // The check could not read its key.

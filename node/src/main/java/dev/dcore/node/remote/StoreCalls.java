@@ -18,7 +18,6 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.kernel.transport.MalformedFrame;
-import dev.dcore.node.audit.LeaseKeys;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.remote.CallFrames.Call;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Commands to keys are decoded first, so a client cannot submit those that only a leader proposes.
 record StoreCalls(StoreFeature store, Scheduler scheduler) {
-  /// Gets the [LeaseKeys] just before a command revokes their lease.
+  /// Gets the keys of a lease just before a command revokes it, or null if they are not known.
   interface Revoking {
     void onKeys(@Nullable List<byte[]> keys);
   }
@@ -74,8 +73,8 @@ record StoreCalls(StoreFeature store, Scheduler scheduler) {
     return switch (call.kind()) {
       case EXECUTE -> {
         KvMutation mutation = KvMessages.MUTATIONS.decode(body);
-        require(refusal(mutation));
-        yield execute(mutation, revoking).thenApply(KvMessages.ANSWERS::encode);
+        require(refusal(mutation, revoking));
+        yield execute(mutation).thenApply(KvMessages.ANSWERS::encode);
       }
       case ADD -> {
         KvAddition addition = KvMessages.ADDITIONS.decode(body);
@@ -124,10 +123,17 @@ record StoreCalls(StoreFeature store, Scheduler scheduler) {
   }
 
   /// Checks a command of [Pass#current]. Blocks to read the keys of a lease that it would revoke.
-  Refusal refusal(KvMutation mutation) {
+  Refusal refusal(KvMutation mutation, Revoking revoking) {
     Refusal refusal = rights().refusal(mutation);
     long revoked = revokedLease(mutation);
-    return refusal.isEmpty() && revoked != 0 ? allowedKeys().leaseRefusal(revoked).join() : refusal;
+    if (!refusal.isEmpty() || revoked == 0) {
+      return refusal;
+    }
+    var checked = allowedKeys().checkRevocation(revoked, scheduler).join();
+    if (checked.refusal().isEmpty()) {
+      revoking.onKeys(checked.keys());
+    }
+    return checked.refusal();
   }
 
   /// Returns 0 for a command that revokes none.
@@ -138,11 +144,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler) {
   }
 
   /// Executes a checked command. A new lease gets an id that belongs to [Pass#current].
-  CompletableFuture<KvAnswer> execute(KvMutation mutation, Revoking revoking) {
-    long revoked = revokedLease(mutation);
-    if (revoked != 0) {
-      revoking.onKeys(LeaseKeys.read(keys(), revoked, scheduler));
-    }
+  CompletableFuture<KvAnswer> execute(KvMutation mutation) {
     if (mutation instanceof KvMutation.GrantLease(long lease, long ttlNanos) && lease == 0) {
       Rights rights = Pass.current().rights();
       long own = rights.allowsAll(Action.WRITE) ? 0 : rights.newLease(scheduler.random().nextInt());

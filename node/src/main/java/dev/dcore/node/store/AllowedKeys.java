@@ -16,6 +16,7 @@ import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.UpdateWatch;
+import dev.dcore.node.audit.LeaseKeys;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,18 +95,34 @@ public record AllowedKeys(KvStore store, Rights rights) {
     if (rights.allowsAll(Action.WRITE)) {
       return CompletableFuture.completedFuture(Refusal.NONE);
     }
+    return checkKeys(lease).thenApply(CheckedLease::refusal);
+  }
+
+  /// @param keys null if the store could not list them
+  public record CheckedLease(Refusal refusal, @Nullable List<byte[]> keys) {}
+
+  /// As [#leaseRefusal], with the keys for the audit log. If only the log needs them, it blocks in
+  /// [LeaseKeys#read], and a failed read stops no revocation.
+  public CompletableFuture<CheckedLease> checkRevocation(long lease, Scheduler scheduler) {
+    return rights.allowsAll(Action.WRITE)
+        ? CompletableFuture.completedFuture(
+            new CheckedLease(Refusal.NONE, LeaseKeys.read(store, lease, scheduler)))
+        : checkKeys(lease);
+  }
+
+  private CompletableFuture<CheckedLease> checkKeys(long lease) {
     return store
         .leaseKeys(lease)
+        .thenApply(
+            keys -> {
+              boolean own = keys.stream().allMatch(key -> rights.allows(Action.WRITE, key));
+              return new CheckedLease(own ? Refusal.NONE : FOREIGN_KEYS, keys);
+            })
         .exceptionallyCompose(
             failure ->
                 ErrorCode.of(failure) == ErrorCode.UNSUPPORTED
-                    ? CompletableFuture.completedFuture(List.of())
-                    : CompletableFuture.failedFuture(failure))
-        .thenApply(
-            keys ->
-                keys.stream().allMatch(key -> rights.allows(Action.WRITE, key))
-                    ? Refusal.NONE
-                    : FOREIGN_KEYS);
+                    ? CompletableFuture.completedFuture(new CheckedLease(Refusal.NONE, null))
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /// Returns the smallest watch that has all allowed changes. Its updates need [#allowed].

@@ -14,7 +14,6 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.audit.AuditEntry;
-import dev.dcore.node.audit.LeaseKeys;
 import dev.dcore.node.base.Texts;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Server;
@@ -218,9 +217,9 @@ record KvRoutes(StoreFeature store) {
   }
 
   private KvApi.Revoked revokeLease(KvApi.OfLease asked) throws RequestRefused {
-    Server.require(await(allowed().leaseRefusal(asked.lease())));
-    AuditEntry entry = AuditEntry.CURRENT.get();
-    entry.revokes(LeaseKeys.read(keys().store(), asked.lease(), keys().scheduler()));
+    var checked = await(allowed().checkRevocation(asked.lease(), keys().scheduler()));
+    Server.require(checked.refusal());
+    AuditEntry entry = AuditEntry.CURRENT.get().revokes(checked.keys());
     int deleted = await(keys().revokeLease(asked.lease())).keys();
     entry.revoked(deleted);
     return new KvApi.Revoked(store.origin(), LeaseId.of(asked.lease()), deleted);
