@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Node;
@@ -48,11 +46,8 @@ final class FullQuotaTest {
 
   @BeforeEach
   void start() throws Exception {
-    Path issuer = directory.resolve("issuer");
+    SecuredAgents.certify(directory, "n1");
     Path home = directory.resolve("n1");
-    Credentials.makeAuthority(issuer, "dcore");
-    Peer peer = new Peer("dcore", "n1", Node.identity(home));
-    Credentials.issue(issuer, peer, List.of(), home.resolve(Credentials.DIRECTORY));
     node = Node.builder().name("n1").expect(1).dataDirectory(home).admin().start();
     owner = AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
     settings = node.configuration();

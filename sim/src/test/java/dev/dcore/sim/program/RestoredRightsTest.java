@@ -14,8 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
 import dev.dcore.io.restore.KeptAccounts;
 import dev.dcore.io.restore.RestoreOptions;
 import dev.dcore.kernel.access.AccessMachine;
@@ -186,7 +184,7 @@ final class RestoredRightsTest {
 
   @Test
   void theStoreRefusesAReplacedGrantAndAcceptsTheKeptOne() throws Exception {
-    certify("a", "b");
+    SecuredAgents.certify(root, "a", "b");
     start("a", "b");
     long replaced = grant("old");
     addUsersAndBackUp();
@@ -203,7 +201,7 @@ final class RestoredRightsTest {
 
   @Test
   void aRefusedRestoreAddsNoGrant() throws Exception {
-    certify("a", "b");
+    SecuredAgents.certify(root, "a", "b");
     start("a");
     long _ = grant("foreign");
     addUsersAndBackUp();
@@ -215,16 +213,6 @@ final class RestoredRightsTest {
     start("b");
 
     assertEquals(0, nodes.get("b").ask(new SecretSharing.Read()).get().version("access/alice"));
-  }
-
-  private void certify(String... names) throws Exception {
-    Credentials.makeAuthority(root.resolve("authority"), "dcore");
-    for (String name : names) {
-      Path home = root.resolve(name);
-      Peer peer = new Peer("dcore", name, Node.identity(home));
-      Credentials.issue(
-          root.resolve("authority"), peer, List.of(), home.resolve(Credentials.DIRECTORY));
-    }
   }
 
   private long grant(String value) throws Exception {

@@ -58,10 +58,26 @@ final class SecuredAgents {
         }
       }
     }
+    voters.put(agent, issue(authority, agent, home));
+  }
+
+  /// Creates a CA in `root`, and certifies each agent in the subdirectory with its name.
+  ///
+  /// @return the CA's directory
+  static Path certify(Path root, String... agents) throws IOException {
+    Path authority = root.resolve("authority");
+    Credentials.makeAuthority(authority, "dcore");
+    for (String agent : agents) {
+      issue(authority, agent, root.resolve(agent));
+    }
+    return authority;
+  }
+
+  private static NodeId issue(Path authority, String agent, Path home) throws IOException {
     NodeId id = Node.identity(home);
     Path own = home.resolve(Credentials.DIRECTORY);
     Credentials.issue(authority, new Peer("dcore", agent, id), List.of(), own);
-    voters.put(agent, id);
+    return id;
   }
 
   void start() throws Exception {

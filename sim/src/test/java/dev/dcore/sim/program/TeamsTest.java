@@ -10,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStore;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.access.AccessMachine;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.catalogue.Registration;
@@ -141,6 +139,7 @@ final class TeamsTest {
           "resources");
 
   @TempDir private Path directory;
+  private Path authority;
   private Agent agent;
   private AdminClient owner;
   private List<Endpoint<?, ?>> endpoints;
@@ -151,11 +150,8 @@ final class TeamsTest {
 
   @BeforeEach
   void start() throws Exception {
-    Path issuer = directory.resolve("issuer");
+    authority = SecuredAgents.certify(directory, "n1");
     Path home = directory.resolve("n1");
-    Credentials.makeAuthority(issuer, "dcore");
-    Peer peer = new Peer("dcore", "n1", Node.identity(home));
-    Credentials.issue(issuer, peer, List.of(), home.resolve(Credentials.DIRECTORY));
     agent =
         Agent.start(
             Node.builder().name("n1").expect(1),
@@ -789,7 +785,7 @@ final class TeamsTest {
   }
 
   private AdminClient client(JsonObject granted) throws IOException {
-    var trust = Trust.in(directory.resolve("issuer").resolve(Trust.FILE));
+    var trust = Trust.in(authority.resolve(Trust.FILE));
     return new AdminClient("n1", owner.address(), granted.exact("token"), trust);
   }
 

@@ -3,8 +3,6 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Node;
@@ -43,12 +41,7 @@ class WithdrawalsTest {
     Path root = Files.createTempDirectory("cluster");
     Path home = root.resolve("n1");
     NodeId id = Node.identity(home);
-    Credentials.makeAuthority(root.resolve("authority"), "dcore");
-    Credentials.issue(
-        root.resolve("authority"),
-        new Peer("dcore", "n1", id),
-        List.of(),
-        home.resolve(Credentials.DIRECTORY));
+    SecuredAgents.certify(root, "n1");
     String absent = Node.identity(root.resolve("n2")).toString();
     try (Node _ =
         Node.builder().name("n1").dataDirectory(home).voters("" + id, absent).admin().start()) {
