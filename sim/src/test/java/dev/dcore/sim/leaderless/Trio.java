@@ -180,6 +180,33 @@ final class Trio {
         });
   }
 
+  /// Leaves more old writers than members, which makes a retirement due.
+  void addWriters() {
+    for (int i = 0; i < 4; i++) {
+      restart(n2);
+      put(n2, "padding", "" + i);
+    }
+    cluster.runFor(Duration.ofSeconds(1));
+  }
+
+  /// Lets enough rounds of repair pass for every member to fold.
+  void pullFromAll() {
+    cluster.runFor(HASTY.repairPeriod().multipliedBy(16));
+  }
+
+  void retireAllWriters() {
+    settle();
+    List<SimProcess> running = cluster.nodes().stream().filter(SimProcess::running).toList();
+    n1.pause();
+    addWriters();
+    cluster.runFor(HASTY.writerAge());
+    n1.resume();
+    await(
+        "all writers are retired",
+        () -> running.stream().allMatch(node -> status(node).writers() == 0));
+    settle();
+  }
+
   void await(String goal, BooleanSupplier holds) {
     for (int looks = 0; !holds.getAsBoolean(); looks++) {
       if (looks == 480) {
