@@ -180,7 +180,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     assertEquals(1, calls.post("/v1/lease/revoke", "lease", lease).number("keys"));
     assertRefused(404, () -> calls.get("/v1/kv", "key", prefix + "leased"));
     long granted = calls.post("/v1/lease", "ttl", Calls.MONTH_MILLIS).number("lease");
-    // An id above the recorded position is a standalone store's, which is random at each start.
+    // An id above the recorded position is a standalone store's, whose offset ends with a restore.
     assertTrue(lease > recorded ? granted != lease : granted > lease);
   }
 

@@ -18,6 +18,9 @@ final class IdOffset {
   /// Below the first position of any restored store, so that ids still rise through a restore.
   private static final long OFFSET_MAX = 1L << 30;
 
+  /// Above any position that a store reaches by counting, and within the 14 digits of Lua's JSON.
+  private static final long LEASE_BASE = 1L << 45;
+
   private static final String OWN = "own";
   private static final String CONFIGURATION = "configuration";
 
@@ -35,6 +38,13 @@ final class IdOffset {
     }
     byte[] record = Bytes.ofLong(1 + Math.floorMod(hash, OFFSET_MAX));
     return List.of(new Change.Overwrite(ReplicatedState.systemKey(OWN), record));
+  }
+
+  /// Returns the id for a granted lease. It must not be a later position, which a
+  /// [KvMutation.PutForTime] would need for its own lease.
+  static long leaseId(StateWriter state) {
+    long id = state.uniqueId();
+    return id == state.position() ? id : LEASE_BASE + id;
   }
 
   /// A restored store needs no offset, because its positions count from the time of the restore.

@@ -158,7 +158,7 @@ final class KvState {
   }
 
   KvAnswer put(KvMutation.PutForTime put) {
-    KvAnswer granted = grant(new KvMutation.GrantLease(0, put.ttlNanos()));
+    KvAnswer granted = grant(new KvMutation.GrantLease(state.position(), put.ttlNanos()));
     return granted instanceof KvAnswer.Granted(long _, long lease, long _)
         ? put(
             put.key(),
@@ -199,7 +199,7 @@ final class KvState {
   }
 
   KvAnswer grant(KvMutation.GrantLease grant) {
-    long id = grant.lease() == 0 ? state.position() : grant.lease();
+    long id = grant.lease() == 0 ? IdOffset.leaseId(state) : grant.lease();
     if (Lease.find(state, LeaseKind.NATIVE, id) != null) {
       return failed(KvFailure.LEASE_EXISTS, id);
     }

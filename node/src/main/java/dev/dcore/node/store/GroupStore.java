@@ -56,8 +56,7 @@ public final class GroupStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
-    byte[] body = KvMessages.MUTATIONS.encode(replica.withLeaseId(command));
-    return replica.recorded(command, submit(body));
+    return replica.recorded(command, submit(KvMessages.MUTATIONS.encode(command)));
   }
 
   @Override

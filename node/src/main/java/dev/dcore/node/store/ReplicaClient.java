@@ -81,9 +81,6 @@ public final class ReplicaClient {
   /// Records writes for a later merge; null unless this is a standalone store.
   private final @Nullable OwnWrites ownWrites;
 
-  /// Null unless this is a standalone store.
-  private final @Nullable StandaloneLeaseIds leaseIds;
-
   private final List<RequestListener> listeners = new CopyOnWriteArrayList<>();
   private volatile WriteObserver observer = () -> _ -> {};
 
@@ -99,7 +96,6 @@ public final class ReplicaClient {
     this.timeout = timing.outlastingFailover(Group.TIMEOUT);
     this.refusal = refusal;
     this.ownWrites = ownWrites;
-    this.leaseIds = ownWrites == null ? null : new StandaloneLeaseIds(context.scheduler());
   }
 
   public NodeContext context() {
@@ -181,10 +177,6 @@ public final class ReplicaClient {
   /// Reports the start of a write; see [WriteObserver#begin].
   public LongConsumer beginWrite() {
     return observer.begin();
-  }
-
-  KvMutation withLeaseId(KvMutation command) {
-    return leaseIds == null ? command : leaseIds.assign(command);
   }
 
   void written(long revision) {
