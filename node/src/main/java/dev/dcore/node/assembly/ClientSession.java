@@ -79,10 +79,11 @@ final class ClientSession {
   private Ports newPorts(Duration timeout) {
     StorePort store = remote.store(timeout);
     StoreAgents agents = remote.agents(timeout);
+    RemoteKvStore keys = LegacyCalls.connect(remote, timeout);
     return new Ports(
         store,
         new Utf8KeyValues(
-            new StoredKeyValues(LegacyCalls.connect(remote, timeout), scheduler), leases, store),
+            new StoredKeyValues(keys, scheduler), leases, store, keys::mayChangeStores),
         new Queues(
             new LegacyJobs(new ClientJobs(store, agents, stop), agents), store, stop, scheduler),
         new Topics(new AgentTopics(agents), store, stop, scheduler),

@@ -57,7 +57,7 @@ public final class RemoteKvStore implements KvStore {
   private final KeyCalls calls;
   private final Set<Streamed> streams = new OrderedSet<>();
   private final Semaphore freeNotices = new Semaphore(NOTICES_MAX);
-  private volatile @Nullable Guarantees guarantees;
+  private volatile RemoteApi.@Nullable Coordinator coordinator;
   private volatile boolean closed;
 
   private interface Decoder<T> {
@@ -75,10 +75,23 @@ public final class RemoteKvStore implements KvStore {
 
   /// The guarantees, which an agent is asked for once.
   public Guarantees describe() throws IOException {
-    Guarantees known = guarantees;
+    return coordinator().guarantees();
+  }
+
+  /// Whether a failover may lead to another store. True if no agent tells. May block.
+  public boolean mayChangeStores() {
+    try {
+      return !coordinator().shared();
+    } catch (IOException _) {
+      return true;
+    }
+  }
+
+  private RemoteApi.Coordinator coordinator() throws IOException {
+    RemoteApi.Coordinator known = coordinator;
     if (known == null) {
-      known = failover.caller(timeout).call(RemoteApi.COORDINATOR, Describe.UNCHECKED).guarantees();
-      guarantees = known;
+      known = failover.caller(timeout).call(RemoteApi.COORDINATOR, Describe.UNCHECKED);
+      coordinator = known;
     }
     return known;
   }

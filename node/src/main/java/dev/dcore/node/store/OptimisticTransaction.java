@@ -22,12 +22,16 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction with optimistic concurrency control. An attempt buffers its writes and records the
 /// revision of each key that it reads. The commit succeeds only if none of those keys has changed,
 /// so transactions are serializable even though their reads may be stale. After a conflict, the
 /// next attempt queues in [HotKeys].
+///
+/// A client may fail over to another standalone store, where the same revision is another write.
+/// Its commit therefore compares the values too.
 ///
 /// A nested transaction commits on its own. If it writes a key that an enclosing one has read, that
 /// one conflicts and runs again. This is harmless once, as when a missing key is initialized. A
@@ -45,6 +49,7 @@ public final class OptimisticTransaction extends TextTransaction {
   private final StoredKeyValues store;
   private final HotKeys.Turns turns;
   private final MachineSteps steps;
+  private final BooleanSupplier mayChangeStores;
 
   /// The keys on which this transaction has conflicted.
   private final SortedSet<String> contended = new TreeSet<>();
@@ -66,7 +71,9 @@ public final class OptimisticTransaction extends TextTransaction {
   private long deadlineNanos;
   private volatile boolean ended;
 
-  OptimisticTransaction(StoredKeyValues store, StorePort machines) {
+  OptimisticTransaction(
+      StoredKeyValues store, StorePort machines, BooleanSupplier mayChangeStores) {
+    this.mayChangeStores = mayChangeStores;
     this.steps = new MachineSteps(machines);
     this.store = store;
     this.turns = store.hotKeys().new Turns();
@@ -197,14 +204,34 @@ public final class OptimisticTransaction extends TextTransaction {
   ///   limit
   private KvAnswer.Decided decide(List<KvCompare> compares, List<KvOp> writes, List<KvOp> reads)
       throws GroupFailed, InterruptedException {
+    List<KvCompare> values = sameValues();
+    List<KvCompare> all = new ArrayList<>(compares);
+    all.addAll(values);
     try {
-      return send(new KvMutation.Txn(compares, writes, reads));
+      return send(new KvMutation.Txn(all, writes, reads));
     } catch (GroupFailed e) {
       if (e.code() != ErrorCode.LIMIT_EXCEEDED || reads.isEmpty()) {
         throw e;
       }
-      return send(new KvMutation.Txn(compares, writes, List.of()));
     }
+    // The values may not fit into one command, so they are compared here.
+    for (KvCompare value : values) {
+      if (!value.holds(Utf8KeyValues.await(store.get(value.key())).orElse(null))) {
+        return new KvAnswer.Decided(0, false, List.of());
+      }
+    }
+    return send(new KvMutation.Txn(compares, writes, List.of()));
+  }
+
+  /// Returns comparisons with the values that were read; none where revisions suffice.
+  private List<KvCompare> sameValues() {
+    if (read.isEmpty() || !mayChangeStores.getAsBoolean()) {
+      return List.of();
+    }
+    return read.stream()
+        .flatMap(key -> Objects.requireNonNull(cache.get(key)).stream())
+        .map(item -> KvCompare.valueIs(item.key(), item.value()))
+        .toList();
   }
 
   private KvAnswer.Decided send(KvMutation.Txn keys) throws GroupFailed, InterruptedException {

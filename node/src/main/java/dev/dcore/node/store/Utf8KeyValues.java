@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +24,20 @@ public final class Utf8KeyValues extends TextKeyValues {
   private final StoredKeyValues bytes;
   private final RenewedLeases leases;
   private final StorePort machines;
+  private final BooleanSupplier mayChangeStores;
 
   /// @param leases renews the leases of this node or client
   public Utf8KeyValues(StoredKeyValues bytes, RenewedLeases leases, StorePort machines) {
+    this(bytes, leases, machines, () -> false);
+  }
+
+  /// @param mayChangeStores whether two calls may reach different standalone stores
+  public Utf8KeyValues(
+      StoredKeyValues bytes,
+      RenewedLeases leases,
+      StorePort machines,
+      BooleanSupplier mayChangeStores) {
+    this.mayChangeStores = mayChangeStores;
     this.machines = machines;
     this.leases = leases;
     this.bytes = bytes;
@@ -95,7 +107,7 @@ public final class Utf8KeyValues extends TextKeyValues {
   @Override
   public <T, X extends Exception> T transact(Work<T, X> work)
       throws GroupFailed, InterruptedException, X {
-    OptimisticTransaction transaction = new OptimisticTransaction(bytes, machines);
+    OptimisticTransaction transaction = new OptimisticTransaction(bytes, machines, mayChangeStores);
     try {
       while (true) {
         Supplier<T> done = attempt(transaction, work);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Dcore;
@@ -48,6 +49,55 @@ class StandaloneFailoverTest {
             ErrorCode.NOT_FOUND, assertThrows(GroupFailed.class, () -> Dcore.await(call)).code());
       }
       assertEquals(HOUR, other.keepAlive(own).get());
+    }
+  }
+
+  @Test
+  void theLeaseOfATimedPutIsItsRevision() throws Exception {
+    try (Node one = start(Files.createTempDirectory("cluster"), "n1")) {
+      KeyValues keys = one.keyValues().bytes();
+      long revision = keys.put(KEY, KEY, HOUR).get().revision();
+      assertEquals(revision, keys.get(KEY).get().orElseThrow().lease());
+    }
+  }
+
+  @Test
+  void aTransactionRunsAgainAtTheNextAgent() throws Exception {
+    assertRunsAgain(0);
+  }
+
+  @Test
+  void aTransactionWithoutRoomForItsValuesRunsAgainToo() throws Exception {
+    assertRunsAgain(StoreLimits.DEFAULT.operationsMax() - 1);
+  }
+
+  private static void assertRunsAgain(int otherReads) throws Exception {
+    Path root = Files.createTempDirectory("cluster");
+    try (Node one = start(root, "n1");
+        Node two = start(root, "n2");
+        DcoreClient client = DcoreClient.connect(root)) {
+      assertEquals(
+          one.keyValues().bytes().put(KEY, new byte[] {'1'}).get().revision(),
+          two.keyValues().bytes().put(KEY, new byte[] {'2'}).get().revision());
+      List<String> seen = new CopyOnWriteArrayList<>();
+      var _ =
+          client
+              .keyValues()
+              .transact(
+                  keys -> {
+                    seen.add(keys.get("k").orElseThrow());
+                    if (seen.size() == 1) {
+                      one.halt();
+                      var _ = client.keyValues().get("moves the client to n2");
+                    }
+                    for (int i = 0; i < otherReads; i++) {
+                      var _ = keys.get("absent" + i);
+                    }
+                    keys.put("k", seen.getLast() + "!");
+                    return true;
+                  });
+      assertEquals(List.of("1", "2"), seen);
+      assertEquals("2!", two.keyValues().get("k").orElseThrow());
     }
   }
 
