@@ -8,13 +8,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the instances that were registered with this node, each on a virtual thread of its own.
-/// Confined to one thread.
+/// Confined to one thread, except for [#unlessOverdue].
 final class HealthChecks {
+  /// A check that begins this late shows that the process was paused.
+  private static final long LATE_NANOS = Duration.ofSeconds(10).toNanos();
+
   private record Running(long registered, Thread thread) {}
 
   private final String node;
@@ -22,6 +26,12 @@ final class HealthChecks {
   private final HealthCheck check;
   private final BiConsumer<Registration, Health> listener;
   private final Map<String, Map<Address, Running>> running = new HashMap<>();
+
+  /// A registration and its revision.
+  private record Subject(Registration registration, long registered) {}
+
+  /// When each next check is due. A missed time stays until a check passes.
+  private final Map<Subject, Long> dueNanos = new ConcurrentHashMap<>();
 
   /// @param threads starts a thread
   /// @param listener gets the first result of an instance, and each that differs from the last
@@ -60,24 +70,53 @@ final class HealthChecks {
     return !now.isEmpty();
   }
 
+  /// Returns the instance as unhealthy if its health dates from before a pause of this process.
+  Instance unlessOverdue(Instance it) {
+    return it.healthy() && isOverdue(new Subject(it.registration(), it.registered()))
+        ? new Instance(it.registration(), it.registered(), overdue(it))
+        : it;
+  }
+
+  private boolean isOverdue(Subject subject) {
+    Long due = dueNanos.get(subject);
+    return due != null && check.scheduler().nanoTime() - due >= LATE_NANOS;
+  }
+
+  private static Health overdue(Instance instance) {
+    return new Health(instance.registered(), false, "its check is overdue");
+  }
+
   private Running begin(Instance instance) {
     return new Running(instance.registered(), threads.apply(() -> check(instance)));
   }
 
   private void check(Instance instance) {
     Registration registration = instance.registration();
+    Subject subject = new Subject(registration, instance.registered());
     @Nullable Health reported = null;
     try {
       while (true) {
         Health found = check.run(registration, instance.registered());
+        if (found.healthy()) {
+          dueNanos.put(subject, check.scheduler().nanoTime() + registration.intervalNanos());
+        }
         if (!found.equals(reported) && !Thread.currentThread().isInterrupted()) {
           listener.accept(registration, found);
           reported = found;
         }
         check.scheduler().sleep(Duration.ofNanos(registration.intervalNanos()));
+        if (!isOverdue(subject)) {
+          dueNanos.remove(subject); // A slow check is no pause.
+        } else if (found.healthy()) {
+          // Otherwise the next session would publish the old result again.
+          reported = overdue(instance);
+          listener.accept(registration, reported);
+        }
       }
     } catch (InterruptedException _) {
       // It was removed, or registered again, or the program stops.
+    } finally {
+      dueNanos.remove(subject);
     }
   }
 }

@@ -262,6 +262,10 @@ public final class ServiceRegistry {
   }
 
   public List<Instance> instances(String service) {
+    return stored(service).stream().map(checks::unlessOverdue).toList();
+  }
+
+  private List<Instance> stored(String service) {
     return services.getOrDefault(service, List.of());
   }
 
@@ -291,7 +295,7 @@ public final class ServiceRegistry {
   private synchronized List<Instance> awaitOther(String service, @Nullable List<Instance> last)
       throws InterruptedException {
     while (true) {
-      List<Instance> now = instances(service);
+      List<Instance> now = stored(service);
       if (!now.equals(last)) {
         return now;
       }

@@ -120,7 +120,7 @@ final class GossipCluster {
     return "127.0.0.1:" + (21_101 + AGENTS.indexOf(name));
   }
 
-  private static SimProcess process(String name) {
+  static SimProcess process(String name) {
     return World.current().simulation().processes().stream()
         .filter(each -> each.name().equals(name))
         .findFirst()

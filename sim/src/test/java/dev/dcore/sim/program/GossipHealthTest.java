@@ -73,6 +73,39 @@ class GossipHealthTest {
   }
 
   @Test
+  void anInstanceThatDiedDuringAPauseOrAStallStaysDead() throws Exception {
+    try (LocalCluster cluster = start()) {
+      Node owner = cluster.node(1);
+      AtomicBoolean works = new AtomicBoolean(true);
+      var _ = owner.services().register("web", 80, works::get);
+      GossipCluster.process("n1").pause();
+      works.set(false);
+      Thread.sleep(Duration.ofSeconds(16));
+      assertTrue(GossipCluster.process("n1").paused());
+      GossipCluster.process("n1").resume();
+      assertStaysDead(cluster, Duration.ofSeconds(5));
+
+      works.set(true);
+      await(() -> isHealthy(owner) && isHealthy(cluster.node(2)));
+      cluster.begin("disk n1 --slow 25s");
+      cluster.node(2).keyValues().put("a", "1");
+      await(() -> !isHealthy(owner));
+      works.set(false);
+      await(() -> !isHealthy(cluster.node(2)));
+      cluster.heal();
+      assertStaysDead(cluster, Duration.ofSeconds(25));
+      assertTrue(Health.ready(owner).ok());
+    }
+  }
+
+  private static void assertStaysDead(LocalCluster cluster, Duration time) throws Exception {
+    for (long end = Simulated.nanos() + time.toNanos(); Simulated.nanos() < end; Thread.sleep(5)) {
+      assertFalse(isHealthy(cluster.node(1)), "at its own agent");
+      assertFalse(isHealthy(cluster.node(2)), "at another agent");
+    }
+  }
+
+  @Test
   void aFailedCheckNeedsNoCapacity() throws Exception {
     World.current().memory(4 << 20);
     try (LocalCluster cluster = start()) {
@@ -165,6 +198,27 @@ class GossipHealthTest {
       assertTrue(has(owner, "b"));
       assertFalse(Awaited.within(Duration.ofSeconds(4), revived));
       assertTrue(has(cluster.node(1), "b"));
+    }
+  }
+
+  @Test
+  void aPowerLossUndoesNeitherTheEndOfALeaseNorItsRenewal() throws Exception {
+    try (LocalCluster cluster = start()) {
+      long _ = putLeased(cluster.node(3), 'a', Duration.ofSeconds(15));
+      long renewed = putLeased(cluster.node(3), 'b', Duration.ofSeconds(15));
+      await(() -> has(cluster.node(1), "b"));
+      cluster.kill(3);
+      Thread.sleep(SOON);
+      var _ = cluster.restart(3).keyValues().bytes().keepAlive(renewed).get();
+      await(() -> has(cluster.node(1), "b"));
+
+      for (int number = 1; number <= 3; number++) {
+        cluster.kill(number);
+      }
+      Node other = cluster.restart(1);
+      Node owner = cluster.restart(3);
+      assertFalse(Awaited.within(Duration.ofSeconds(5), () -> has(owner, "a") || has(other, "a")));
+      assertTrue(has(owner, "b") && has(other, "b"));
     }
   }
 
