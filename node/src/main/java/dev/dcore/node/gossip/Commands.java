@@ -86,7 +86,8 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
     };
   }
 
-  /// Renews the lease of a put with a time to live. Every replica counts that, so it takes a write.
+  /// Renews a lease and deletes its mark. Every replica counts the time to live of a put, so such a
+  /// key is written again.
   Plan renew(long lease) {
     List<Change> changes = new ArrayList<>();
     long ttlNanos = leases.renew(lease);
@@ -96,7 +97,30 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
         changes.add(mirror.rewrite(key));
       }
     }
-    return new Plan(changes, () -> renewal(lease, ttlNanos), ttlNanos);
+    long expiryNanos = changes.isEmpty() ? 0 : ttlNanos;
+    byte[] mark = DormantMarks.key(member, lease);
+    if (ttlNanos != 0 && mirror.row(mark) != null) {
+      changes.addAll(mirror.discards(List.of(mark)));
+    }
+    return new Plan(
+        changes,
+        () -> {
+          mirror.onRenewed(lease);
+          return renewal(lease, ttlNanos);
+        },
+        expiryNanos);
+  }
+
+  /// Writes the [marks][DormantMarks] that dormant leases still lack.
+  List<Change> marks() throws KvStoreFailed {
+    List<Change> changes = new ArrayList<>();
+    for (long lease : leases.dormant()) {
+      byte[] mark = DormantMarks.key(member, lease);
+      if (leases.ttlNanos(lease) != 0 && mirror.row(mark) == null) {
+        changes.addAll(put(mark, new byte[0], lease, false).changes);
+      }
+    }
+    return changes;
   }
 
   /// @param ttlNanos 0 if there is no such lease

@@ -310,10 +310,10 @@ public final class GossipStore implements KvStore {
     return current()
         .thenCompose(
             _ ->
-                leases.isImplicit(lease)
+                leases.renewalWrites(lease)
                     ? enqueue(List.of(), () -> commands.renew(lease))
                     : CompletableFuture.completedFuture(
-                        commands.renewal(lease, mirror.renew(lease))));
+                        commands.renewal(lease, leases.renew(lease))));
   }
 
   @Override
@@ -411,6 +411,7 @@ public final class GossipStore implements KvStore {
     if (!adopted) {
       adopted = true;
       witness.onLoaded();
+      markDormant();
       adoptServices();
     }
     CompletableFuture<Boolean> first = open();
@@ -420,6 +421,7 @@ public final class GossipStore implements KvStore {
     if (scheduler.nanoTime() - expiredNanos >= PERIOD.toNanos()) {
       expiredNanos = scheduler.nanoTime();
       expireLeases();
+      markDormant();
     }
     List<Queued> batch = takeBatch();
     try {
@@ -506,6 +508,14 @@ public final class GossipStore implements KvStore {
       }
     } catch (KvStoreFailed e) {
       LOG.debug("the keys of expired leases are deleted later", e);
+    }
+  }
+
+  private void markDormant() throws InterruptedException {
+    try {
+      mirror.finish(mirror.begin(commands.marks()));
+    } catch (KvStoreFailed e) {
+      LOG.debug("dormant leases are marked later", e);
     }
   }
 

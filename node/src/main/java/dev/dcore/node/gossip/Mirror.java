@@ -70,7 +70,7 @@ final class Mirror {
         return true;
       }
       Long run = runs.get(row.owner());
-      if (run == null) {
+      if (run == null || DormantMarks.isMark(key)) {
         return false;
       }
       return CatalogueKeys.isHealth(key)
@@ -152,10 +152,13 @@ final class Mirror {
     return now - hiddenSinceNanos.getOrDefault(owner, now);
   }
 
-  /// Replaces an owner's dormant leases.
-  synchronized void hideDormant(String owner, List<Long> ids) {
+  /// Replaces an owner's dormant leases. Those that are marked here count too, because the owner
+  /// forgets a lease whose deletion this member may have missed.
+  synchronized void hideDormant(String owner, List<Long> reported) {
+    Set<Long> ids = new TreeSet<>(reported);
+    KeyView.within(rows, DormantMarks.of(owner)).values().forEach(it -> ids.add(it.row.lease()));
     Map<String, Set<Long>> dormant = new TreeMap<>(filter.dormant);
-    dormant.compute(owner, (_, _) -> ids.isEmpty() ? null : new TreeSet<>(ids));
+    dormant.compute(owner, (_, _) -> ids.isEmpty() ? null : ids);
     if (!dormant.equals(filter.dormant)) {
       use(new Filter(filter.runs, filter.frozen, dormant));
     }
@@ -169,15 +172,11 @@ final class Mirror {
     return filter.dormant.keySet();
   }
 
-  /// Renews a lease, and shows its keys if it was dormant. Any thread may call it.
-  ///
-  /// @return the same as [OwnLeases#renew]
-  long renew(long lease) {
-    long ttlNanos = leases.renew(lease);
+  /// Shows the keys of a lease that was dormant.
+  void onRenewed(long lease) {
     if (filter.isDormant(context.name(), lease)) {
       hideOwnDormant();
     }
-    return ttlNanos;
   }
 
   /// Withdraws all health before the view fails, because catalogues keep what they saw last.

@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The leases that this member keeps, and their keys. They are in memory only: after a restart, the
 /// rows bring back those that have keys. Thread-safe.
@@ -36,6 +37,12 @@ final class OwnLeases {
 
     /// Whether it has expired or was revoked. It stays until its keys are deleted.
     private boolean ended;
+
+    /// The key of its [mark][DormantMarks], while that is stored.
+    private byte @Nullable [] mark;
+
+    /// Stays set after the mark is deleted, since other members may still have the keys.
+    private boolean wasMarked;
   }
 
   private final Scheduler scheduler;
@@ -93,6 +100,15 @@ final class OwnLeases {
 
   synchronized void attach(byte[] key, Row row) {
     Held held = leases.get(row.lease());
+    if (DormantMarks.isMark(key)) {
+      if (held == null) {
+        held = resume(row.lease(), row.ttlNanos());
+        inherited.put(row.lease(), held);
+      }
+      held.mark = key;
+      held.wasMarked = true;
+      return;
+    }
     (held == null ? resume(row.lease(), row.ttlNanos()) : held).keys.add(key);
     Held resumed = leases.get(row.lease());
     if (row.expires() && resumed != null) {
@@ -120,21 +136,23 @@ final class OwnLeases {
   /// renewed, but their keys stay hidden until then.
   synchronized List<Long> dormant() {
     return inherited.entrySet().stream()
-        .filter(each -> each.getValue().ttlNanos <= absentNanos)
+        .filter(each -> each.getValue().wasMarked || each.getValue().ttlNanos <= absentNanos)
         .limit(DORMANT_MAX)
         .map(each -> each.getKey())
         .toList();
   }
 
-  /// Whether the lease was granted for one put with a time to live.
-  synchronized boolean isImplicit(long id) {
+  /// Whether a renewal may have to write a key with a time to live again, or to delete a mark.
+  synchronized boolean renewalWrites(long id) {
     Held held = leases.get(id);
-    return held != null && held.implicit;
+    return held != null && (held.implicit || held.mark != null || inherited.containsKey(id));
   }
 
   synchronized void detach(byte[] key, Row row) {
     Held held = leases.get(row.lease());
-    if (held != null && held.keys.remove(key) && held.keys.isEmpty() && held.implicit) {
+    if (held != null && DormantMarks.isMark(key)) {
+      held.mark = null;
+    } else if (held != null && held.keys.remove(key) && held.keys.isEmpty() && held.implicit) {
       leases.remove(row.lease());
     }
   }
@@ -153,7 +171,8 @@ final class OwnLeases {
     return keys(id);
   }
 
-  /// Ends the leases that were not renewed in time, and returns the keys of all that have ended.
+  /// Ends the leases that were not renewed in time, and returns the keys of all that have ended. A
+  /// mark follows the keys that it hides.
   synchronized List<byte[]> expire() {
     long now = scheduler.nanoTime();
     List<byte[]> keys = new ArrayList<>();
@@ -161,10 +180,16 @@ final class OwnLeases {
       held.ended |= now - held.renewedNanos >= held.ttlNanos;
       if (held.ended) {
         keys.addAll(held.keys);
+        if (held.mark != null) {
+          keys.add(held.mark);
+        }
       }
     }
-    leases.values().removeIf(held -> held.ended && held.keys.isEmpty());
-    inherited.values().removeIf(held -> now - held.renewedNanos - SPREAD_NANOS >= held.ttlNanos);
+    leases.values().removeIf(held -> held.ended && held.keys.isEmpty() && held.mark == null);
+    inherited
+        .values()
+        .removeIf(
+            held -> held.keys.isEmpty() && now - held.renewedNanos - SPREAD_NANOS >= held.ttlNanos);
     return keys;
   }
 
