@@ -78,6 +78,7 @@ public final class Failover implements AutoCloseable {
   private final RefusedTokens refusedTokens;
   private final AtomicLong drainCheckedNanos;
   private volatile Choice choice;
+  private volatile Runnable onChoice = () -> {};
   private volatile boolean closed;
 
   /// See [Remote#Remote].
@@ -116,21 +117,31 @@ public final class Failover implements AutoCloseable {
       if (known.agents.isEmpty()) {
         throw new NoAnswer(new IOException("no agent runs"));
       }
-      choice = known;
+      choose(known);
     }
     return known;
   }
 
+  /// @param listener runs whenever the current agent may have changed, and must not block
+  void onChoice(Runnable listener) {
+    onChoice = listener;
+  }
+
+  private void choose(Choice next) {
+    choice = next;
+    onChoice.run();
+  }
+
   /// Sends the next call to another agent.
   public void leave() {
-    choice = choice.next();
+    choose(choice.next());
   }
 
   /// As [#leave()], unless another thread has already moved away from this agent.
   void leave(AdminClient agent) {
     Choice known = choice;
     if (known.isAt(agent)) {
-      choice = known.next();
+      choose(known.next());
     }
   }
 
@@ -157,7 +168,7 @@ public final class Failover implements AutoCloseable {
     Choice next = choice;
     for (int i = 0; i < next.agents.size(); i++, next = next.next()) {
       if (next.isAt(agent)) {
-        choice = next;
+        choose(next);
         return;
       }
     }
@@ -238,7 +249,7 @@ public final class Failover implements AutoCloseable {
         throw e;
       }
       Choice found = new Choice(now);
-      choice = found;
+      choose(found);
       return askEach(found, policy, timeout, attempt);
     }
   }
@@ -252,21 +263,21 @@ public final class Failover implements AutoCloseable {
       try {
         T answer = send(agent, attempt);
         if (i > 0) { // Otherwise it would undo the move of another thread.
-          choice = next;
+          choose(next);
         }
         return answer;
       } catch (Refused e) {
         failure = e;
         if (!isGivenUp(policy) && !mayMoveOn(e, policy)) {
           if (i > 0 && suggestsLeaving(e.code())) {
-            choice = next;
+            choose(next);
           }
           boolean _ = leaveAfter(e.code(), agent);
         }
       } catch (IOException e) {
         failure = new NoAnswer(agent, e);
         if (!isGivenUp(policy) && !mayMoveOn(failure, policy)) {
-          choice = next.next(); // The agent may be frozen.
+          choose(next.next()); // The agent may be frozen.
         }
       }
       if (!mayMoveOn(failure, policy)) {
@@ -314,7 +325,7 @@ public final class Failover implements AutoCloseable {
     List<AdminClient> running = agentsNow(known.agents);
     for (int i = 0; i < running.size(); i++) {
       if (isIn("up", running.get(i))) {
-        choice = new Choice(running, i, known.agent().address());
+        choose(new Choice(running, i, known.agent().address()));
         return;
       }
     }

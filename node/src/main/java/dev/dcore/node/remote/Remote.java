@@ -32,6 +32,7 @@ public final class Remote implements AutoCloseable {
     this.failover = new Failover(agents, directory, scheduler);
     this.scheduler = scheduler;
     this.pipeline = new CallPipeline(failover, scheduler, TooManyRequests.REQUESTS_MAX);
+    failover.onChoice(() -> stores.forEach(RemoteKvStore::endStrayWatches));
   }
 
   /// For every other operation of the admin API: see [Failover#caller].

@@ -60,6 +60,8 @@ public final class RemoteKvStore implements KvStore {
   private volatile RemoteApi.@Nullable Coordinator coordinator;
   private volatile boolean closed;
 
+  private record Opened(AdminClient agent, Events<Notice> events) {}
+
   private interface Decoder<T> {
     T decode(byte[] answer) throws MalformedFrame;
   }
@@ -201,31 +203,50 @@ public final class RemoteKvStore implements KvStore {
         new RemoteApi.Watched(WatchMessages.WATCHES.encode(watch), KvApi.Reports.of(options));
     return run(
         () -> {
-          Events<Notice> events = failover.ask(true, timeout, agent -> watchAt(agent, asked));
+          Opened opened = failover.ask(true, timeout, agent -> watchAt(agent, asked));
           try {
-            Streamed begun = new Streamed(events);
+            Streamed begun = new Streamed(opened);
             streams.add(begun);
             if (closed) {
               throw closed();
             }
+            endIfStray(begun);
             return begun;
           } catch (IOException | RuntimeException e) {
-            events.close();
+            opened.events.close();
             throw e;
           }
         });
   }
 
   /// An agent whose replica has stopped still forwards calls, but cannot serve a watch.
-  private Events<Notice> watchAt(AdminClient agent, RemoteApi.Watched asked) throws IOException {
+  private Opened watchAt(AdminClient agent, RemoteApi.Watched asked) throws IOException {
     try {
-      return Caller.of(agent).stream(RemoteApi.WATCH, asked);
+      return new Opened(agent, Caller.of(agent).stream(RemoteApi.WATCH, asked));
     } catch (AdminClient.Refused e) {
       if (LocalStorePort.meansNoReplica(e.code()) && failover.isReplaceable(agent)) {
         throw new AdminClient.Refused(
             HttpURLConnection.HTTP_UNAVAILABLE, e.code(), String.valueOf(e.getMessage()));
       }
       throw e;
+    }
+  }
+
+  /// Where each agent has its own revisions, watches must move with the calls. One that stayed
+  /// behind could miss the client's writes, and no comparison with its revisions would hold. Does
+  /// not block.
+  void endStrayWatches() {
+    streams.forEach(this::endIfStray);
+  }
+
+  private void endIfStray(Streamed stream) {
+    if (!failover.isAt(stream.agent)) {
+      scheduler.execute(
+          () -> {
+            if (!closed && mayChangeStores() && !failover.isAt(stream.agent)) {
+              stream.end();
+            }
+          });
     }
   }
 
@@ -238,12 +259,14 @@ public final class RemoteKvStore implements KvStore {
   }
 
   private final class Streamed implements Batches<KvUpdate> {
+    private final AdminClient agent;
     private final Events<Notice> events;
     private final long position;
 
     /// Waits for the first line.
-    Streamed(Events<Notice> events) throws IOException {
-      this.events = events;
+    Streamed(Opened opened) throws IOException {
+      this.agent = opened.agent;
+      this.events = opened.events;
       this.position = present(line(events).revision());
     }
 

@@ -44,7 +44,8 @@ class GossipTest {
 
   private static final Duration TWO_SWEEPS = Duration.ofSeconds(65);
 
-  @Seeds(1)
+  /// One seed with shared keys, and one without.
+  @Seeds(2)
   void wrongAnswersAreBoundedAndEverythingConverges(long seed) {
     Simulated.run(seed, GossipScenario.of(seed));
   }
@@ -173,6 +174,23 @@ class GossipTest {
       KvStore other = cluster.node(2).keyValues().bytes().store();
       KvStore.Notices notices = other.watch(new KvWatch(KeyRange.ALL, revision + 1)).get();
       assertInstanceOf(WatchNotice.Resync.class, notices.next().get().getFirst());
+    }
+  }
+
+  @Test
+  @ExtendWith(InSimulator.class)
+  void aRegistrationFollowsItsClientAwayFromAnAgentThatStillRuns() throws Exception {
+    try (LocalCluster cluster = GossipScenario.start(NodeBuilder::admin);
+        DcoreClient client = DcoreClient.connect(cluster.node(1).dataDirectory().getParent())) {
+      var _ = client.services().register("web", 80, () -> true);
+      TextKeyValues hurried = client.within(Duration.ofMillis(500)).keyValues();
+      cluster.begin("disk n1 --slow 2s");
+      assertThrows(GroupFailed.class, () -> hurried.put("a", "1"));
+      cluster.heal();
+
+      Thread.sleep(LEASES_OVER);
+      assertEquals(1, cluster.node(3).services().healthy("web").size());
+      assertEquals(1, client.services().healthy("web").size());
     }
   }
 
