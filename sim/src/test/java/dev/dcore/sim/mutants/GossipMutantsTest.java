@@ -35,9 +35,9 @@ class GossipMutantsTest extends ScenarioMutantsTest {
               8),
           new Mutant(
               "standalone-stores-grant-the-same-lease-ids",
-              NODE + "store/ReplicaClient.java",
-              "return leaseIds == null ? command : leaseIds.assign(command);",
-              "return command;",
+              "kernel/src/main/java/dev/dcore/kernel/store/IdOffset.java",
+              "return id == state.position() ? id : LEASE_BASE + id;",
+              "return state.position();",
               12),
           new Mutant(
               "new-member-answers-before-its-first-copy",
