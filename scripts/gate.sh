@@ -137,7 +137,7 @@ phase_quick() {
 
 phase_static() {
   # Ctrl-C would not reach a job in the background, so both run in a pipeline that carries nothing.
-  { check_format >&3 | lint; } 3>&1 && run_tests static 'static & !soak-only'
+  { { check_format && run_tests static 'static & !soak-only'; } >&3 | lint; } 3>&1
 }
 
 phase_computing() {

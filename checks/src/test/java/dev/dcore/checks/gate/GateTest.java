@@ -181,10 +181,13 @@ class GateTest {
             .map(call -> call.replaceFirst(".*(-Plint|spotless:check).*", "lint"))
             .filter(event -> event.matches("(end )?[a-z-]+"))
             .toList();
+    // The linter runs beside the rest of its phase.
     assertEquals(
-        "quick, end quick, lint, lint, static, end static, computing, end computing, real-time,"
-            + " end real-time",
-        String.join(", ", events));
+        List.of("end static", "lint", "lint", "static"),
+        events.subList(2, 6).stream().sorted().toList());
+    assertEquals(
+        "quick, end quick, static, end static, computing, end computing, real-time, end real-time",
+        String.join(", ", events).replace("lint, ", ""));
   }
 
   @Test
