@@ -194,6 +194,29 @@ class GossipTest {
     }
   }
 
+  @Test
+  @ExtendWith(InSimulator.class)
+  void membersThatDiedEarlierDoNotProlongAPartition() throws Exception {
+    GossipCluster cluster = new GossipCluster(false);
+    cluster.start("n1");
+    cluster.start("n2");
+    for (int i = 0; i < 6; i++) {
+      cluster.start("old-" + i);
+      cluster.crash("old-" + i);
+    }
+    var members = cluster.node("n1").cluster();
+    await(() -> members.alive().size() == 2);
+    Thread.sleep(LEASES_OVER);
+
+    for (int i = 0; i < 2; i++) {
+      cluster.cutOff("n2");
+      Thread.sleep(SOON);
+      assertEquals(1, members.alive().size());
+      cluster.reconnect();
+      assertTrue(Awaited.within(Duration.ofSeconds(12), () -> members.alive().size() == 2));
+    }
+  }
+
   private static void await(Callable<Boolean> condition) throws Exception {
     assertTrue(Awaited.within(SOON, condition));
   }

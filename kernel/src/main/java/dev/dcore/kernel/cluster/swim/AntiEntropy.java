@@ -57,6 +57,9 @@ final class AntiEntropy {
   /// the time that connecting may take.
   private static final long SILENCE_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /// Among so few lost addresses, random draws soon reach each one.
+  private static final int FEW_LOST = 2;
+
   private final SwimConfig config;
   private final Self self;
   private final View view;
@@ -423,12 +426,43 @@ final class AntiEntropy {
       noneLostDigest = view.table().digest();
     } else {
       Address target = lost.get(deadChoice.below(lost.size()));
-      if (isUnmet(target)) {
-        join(step, target);
-      } else {
-        awaitingReply.putIfAbsent(target, step.nowNanos());
-        open(step, target, "reconnect", false);
+      reconnect(step, target);
+      if (lost.size() > FEW_LOST) {
+        reconnectLatest(step, lost, target);
       }
+    }
+  }
+
+  /// Also contacts the member that died last, unless the drawn one died within a round of it.
+  /// Otherwise a partition would take longer to heal with each member that was lost before it.
+  private void reconnectLatest(Step step, List<Address> lost, Address drawn) {
+    MemberTable table = view.table();
+    Address latest = drawn;
+    long latestNanos = Long.MIN_VALUE;
+    long drawnNanos = Long.MIN_VALUE;
+    for (int slot = 0; slot < table.slots(); slot++) {
+      if (table.has(slot) && table.state(slot) == MemberState.DEAD) {
+        long diedNanos = table.sinceNanos(slot);
+        if (table.address(slot).equals(drawn)) {
+          drawnNanos = Math.max(drawnNanos, diedNanos);
+        } else if (diedNanos > latestNanos) {
+          latest = table.address(slot);
+          latestNanos = diedNanos;
+        }
+      }
+    }
+    if (latestNanos > drawnNanos + config.reconciliation().reconnectNanos()
+        && lost.contains(latest)) {
+      reconnect(step, latest);
+    }
+  }
+
+  private void reconnect(Step step, Address target) {
+    if (isUnmet(target)) {
+      join(step, target);
+    } else {
+      awaitingReply.putIfAbsent(target, step.nowNanos());
+      open(step, target, "reconnect", false);
     }
   }
 
