@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /// Serializes and deserializes messages, jobs and replicated values. A reader's codec must
@@ -14,7 +15,7 @@ public interface Codec {
   /// `Object` means equal as JSON. The receiver skips unknown fields, reads missing fields as null
   /// or zero, and rejects a field of the wrong type.
   @SuppressWarnings("ClassInitializationDeadlock") // Nothing else can initialize JsonCodec.
-  Codec JSON_RECORDS = new JsonCodec();
+  Codec JSON_RECORDS = new JsonCodec(Object.class);
 
   /// Serializes a message.
   ///
@@ -37,6 +38,17 @@ public interface Codec {
   ///
   /// @throws IOException if the bytes are not a value of this type; say why in one sentence
   <T> T decode(byte[] bytes, Class<T> type) throws IOException;
+
+  /// Returns a codec that uses a generic type, such as `List<Order>`, wherever it is passed that
+  /// type's class.
+  ///
+  /// @throws IllegalArgumentException if this codec cannot use type arguments, which is the default
+  default Codec forType(Type type) {
+    throw new IllegalArgumentException(
+        "the codec cannot read "
+            + type.getTypeName()
+            + "; wrap it in a record, or implement Codec.forType");
+  }
 
   /// Returns a codec that compresses messages larger than `aboveBytes`. It reads both compressed
   /// and uncompressed messages, so nodes can use different thresholds.

@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.node.base.Gzip;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /// Compresses large messages by [Gzip].
@@ -14,6 +15,11 @@ record CompressingCodec(Codec codec, int aboveBytes) implements Codec {
   @Override
   public byte[] encode(Object value, Class<?> type) throws IOException {
     return pack(codec.encode(value, type));
+  }
+
+  @Override
+  public Codec forType(Type type) {
+    return new CompressingCodec(codec.forType(type), aboveBytes);
   }
 
   private byte[] pack(byte[] plain) throws IOException {

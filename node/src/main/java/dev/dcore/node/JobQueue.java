@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.queue.QueueAnswer;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,14 @@ import java.util.concurrent.CompletableFuture;
 public abstract class JobQueue<T> {
   /// For the implementation, and for a fake in a test.
   protected JobQueue() {}
+
+  /// Returns a handle on this queue for jobs of a generic type, such as `List<Order>`.
+  ///
+  /// @param type `U`, from a type token such as Jackson's `TypeReference`
+  /// @throws IllegalArgumentException if the codec does not implement [Codec#forType]
+  public <U> JobQueue<U> as(Type type) {
+    throw new UnsupportedOperationException("as");
+  }
 
   /// Adds a job with the default of five attempts.
   ///

@@ -1,18 +1,35 @@
 package dev.dcore.node;
 
 import dev.dcore.node.json.CheckedFormat;
+import dev.dcore.node.json.Declared;
 import dev.dcore.node.json.ExactTypes;
 import dev.dcore.node.json.JsonRecords;
 import dev.dcore.node.json.KnownFields;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The default codec.
 final class JsonCodec extends CheckedFormat implements Codec {
+  /// Stands for its class, to which it may add type arguments.
+  private final Type generic;
+
+  private final Class<?> raw;
+
+  JsonCodec(Type generic) {
+    this.generic = generic;
+    this.raw = Declared.of(generic).raw;
+  }
+
+  @Override
+  public Codec forType(Type type) {
+    return new JsonCodec(type);
+  }
+
   @Override
   protected byte[] write(@Nullable Object value, Class<?> type) throws IOException {
-    return JsonRecords.MESSAGES.encode(value, type);
+    return JsonRecords.MESSAGES.encode(value, type == raw ? generic : type);
   }
 
   @Override
@@ -35,6 +52,6 @@ final class JsonCodec extends CheckedFormat implements Codec {
 
   @Override
   public <T> T decode(byte[] bytes, Class<T> type) throws IOException {
-    return JsonRecords.MESSAGES.decode(bytes, type);
+    return JsonRecords.MESSAGES.decodeAs(bytes, type == raw ? generic : type);
   }
 }

@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,14 @@ import java.util.concurrent.CompletableFuture;
 public abstract class KeptTopic<T> {
   /// For the implementation, and for a fake in a test.
   protected KeptTopic() {}
+
+  /// Returns a handle on this topic for messages of a generic type, such as `List<Order>`.
+  ///
+  /// @param type `U`, from a type token such as Jackson's `TypeReference`
+  /// @throws IllegalArgumentException if the codec does not implement [Codec#forType]
+  public <U> KeptTopic<U> as(Type type) {
+    throw new UnsupportedOperationException("as");
+  }
 
   /// Appends a message, timestamped with this program's clock. Messages published through one
   /// `KeptTopic` are stored in order, so you can publish many without waiting for each.

@@ -4,6 +4,7 @@ import dev.dcore.node.Codec;
 import dev.dcore.node.json.CheckedFormat;
 import dev.dcore.node.json.Variants;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Objects;
@@ -34,13 +35,36 @@ final class JacksonFormat extends CheckedFormat implements Codec {
         }
       };
 
+  /// The generic type that this codec reads and writes, in place of the class that it is passed.
+  private final @Nullable JavaType generic;
+
+  private final Codec defaultCodec;
+
   JacksonFormat(JsonMapper mapper) {
+    this(mapper, null);
+  }
+
+  private JacksonFormat(JsonMapper mapper, @Nullable Type generic) {
+    this.generic = generic == null ? null : mapper.constructType(generic);
+    this.defaultCodec = generic == null ? JSON_RECORDS : JSON_RECORDS.forType(generic);
     this.mapper = mapper;
+  }
+
+  @Override
+  public Codec forType(Type type) {
+    return new JacksonFormat(mapper, type);
+  }
+
+  private boolean isGeneric(Class<?> type) {
+    return generic != null && generic.hasRawClass(type);
   }
 
   @Override
   protected byte[] write(@Nullable Object value, Class<?> type) throws IOException {
     try {
+      if (isGeneric(type)) {
+        return mapper.writerFor(generic).writeValueAsBytes(value);
+      }
       return Variants.of(type).isEmpty()
           ? mapper.writeValueAsBytes(value)
           : mapper.writerFor(type).writeValueAsBytes(value);
@@ -54,7 +78,7 @@ final class JacksonFormat extends CheckedFormat implements Codec {
   @Override
   public <T> T decode(byte[] bytes, Class<T> type) throws IOException {
     try {
-      return mapper.readValue(bytes, type);
+      return isGeneric(type) ? mapper.readValue(bytes, generic) : mapper.readValue(bytes, type);
     } catch (JacksonException e) {
       T earlier = storedByDefaultCodec(bytes, type);
       if (earlier == null) {
@@ -66,13 +90,13 @@ final class JacksonFormat extends CheckedFormat implements Codec {
 
   /// A class may have got its own format since the default codec stored it. That codec skips the
   /// fields that it does not know, so its result counts only if it gives the same bytes again.
-  private static <T> @Nullable T storedByDefaultCodec(byte[] bytes, Class<T> type) {
+  private <T> @Nullable T storedByDefaultCodec(byte[] bytes, Class<T> type) {
     try {
-      T value = JSON_RECORDS.decode(bytes, type);
+      T value = defaultCodec.decode(bytes, type);
       boolean same =
           value != null
-              && (Arrays.equals(bytes, JSON_RECORDS.encode(value, type))
-                  || Arrays.equals(bytes, JSON_RECORDS.encode(value)));
+              && (Arrays.equals(bytes, defaultCodec.encode(value, type))
+                  || Arrays.equals(bytes, defaultCodec.encode(value)));
       return same ? value : null;
     } catch (IOException _) {
       return null;

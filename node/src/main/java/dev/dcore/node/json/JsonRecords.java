@@ -10,6 +10,7 @@ import dev.dcore.node.base.Texts;
 import dev.dcore.node.json.Shape.Part;
 import java.io.IOException;
 import java.lang.reflect.Array;
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -112,7 +113,7 @@ public final class JsonRecords implements Dialect {
     return encode(value, null);
   }
 
-  public byte[] encode(@Nullable Object value, @Nullable Class<?> type) throws IOException {
+  public byte[] encode(@Nullable Object value, @Nullable Type type) throws IOException {
     try {
       return EXACT.asBytes(type == null ? mapper.write(value) : mapper.write(value, type));
     } catch (StackOverflowError e) {
@@ -122,8 +123,14 @@ public final class JsonRecords implements Dialect {
 
   /// Reads a message. A handler may answer with nothing, which is null.
   public <T> T decode(byte[] bytes, Class<T> type) throws IOException {
+    return decodeAs(bytes, type);
+  }
+
+  /// Reads a message of a type that may be generic.
+  @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"}) // T is that type.
+  public <T> T decodeAs(byte[] bytes, Type type) throws IOException {
     try (JsonParser parser = new SignedZeros(EXACT.createParser(bytes))) {
-      return decodeTree(EXACT.anyFrom(parser), type);
+      return (T) mapper.read(EXACT.anyFrom(parser), Declared.of(type));
     }
   }
 

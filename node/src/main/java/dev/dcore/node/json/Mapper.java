@@ -53,7 +53,7 @@ public final class Mapper {
     return write(value, null, ROOT);
   }
 
-  @Nullable Object write(@Nullable Object value, Class<?> type) throws IOException {
+  @Nullable Object write(@Nullable Object value, Type type) throws IOException {
     return write(value, Declared.of(type), ROOT);
   }
 
@@ -166,6 +166,10 @@ public final class Mapper {
   @SuppressWarnings({"unchecked", "NullAway"})
   public <T> T read(@Nullable Object json, Class<T> type) throws IOException {
     return (T) read(json, Declared.of(type), ROOT);
+  }
+
+  @Nullable Object read(@Nullable Object json, Declared type) throws IOException {
+    return read(json, type, ROOT);
   }
 
   private @Nullable Object read(@Nullable Object json, Declared type, String where)

@@ -6,8 +6,10 @@ import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.node.Codec;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.json.CheckedFormat;
+import dev.dcore.node.json.Declared;
 import dev.dcore.node.versions.Reencoding;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes what users send, as messages, jobs or answers. Bytes pass as they are: no
@@ -17,6 +19,16 @@ public final class Payloads {
 
   public Payloads(Codec codec) {
     this.codec = codec;
+  }
+
+  /// See [Codec#forType].
+  public Payloads forType(Type type) {
+    return type instanceof Class ? this : new Payloads(codec.forType(type));
+  }
+
+  @SuppressWarnings("unchecked") // The caller names the same type twice.
+  public static <T> Class<T> classOf(Type type) {
+    return (Class<T>) Declared.of(type).raw;
   }
 
   public byte[] encode(@Nullable Object message) throws IOException {

@@ -18,6 +18,7 @@ import dev.dcore.node.base.Texts;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.store.OptimisticTransaction;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,11 @@ public final class StoredQueue<T> extends JobQueue<T> {
     this.name = Texts.requireEncodable(name);
     this.type = type;
     this.payloads = payloads;
+  }
+
+  @Override
+  public <U> JobQueue<U> as(Type generic) {
+    return new StoredQueue<>(queues, name, Payloads.<U>classOf(generic), payloads.forType(generic));
   }
 
   @Override

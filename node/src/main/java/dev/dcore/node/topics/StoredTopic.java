@@ -19,6 +19,7 @@ import dev.dcore.node.topics.TopicPort.Cursor;
 import dev.dcore.node.topics.TopicPort.Page;
 import dev.dcore.node.topics.TopicPort.Progress;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,11 @@ public final class StoredTopic<T> extends KeptTopic<T> {
     this.type = type;
     this.payloads = payloads;
     this.publisher = topics.publisher(name);
+  }
+
+  @Override
+  public <U> KeptTopic<U> as(Type generic) {
+    return new StoredTopic<>(topics, name, Payloads.<U>classOf(generic), payloads.forType(generic));
   }
 
   @Override
