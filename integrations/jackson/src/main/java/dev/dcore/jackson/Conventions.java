@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.DeserializationFeature;
@@ -47,6 +48,7 @@ final class Conventions extends AnnotationIntrospectorPair {
         .deactivateDefaultTyping()
         .addModule(
             new SimpleModule("dcore")
+                .setDeserializerModifier(new VariantCheck())
                 .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                 .addSerializer(Month.class, ToStringSerializer.instance))
         .withConfigOverride(
@@ -73,14 +75,20 @@ final class Conventions extends AnnotationIntrospectorPair {
         .disable(
             DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
             DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID,
-            DateTimeFeature.TRUNCATE_TO_MSECS_ON_READ,
-            DateTimeFeature.TRUNCATE_TO_MSECS_ON_WRITE,
             DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS,
             DateTimeFeature.WRITE_DATE_KEYS_AS_TIMESTAMPS,
             DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE,
             DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+        .disable(truncations())
         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
         .build();
+  }
+
+  /// Found by name, because Jackson 3.0 lacks them.
+  private static DateTimeFeature[] truncations() {
+    return Stream.of(DateTimeFeature.values())
+        .filter(each -> each.name().startsWith("TRUNCATE_TO_MSECS"))
+        .toArray(DateTimeFeature[]::new);
   }
 
   /// A sealed type needs no annotation.

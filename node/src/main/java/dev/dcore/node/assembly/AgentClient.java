@@ -367,7 +367,9 @@ public final class AgentClient extends DcoreClient {
           MessagingApi.Message message = notice.message();
           if (message != null) {
             try (OrderlyStop.Work _ = session.stop.track()) {
-              listener.accept(payloads.decode(message.body(), type));
+              listener.accept(payloads.decodePublished(message.body(), type));
+            } catch (Payloads.OtherVariant _) {
+              // It is for other subscribers.
             } catch (Throwable e) {
               LOG.warn("A message of \"{}\" was not handled", topic, e);
             }

@@ -226,6 +226,10 @@ public final class Mapper {
   private Object readRecord(Map<?, ?> fields, Declared type, String where) throws IOException {
     try {
       Shape shape = dialect.shape(type.raw);
+      if (fields.get(Variants.FIELD) instanceof String name
+          && Variants.namesAnother(name, type.raw, fits(fields, shape))) {
+        throw new IOException(where + " is of type " + name + ", not " + type.raw.getSimpleName());
+      }
       Map<Type, Declared> variables = type.variablesInside();
       @Nullable Object[] values = new Object[shape.parts.size()];
       for (int i = 0; i < values.length; i++) {
@@ -236,6 +240,19 @@ public final class Mapper {
     } catch (ReflectiveOperationException | RuntimeException e) {
       throw dialect.failure(where + " is not a valid " + type.raw.getSimpleName(), e);
     }
+  }
+
+  /// See [Variants#namesAnother].
+  private static boolean fits(Map<?, ?> fields, Shape shape) {
+    int known = 1; // The type's name.
+    for (Part part : shape.parts) {
+      if (fields.containsKey(part.name)) {
+        known++;
+      } else if (part.type.isPrimitive()) {
+        return false;
+      }
+    }
+    return known == fields.size();
   }
 
   private @Nullable Object readField(Map<?, ?> fields, Part part, Declared type)

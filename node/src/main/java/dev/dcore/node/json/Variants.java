@@ -24,17 +24,54 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
   }
 
   /// Returns the nearest sealed type of which the class is a variant, or else the class itself.
-  static Class<?> parentOf(Class<?> type) {
-    List<Class<?>> parents = new ArrayList<>(List.of(type.getInterfaces()));
-    if (type.getSuperclass() != null) {
-      parents.add(type.getSuperclass());
-    }
-    for (Class<?> parent : parents) {
+  public static Class<?> parentOf(Class<?> type) {
+    for (Class<?> parent : parentsOf(type)) {
       if (of(parent).containsValue(type)) {
         return parent;
       }
     }
     return type;
+  }
+
+  /// Returns the application's sealed types above a class, at any distance.
+  public static List<Class<?>> sealedAbove(Class<?> type) {
+    List<Class<?>> sealed = new ArrayList<>();
+    for (Class<?> parent : parentsOf(type)) {
+      if (parent.isSealed() && !CheckedFormat.isOfJdk(parent)) {
+        sealed.add(parent);
+      }
+      sealed.addAll(sealedAbove(parent));
+    }
+    return sealed;
+  }
+
+  /// Whether an object with this name in its [#FIELD] is of another variant than the class.
+  ///
+  /// A name that this program lacks is that of a newer variant, or the class's former name. Only
+  /// the fields tell these apart.
+  ///
+  /// @param fits whether the class has all of the object's fields, and the object has all of the
+  ///   class's primitive ones. Writers may omit the others
+  public static boolean namesAnother(String name, Class<?> type, boolean fits) {
+    if (name.equals(type.getSimpleName())) {
+      return false;
+    }
+    List<Class<?>> parents = sealedAbove(type);
+    for (Class<?> parent : parents) {
+      Class<?> named = of(parent).get(name);
+      if (named != null) {
+        return !type.isAssignableFrom(named);
+      }
+    }
+    return !parents.isEmpty() && !fits;
+  }
+
+  private static List<Class<?>> parentsOf(Class<?> type) {
+    List<Class<?>> parents = new ArrayList<>(List.of(type.getInterfaces()));
+    if (type.getSuperclass() != null) {
+      parents.add(type.getSuperclass());
+    }
+    return parents;
   }
 
   @Override

@@ -227,7 +227,7 @@ public final class MessageBus {
   }
 
   public <T> TopicBuffer<T> watch(String topic, Class<T> type, Backlog<T> backlog) {
-    return inbound.watch(topic, backlog, bytes -> payloads.decode(bytes, type));
+    return inbound.watch(topic, backlog, bytes -> payloads.decodePublished(bytes, type));
   }
 
   /// @return null when none of this name or id is alive

@@ -7,6 +7,7 @@ import dev.dcore.node.Codec;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.json.CheckedFormat;
 import dev.dcore.node.json.Declared;
+import dev.dcore.node.json.Variants;
 import dev.dcore.node.versions.Reencoding;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -15,6 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// Encodes and decodes what users send, as messages, jobs or answers. Bytes pass as they are: no
 /// codec sees them. Thread-safe.
 public final class Payloads {
+  /// A message is of another variant of a sealed type than its subscriber's, which skips it.
+  public static final class OtherVariant extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private OtherVariant(IOException refusal) {
+      super(refusal.getMessage(), refusal);
+    }
+  }
+
   private final Codec codec;
 
   public Payloads(Codec codec) {
@@ -49,13 +59,44 @@ public final class Payloads {
   }
 
   /// Encodes a value for a queue or topic of this type. A producer that declares `Object` leaves
-  /// the type to the consumers, as the sender of a message does.
+  /// the type to the consumers, as the sender of a message does. One that declares a variant of a
+  /// sealed type names it, because other variants may share the queue or topic.
   public byte[] encodeFor(@Nullable Object value, Class<?> type) throws IOException {
+    if (value != null && value.getClass() == type && Variants.parentOf(type) != type) {
+      try {
+        return encode(value);
+      } catch (IOException _) {
+        // Its own format may have no room for a name.
+      }
+    }
     return type == Object.class ? encode(value) : encodeAs(value, type);
   }
 
   public <T> T decode(byte[] body, Class<T> type) throws IOException {
     return type.equals(byte[].class) ? type.cast(body) : codec.decode(body, type);
+  }
+
+  /// Decodes a message of a topic.
+  ///
+  /// @throws OtherVariant if the message is valid, but not for subscribers of this type
+  public <T> T decodePublished(byte[] body, Class<T> type) throws IOException {
+    try {
+      return decode(body, type);
+    } catch (IOException e) {
+      boolean other =
+          Variants.sealedAbove(type).stream().anyMatch(each -> isOther(body, each, type));
+      throw other ? new OtherVariant(e) : e;
+    }
+  }
+
+  /// Only the codec knows how its format names a variant.
+  private boolean isOther(byte[] body, Class<?> sealed, Class<?> type) {
+    try {
+      Object message = decode(body, sealed);
+      return sealed.isInstance(message) && !type.isInstance(message);
+    } catch (IOException | RuntimeException _) {
+      return false;
+    }
   }
 
   public Reencoding reencoding(Class<?> type) {

@@ -182,9 +182,9 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
       T message;
       try {
         message = reader.read(next.body());
-      } catch (IOException | RuntimeException _) {
+      } catch (IOException | RuntimeException e) {
         synchronized (this) {
-          lost += next.skipped() + 1;
+          lost += next.skipped() + (e instanceof Payloads.OtherVariant ? 0 : 1);
         }
         lose(next.text());
         continue;

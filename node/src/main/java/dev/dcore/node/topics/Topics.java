@@ -123,7 +123,12 @@ public final class Topics {
                 follower.progress(),
                 message,
                 _ -> {
-                  T body = payloads.decode(message.bytes(), type);
+                  T body;
+                  try {
+                    body = payloads.decodePublished(message.bytes(), type);
+                  } catch (Payloads.OtherVariant _) {
+                    return;
+                  }
                   follower.requireOpen();
                   handler.handle(body, message);
                 });

@@ -20,6 +20,7 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -231,5 +232,36 @@ final class ChangedClassesTest {
     Dcore.await(channel.handled(Dcore.await(channel.send("n1", new OldCart(0)))));
 
     assertEquals(Optional.of(new Cart(2, "WINTER")), Dcore.await(channel.get("ann", Cart.class)));
+  }
+
+  sealed interface Event {}
+
+  record Paid(int order) implements Event {}
+
+  record Cancelled(int order) implements Event {}
+
+  @Test
+  void aSubscriberOfOneVariantGetsOnlyThose() throws Exception {
+    Node node = LocalCluster.start(1, NodeBuilder::admin).node(1);
+    DcoreClient client = DcoreClient.connect(node.dataDirectory());
+    BlockingQueue<Paid> seen = new LinkedBlockingQueue<>();
+    var _ = node.durableTopic("orders", Paid.class).subscribe("a", (paid, _) -> seen.add(paid));
+    var _ = client.durableTopic("orders", Paid.class).subscribe("b", (paid, _) -> seen.add(paid));
+    var _ = client.subscribe("orders", Paid.class, seen::add);
+    var watch = node.messages().topic("orders", Paid.class).watch();
+    Thread.sleep(1_000);
+
+    var _ = node.durableTopic("orders", Cancelled.class).publish(new Cancelled(0)).get();
+    for (Event event : List.of(new Cancelled(1), new Paid(2))) {
+      var _ = node.durableTopic("orders", Event.class).publish(event).get();
+      var _ = node.messages().topic("orders", Event.class).publish(event).get();
+    }
+
+    for (int i = 0; i < 3; i++) {
+      assertEquals(new Paid(2), seen.take());
+    }
+    var published = Objects.requireNonNull(watch.poll(Duration.ofSeconds(1)));
+    assertEquals(new Paid(2), published.message());
+    assertEquals(0, published.lost());
   }
 }

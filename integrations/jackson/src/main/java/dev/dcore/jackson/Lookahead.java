@@ -1,0 +1,51 @@
+package dev.dcore.jackson;
+
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.util.TokenBuffer;
+
+/// Shows an object's JSON to an inspector before Jackson reads it.
+final class Lookahead extends DelegatingDeserializer {
+  @FunctionalInterface
+  interface Inspector {
+    /// @param tokens the same object, with its numbers as they were written
+    /// @return the value, or null if Jackson is to read it
+    @Nullable Object inspect(JsonNode object, TokenBuffer tokens, DeserializationContext context);
+  }
+
+  private final Inspector inspector;
+  private final boolean afterTypeId;
+
+  /// @param afterTypeId whether to inspect also an object whose class Jackson has chosen by its
+  ///   name
+  Lookahead(ValueDeserializer<?> reader, boolean afterTypeId, Inspector inspector) {
+    super(reader);
+    this.inspector = inspector;
+    this.afterTypeId = afterTypeId;
+  }
+
+  @Override
+  protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+    return new Lookahead(reader, afterTypeId, inspector);
+  }
+
+  /// The parser is inside the object if Jackson has already read the name of its type.
+  @Override
+  public Object deserialize(JsonParser parser, DeserializationContext context) {
+    if (!parser.hasToken(JsonToken.START_OBJECT)
+        && !(afterTypeId && parser.hasToken(JsonToken.PROPERTY_NAME))) {
+      return super.deserialize(parser, context);
+    }
+    TokenBuffer tokens = context.bufferForInputBuffering(parser).deserialize(parser, context);
+    try (JsonParser first = tokens.asParserOnFirstToken(context);
+        JsonParser second = tokens.asParserOnFirstToken(context, parser)) {
+      Object value = inspector.inspect(context.readTree(first), tokens, context);
+      return value == null ? super.deserialize(second, context) : value;
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.dcore.jackson;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.dcore.node.Codec;
+import dev.dcore.node.messaging.Payloads;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class VariantsTest {
+  private static final Codec JACKSON = JacksonCodec.create();
+
+  sealed interface Event {}
+
+  sealed interface Money extends Event {}
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record Paid(String order, int cents) implements Money {}
+
+  record Refunded(String order, int cents) implements Money {}
+
+  record Cancelled(String order, String reason) implements Event {}
+
+  sealed interface Newer {}
+
+  record Payment(String order, int cents) implements Newer {}
+
+  record Shipped(String order) implements Newer {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+  sealed interface Pet {}
+
+  record Cat(String name) implements Pet {}
+
+  record Dog(String name) implements Pet {}
+
+  static List<Codec> codecs() {
+    return List.of(Codec.JSON_RECORDS, JACKSON, Codec.compressing(JACKSON, 0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("codecs")
+  void subscribersSkipOtherVariants(Codec codec) throws IOException {
+    assertSkipped(codec, new Refunded("a", 1), Paid.class);
+    assertSkipped(codec, new Cancelled("a", "fraud"), Paid.class);
+    assertSkipped(codec, new Cancelled("a", "fraud"), Money.class);
+    assertSkipped(codec, new Dog("rex"), Cat.class);
+  }
+
+  @ParameterizedTest
+  @MethodSource("codecs")
+  void anotherVariantInAFieldIsUnreadable(Codec codec) throws IOException {
+    record Events(Map<String, List<Event>> all) {}
+    record Payments(Map<String, List<Paid>> all) {}
+    byte[] bytes = codec.encode(new Events(Map.of("a", List.of(new Refunded("a", 1)))));
+
+    assertUnreadable(codec, bytes, Payments.class, "is of type Refunded, not Paid");
+  }
+
+  @ParameterizedTest
+  @MethodSource("codecs")
+  void aNewerVariantIsUnreadable(Codec codec) throws IOException {
+    assertUnreadable(codec, codec.encode(new Shipped("a")), Paid.class, "Shipped, not Paid");
+  }
+
+  @ParameterizedTest
+  @MethodSource("codecs")
+  void renamedClassesAndUntaggedValuesAreRead(Codec codec) throws IOException {
+    record Summary(String order) {}
+    byte[] paid = codec.encode(new Paid("a", 1));
+
+    assertEquals(new Payment("a", 1), codec.decode(paid, Payment.class));
+    assertEquals(new Summary("a"), codec.decode(paid, Summary.class));
+    assertEquals(new Paid("a", 0), codec.decode(codec.encode(new Summary("a")), Paid.class));
+  }
+
+  private static void assertSkipped(Codec codec, Object message, Class<?> type) throws IOException {
+    Payloads payloads = new Payloads(codec);
+    byte[] bytes = payloads.encodeFor(message, message.getClass());
+    assertThrows(Payloads.OtherVariant.class, () -> payloads.decodePublished(bytes, type));
+    assertEquals(message, payloads.decodePublished(bytes, message.getClass()));
+  }
+
+  private static void assertUnreadable(Codec codec, byte[] bytes, Class<?> type, String why) {
+    var e = assertThrows(IOException.class, () -> new Payloads(codec).decodePublished(bytes, type));
+    assertEquals(IOException.class, e.getClass());
+    assertTrue(e.getMessage().endsWith(why), e.getMessage());
+  }
+}
