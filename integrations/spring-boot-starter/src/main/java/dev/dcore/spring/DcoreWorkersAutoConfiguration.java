@@ -2,8 +2,6 @@ package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.Subscription;
-import org.springframework.beans.BeansException;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -36,26 +34,24 @@ public final class DcoreWorkersAutoConfiguration {
     return new SubscriptionBeans();
   }
 
-  /// No other bean asks for a worker, so a lazy one would never start.
+  /// Where the declared type shows a handler, a lazy bean gets the life cycle of an eager one.
   @Bean
   static BeanFactoryPostProcessor dcoreEagerWorkerMethods() {
     return beans -> {
       for (String name : beans.getBeanDefinitionNames()) {
         BeanDefinition definition = beans.getBeanDefinition(name);
-        if (definition.isLazyInit() && hasWorkerMethods(beans, name)) {
+        if (definition.isLazyInit()
+            && HandlerBeans.hasHandlers(HandlerBeans.declaredType(beans, name))) {
           definition.setLazyInit(false);
         }
       }
     };
   }
 
-  private static boolean hasWorkerMethods(BeanFactory beans, String name) {
-    try {
-      Class<?> type = beans.getType(name, false);
-      return type != null && !WorkerMethods.of(type).isEmpty();
-    } catch (BeansException | IllegalStateException | LinkageError _) {
-      return false; // A bean may be lazy because a class that it needs is missing.
-    }
+  @Bean
+  static HandlerBeans dcoreHandlerBeans(
+      ApplicationContext context, ConfigurableListableBeanFactory beans) {
+    return new HandlerBeans(context, beans);
   }
 
   /// A subscription stays lazy only if it is marked so: the application then starts it on demand.

@@ -17,7 +17,6 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /// A method that handles jobs or messages: checks its signature, and passes it the arguments that
@@ -27,16 +26,13 @@ final class HandlerMethod {
   private static final List<Class<?>> EXTRAS =
       List.of(Job.class, KeptMessage.class, TextTransaction.class);
 
-  /// A codec gets only the body's class, so it cannot convert elements to other types than these.
-  private static final List<Class<?>> UNTYPED = List.of(Object.class, String.class, Boolean.class);
-
   private final String subject;
   private final Method method;
 
   /// For each parameter its type among [#EXTRAS], or `Object` for the body.
   private final List<Class<?>> roles = new ArrayList<>();
 
-  private final Class<?> bodyType;
+  private final Body body;
 
   /// @param subject begins each refusal
   /// @param owner the bean's class, which may resolve type variables
@@ -65,12 +61,7 @@ final class HandlerMethod {
       }
       roles.add(role);
     }
-    if (!isDecodable(body)) {
-      throw new Misconfigured(
-          subject + " takes a " + body + ", whose type arguments are lost in decoding",
-          "wrap it in a record");
-    }
-    this.bodyType = ClassUtils.resolvePrimitiveIfNecessary(body.toClass());
+    this.body = Body.of(body);
   }
 
   /// @throws Misconfigured if the method may return before its work is done
@@ -91,13 +82,8 @@ final class HandlerMethod {
     }
   }
 
-  private static boolean isDecodable(ResolvableType type) {
-    return Arrays.stream(type.getGenerics()).allMatch(each -> UNTYPED.contains(each.toClass()));
-  }
-
-  @SuppressWarnings("unchecked") // Only the method receives the bodies, by reflection.
-  Class<Object> bodyType() {
-    return (Class<Object>) bodyType;
+  Body body() {
+    return body;
   }
 
   boolean takes(Class<?> extra) {

@@ -4,8 +4,12 @@ import dev.dcore.node.properties.Misconfigured;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -17,6 +21,8 @@ import org.springframework.util.ReflectionUtils;
 
 /// Refuses at startup each use of [OnOneInstance] whose promise could not be kept.
 final class OneInstanceCheck implements BeanPostProcessor {
+  private static final Logger LOG = LoggerFactory.getLogger(OneInstanceCheck.class);
+
   private final ListableBeanFactory beans;
   private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
 
@@ -27,16 +33,23 @@ final class OneInstanceCheck implements BeanPostProcessor {
   @Override
   public Object postProcessBeforeInitialization(Object bean, String beanName) {
     Class<?> type = ClassUtils.getUserClass(bean);
-    if (!type.getName().startsWith("org.springframework.") && !checked.contains(type)) {
-      for (Method method :
-          ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
-        if (has(method, OnOneInstance.class)) {
-          check(type, method, "The @OnOneInstance method " + beanName + "." + method.getName());
-        }
+    if (!checked.contains(type)) {
+      for (Method method : methodsOf(type)) {
+        check(type, method, "The @OnOneInstance method " + beanName + "." + method.getName());
       }
       checked.add(type);
     }
     return bean;
+  }
+
+  static List<Method> methodsOf(Class<?> type) {
+    if (type.getName().startsWith("org.springframework.")) {
+      return List.of();
+    }
+    return Stream.of(
+            ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
+        .filter(method -> has(method, OnOneInstance.class))
+        .toList();
   }
 
   private void check(Class<?> type, Method method, String subject) {
@@ -44,8 +57,13 @@ final class OneInstanceCheck implements BeanPostProcessor {
       throw new Misconfigured(subject + " has no schedule", "add @Scheduled");
     }
     HandlerMethod.requireSynchronous(subject, type, method);
-    for (String processor :
-        beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false)) {
+    String[] processors =
+        beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false);
+    if (processors.length == 0) {
+      // No refusal, because applications turn scheduling off for tests or on some instances.
+      LOG.warn("{} does not run without @EnableScheduling", subject);
+    }
+    for (String processor : processors) {
       if (!beans.isTypeMatch(processor, OneInstanceProcessor.class)) {
         throw new Misconfigured(
             subject + " would be run on every instance by the bean " + processor,

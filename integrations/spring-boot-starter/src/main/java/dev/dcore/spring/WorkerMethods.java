@@ -43,12 +43,17 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
   /// @param path `BEAN.METHOD`
   private record Named(String path, Method method) {}
 
+  private record Taker(Object bean, String path, String queue, Body body) {}
+
   private final ConfigurableListableBeanFactory beans;
   private final EmbeddedValueResolver placeholders;
   private final Map<Class<?>, List<Method>> methods = new ConcurrentHashMap<>();
 
   /// The method for each pair of a topic and a subscriber's name.
   private final Map<List<String>, Named> subscribers = new ConcurrentHashMap<>();
+
+  /// The methods that take jobs. Guarded by this.
+  private final List<Taker> takers = new ArrayList<>();
 
   /// Looked up with the first method, because it cannot be while beans are destroyed.
   private volatile @Nullable Workers workers;
@@ -113,7 +118,26 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
     Workers all = workers;
     if (all != null) {
       all.remove(targetOf(bean));
+      removeTakers(targetOf(bean));
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A bean is its identity.
+  private synchronized void removeTakers(Object bean) {
+    takers.removeIf(each -> each.bean() == bean);
+  }
+
+  /// A queue gives each job to any of its workers, whatever the job's type.
+  private synchronized void addTaker(Taker own) {
+    for (Taker other : takers) {
+      if (other.queue().equals(own.queue()) && !other.body().sharesQueueWith(own.body())) {
+        throw new Misconfigured(
+            "%s(%s) and %s(%s) both work on the queue \"%s\", so each would get the other's jobs"
+                .formatted(other.path(), other.body(), own.path(), own.body(), own.queue()),
+            "give each its own queue, or let one method take a sealed type and switch over it");
+      }
+    }
+    takers.add(own);
   }
 
   /// In a circular reference, a post-processor sees the bean without its proxy.
@@ -140,12 +164,15 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
     Duration timeout =
         timeoutText.isEmpty() ? null : check(subject, () -> TypedValues.duration(timeoutText));
     return dcore -> {
+      if (concurrency > 0) {
+        addTaker(new Taker(targetOf(bean.get()), path, queue, handler.body()));
+      }
       HandlerMethod.Bound bound = handler.bind(bean.get());
       JobHandler<Object> handle =
           handler.takes(TextTransaction.class)
               ? (body, job) -> transact(dcore, bound, body, job, job::ackIn)
               : (body, job) -> bound.call(body, job);
-      JobQueue<Object> jobs = check(subject, () -> dcore.queue(queue, handler.bodyType()));
+      JobQueue<Object> jobs = check(subject, () -> handler.body().queue(dcore, queue));
       for (int i = 0; i < concurrency; i++) {
         var _ =
             check(subject, () -> timeout == null ? jobs.work(handle) : jobs.work(handle, timeout));
@@ -202,8 +229,7 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
     }
     return dcore -> {
       HandlerMethod.Bound bound = handler.bind(bean.get());
-      KeptTopic<Object> messages =
-          check(subject, () -> dcore.durableTopic(topic, handler.bodyType()));
+      KeptTopic<Object> messages = check(subject, () -> handler.body().topic(dcore, topic));
       KeptHandler<Object> handle =
           handler.takes(TextTransaction.class)
               ? (body, message) ->

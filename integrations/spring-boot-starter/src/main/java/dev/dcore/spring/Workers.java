@@ -37,6 +37,7 @@ final class Workers implements SmartLifecycle, DisposableBean {
   private final List<Pending> pending = new ArrayList<>();
   private boolean running;
   private boolean keptAlive;
+  private boolean expectsReplacements;
 
   Workers(ApplicationContext context) {
     this.context = context;
@@ -138,10 +139,15 @@ final class Workers implements SmartLifecycle, DisposableBean {
     }
   }
 
+  /// Keeps the JVM alive also while a scope replaces the only bean that has workers.
+  synchronized void expectReplacements() {
+    expectsReplacements = true;
+  }
+
   /// Handlers run on virtual threads, for which the JVM does not wait.
   private synchronized void keepAlive() {
     try {
-      while (!entries.isEmpty()) {
+      while (expectsReplacements || !entries.isEmpty()) {
         wait();
       }
     } catch (InterruptedException _) {
@@ -168,6 +174,10 @@ final class Workers implements SmartLifecycle, DisposableBean {
     for (Entry entry : entries()) {
       entry.group().close();
       forget(entry);
+    }
+    synchronized (this) {
+      expectsReplacements = false;
+      notifyAll();
     }
   }
 

@@ -14,7 +14,10 @@ import dev.dcore.spring.Apps.Beans;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -30,13 +33,18 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.Scope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -204,8 +212,182 @@ class WorkersTest {
     }
   }
 
+  interface Service {
+    static Service of(Journal journal) {
+      return new Hidden(journal);
+    }
+  }
+
+  record Hidden(Journal journal) implements Service {
+    @JobWorker(queue = "${name}")
+    void handle(String text) throws InterruptedException {
+      journal.handle(text);
+    }
+  }
+
+  @Lazy
+  static class ByInterface {
+    @Bean
+    Service worker(Journal journal) {
+      return new Hidden(journal);
+    }
+
+    @Bean
+    Service idle(Journal journal) {
+      journal.lines.add("a bean without workers is created");
+      return new Service() {};
+    }
+  }
+
+  @Lazy
+  static class ByStaticFactory {
+    @Bean
+    Service worker(Journal journal) {
+      return Service.of(journal);
+    }
+  }
+
+  record ByFactoryBean(Journal journal) implements FactoryBean<Service> {
+    @Override
+    public Service getObject() {
+      return new Hidden(journal);
+    }
+
+    @Override
+    public Class<?> getObjectType() {
+      return Service.class;
+    }
+  }
+
+  /// Like Spring Cloud's, it creates a bean only on demand.
+  static class RefreshScope implements Scope {
+    final Map<String, Object> instances = new ConcurrentHashMap<>();
+    volatile Runnable destruction;
+    volatile boolean failsOnce;
+
+    @Override
+    public Object get(String name, ObjectFactory<?> factory) {
+      if (failsOnce) {
+        failsOnce = false;
+        throw new IllegalStateException("the scope is not active");
+      }
+      return instances.computeIfAbsent(name, _ -> factory.getObject());
+    }
+
+    @Override
+    public Object remove(String name) {
+      return instances.remove(name);
+    }
+
+    @Override
+    public void registerDestructionCallback(String name, Runnable callback) {
+      destruction = callback;
+    }
+
+    Beans with(Class<?> type) {
+      return app -> {
+        app.getBeanFactory().registerScope("refresh", this);
+        app.registerBean("scoped", type, bean -> bean.setScope("refresh"));
+      };
+    }
+  }
+
+  record Once(Journal journal) {
+    @Scheduled(initialDelay = 0)
+    @OnOneInstance("${name}")
+    void run() {
+      journal.lines.add("runs");
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(classes = {LazyWorker.class, LazySubscriberBean.class})
+  @ValueSource(classes = {Worker.class, Once.class})
+  void aMethodRunsAgainAfterItsScopeHasDestroyedItsBean(Class<?> type) throws Exception {
+    RefreshScope scope = new RefreshScope();
+    start(beans(OnOneInstanceTest.Scheduling.class).and(scope.with(type)));
+    send("runs");
+    assertThat(journal.next()).isEqualTo("runs");
+
+    scope.failsOnce = type == Worker.class;
+    scope.instances.clear();
+    scope.destruction.run();
+    send("runs");
+
+    assertThat(journal.next()).isEqualTo("runs");
+  }
+
+  @Test
+  void aScopeThatIsNotActiveStopsTheStart() {
+    RefreshScope scope = new RefreshScope();
+    scope.failsOnce = true;
+
+    assertThat(apps.refusal(beans().and(scope.with(Worker.class)), "name=q"))
+        .contains("scoped cannot run in the scope");
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Subscriber.class, Once.class})
+  void theMethodOfAPrototypeRunsThoughNobodyAsksForIt(Class<?> type) throws Exception {
+    start(
+        beans(OnOneInstanceTest.Scheduling.class)
+            .and(app -> app.registerBean("each", type, bean -> bean.setScope("prototype"))));
+
+    send("runs");
+
+    assertThat(journal.next()).isEqualTo("runs");
+  }
+
+  sealed interface Event {}
+
+  record Paid(long cents) implements Event {}
+
+  record Cancelled(String why) implements Event {}
+
+  record Envelope<T>(T content) {}
+
+  abstract static class Batches<T> {
+    final CompletableFuture<Object> job = new CompletableFuture<>();
+    final CompletableFuture<Object> message = new CompletableFuture<>();
+
+    @JobWorker(queue = "batches")
+    void work(List<Mail> mails, Job<List<Mail>> taken) throws IOException {
+      job.complete(List.of(mails, taken.body()));
+    }
+
+    @TopicSubscriber(topic = "batches", name = "reader")
+    void read(Envelope<List<? extends T>> envelope) {
+      message.complete(envelope);
+    }
+  }
+
+  static class EventBatches extends Batches<Event> {}
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "jackson"})
+  void aGenericBodyArrivesWithItsTypeArguments(String codec) throws Exception {
+    var app = start(Beans.of(EventBatches.class), "dcore.codec=" + codec);
+    Dcore own = app.getBean(Dcore.class);
+    var mails = List.of(new Mail("ann"));
+    var events = new Envelope<>(List.of(new Paid(5), new Cancelled("late")));
+    var type = new ParameterizedTypeReference<Envelope<List<Event>>>() {}.getType();
+
+    var _ = own.queue("batches", List.class).put(mails).get();
+    var _ = own.durableTopic("batches", Envelope.class).as(type).publish(events).get();
+
+    EventBatches batches = app.getBean(EventBatches.class);
+    assertThat(batches.job).succeedsWithin(PATIENCE).isEqualTo(List.of(mails, mails));
+    assertThat(batches.message).succeedsWithin(PATIENCE).isEqualTo(events);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        LazyWorker.class,
+        LazySubscriberBean.class,
+        ByInterface.class,
+        ByStaticFactory.class,
+        ByFactoryBean.class
+      })
   void theMethodOfALazyBeanStartsWithTheContext(Class<?> type) throws Exception {
     start(beans(type));
 
@@ -460,9 +642,32 @@ class WorkersTest {
     void handle(Mail mail, int attempt) {}
   }
 
-  static class Generic {
-    @JobWorker(queue = "q")
-    void handle(List<Mail> mails) {}
+  abstract static class Two<A, B> {
+    @JobWorker(queue = "${name}")
+    void one(A body) {}
+
+    @JobWorker(queue = "${name}", concurrencyString = "${workers:1}")
+    void two(Job<B> job) {}
+  }
+
+  static class Unrelated extends Two<Mail, Paid> {}
+
+  static class UnrelatedItems extends Two<List<Mail>, List<Paid>> {}
+
+  static class UnrelatedContents extends Two<Envelope<Mail>, Envelope<Paid>> {}
+
+  static class Siblings extends Two<Paid, Cancelled> {}
+
+  static class OneVariant extends Two<Paid, Event> {}
+
+  static class SameItems extends Two<List<Mail>, Mail[]> {}
+
+  static class AnyJob extends Two<byte[], Object> {}
+
+  @Test
+  void workersShareAQueueIfNoneCanMisreadAJob() {
+    assertThat(start(beans(SameItems.class, AnyJob.class)).isRunning()).isTrue();
+    assertThat(start(beans(Unrelated.class), "workers=0").isRunning()).isTrue();
   }
 
   static class NoJob {
@@ -488,7 +693,12 @@ class WorkersTest {
         Arguments.of(Returns.class, "name=q", "handle returns the type String"),
         Arguments.of(Detached.class, "name=q", "@Async"),
         Arguments.of(TwoBodies.class, "name=q", "its parameter of type int"),
-        Arguments.of(Generic.class, "name=q", "in a record"),
+        Arguments.of(Unrelated.class, "name=q", "two(Paid) both work on the queue"),
+        Arguments.of(UnrelatedItems.class, "name=q", "two(List<Paid>) both work on the queue"),
+        Arguments.of(
+            UnrelatedContents.class, "name=q", "two(Envelope<Paid>) both work on the queue"),
+        Arguments.of(Siblings.class, "name=q", "two(Cancelled) both work on the queue"),
+        Arguments.of(OneVariant.class, "name=q", "two(Event) both work on the queue"),
         Arguments.of(NoJob.class, "name=q", "one each of: the body, KeptMessage"),
         Arguments.of(SameName.class, "name=q", "both subscribe to \"t\" as \"s\""),
         Arguments.of(Final.class, "name=q", "neither private nor final"),

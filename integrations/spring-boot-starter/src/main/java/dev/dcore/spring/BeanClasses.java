@@ -1,0 +1,112 @@
+package dev.dcore.spring;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.asm.ClassReader;
+import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.SpringAsmInfo;
+import org.springframework.asm.Type;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.stereotype.Component;
+import org.springframework.util.ClassUtils;
+
+/// Predicts the class of a bean that is declared by a supertype. Creating every such bean to see
+/// its class would defeat lazy initialization. Not thread-safe.
+final class BeanClasses {
+  private final ConfigurableListableBeanFactory beans;
+
+  /// The classes that match each resource pattern.
+  private final Map<String, List<Class<?>>> scanned = new HashMap<>();
+
+  BeanClasses(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+  }
+
+  /// Returns the classes of this type that a factory method constructs, or gets from a call.
+  List<Class<?>> madeBy(Method factory, Class<?> declared) {
+    List<Class<?>> made = new ArrayList<>();
+    MethodVisitor calls =
+        new MethodVisitor(SpringAsmInfo.ASM_VERSION) {
+          @Override
+          public void visitMethodInsn(
+              int opcode, String owner, String name, String descriptor, boolean onInterface) {
+            boolean constructs = name.equals("<init>");
+            Type result = constructs ? Type.getObjectType(owner) : Type.getReturnType(descriptor);
+            load(result.getClassName())
+                .filter(each -> declared.isAssignableFrom(each) && (constructs || each != declared))
+                .forEach(made::add);
+          }
+        };
+    ClassVisitor methods =
+        new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
+          @Override
+          public @Nullable MethodVisitor visitMethod(
+              int access, String name, String descriptor, String signature, String[] exceptions) {
+            return name.equals(factory.getName()) ? calls : null;
+          }
+        };
+    Class<?> owner = factory.getDeclaringClass();
+    try (InputStream in = owner.getResourceAsStream(ClassUtils.getClassFileName(owner))) {
+      if (in != null) {
+        new ClassReader(in).accept(methods, ClassReader.SKIP_DEBUG);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return made;
+  }
+
+  /// Returns the subtypes in the packages of the application, the type and its factory. Components
+  /// are left out, because they are beans of their own.
+  List<Class<?>> subtypes(Class<?> declared, Class<?> factory) {
+    Set<String> patterns = new LinkedHashSet<>();
+    patterns.add(ClassUtils.addResourcePathToPackagePath(declared, "*.class"));
+    patterns.add(ClassUtils.addResourcePathToPackagePath(factory, "*.class"));
+    if (AutoConfigurationPackages.has(beans)) {
+      AutoConfigurationPackages.get(beans)
+          .forEach(name -> patterns.add(name.replace('.', '/') + "/**/*.class"));
+    }
+    return patterns.stream()
+        .flatMap(pattern -> scanned.computeIfAbsent(pattern, this::scan).stream())
+        .filter(declared::isAssignableFrom)
+        .filter(each -> !AnnotatedElementUtils.hasAnnotation(each, Component.class))
+        .toList();
+  }
+
+  private List<Class<?>> scan(String pattern) {
+    List<Class<?>> classes = new ArrayList<>();
+    var resources = new PathMatchingResourcePatternResolver(beans.getBeanClassLoader());
+    try {
+      for (Resource file : resources.getResources("classpath*:" + pattern)) {
+        String name = new ClassReader(file.getContentAsByteArray()).getClassName();
+        load(name.replace('/', '.')).forEach(classes::add);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return classes;
+  }
+
+  private Stream<Class<?>> load(String name) {
+    try {
+      return Stream.of(ClassUtils.forName(name, beans.getBeanClassLoader()));
+    } catch (ClassNotFoundException | LinkageError _) {
+      return Stream.empty(); // No bean can have this class.
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Dcore;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.KeptTopic;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+
+/// The type of the jobs or messages that a method takes.
+///
+/// @param type without variables and wildcards
+record Body(ResolvableType type) {
+  /// Every codec reads these as type arguments, because they are plain JSON.
+  private static final List<Class<?>> PLAIN = List.of(Object.class, String.class, Boolean.class);
+
+  private record ArrayOf(Type item) implements GenericArrayType {
+    @Override
+    public Type getGenericComponentType() {
+      return item;
+    }
+  }
+
+  static Body of(ResolvableType declared) {
+    return new Body(resolve(declared, List.of()));
+  }
+
+  /// @param outer the enclosing types, which a bound such as `T extends Comparable<T>` repeats
+  private static ResolvableType resolve(ResolvableType type, List<Type> outer) {
+    if (type.getType() instanceof Class || outer.contains(type.getType())) {
+      return ResolvableType.forClass(ClassUtils.resolvePrimitiveIfNecessary(type.toClass()));
+    }
+    List<Type> path = new ArrayList<>(outer);
+    path.add(type.getType());
+    if (type.isArray()) {
+      Type item = resolve(type.getComponentType(), path).getType();
+      return ResolvableType.forType(item instanceof Class ? type.toClass() : new ArrayOf(item));
+    }
+    ResolvableType[] arguments =
+        Arrays.stream(type.getGenerics())
+            .map(it -> resolve(it, path))
+            .toArray(ResolvableType[]::new);
+    return arguments.length == 0
+        ? ResolvableType.forClass(type.toClass())
+        : ResolvableType.forClassWithGenerics(type.toClass(), arguments);
+  }
+
+  JobQueue<Object> queue(Dcore dcore, String name) {
+    JobQueue<Object> queue = dcore.queue(name, raw());
+    return isGeneric() ? queue.as(type.getType()) : queue;
+  }
+
+  KeptTopic<Object> topic(Dcore dcore, String name) {
+    KeptTopic<Object> topic = dcore.durableTopic(name, raw());
+    return isGeneric() ? topic.as(type.getType()) : topic;
+  }
+
+  @SuppressWarnings("unchecked") // Only the method receives the bodies, by reflection.
+  private Class<Object> raw() {
+    return (Class<Object>) type.toClass();
+  }
+
+  /// Whether a codec needs more than the class.
+  private boolean isGeneric() {
+    return type.isArray()
+        ? new Body(type.getComponentType()).isGeneric()
+        : !Arrays.stream(type.getGenerics()).allMatch(each -> PLAIN.contains(each.toClass()));
+  }
+
+  /// Whether workers with these two bodies can take each other's jobs.
+  boolean sharesQueueWith(Body other) {
+    return type.toClass() == byte[].class
+        || other.type.toClass() == byte[].class
+        || related(type, other.type);
+  }
+
+  private static boolean related(ResolvableType one, ResolvableType other) {
+    if (one.equals(other)
+        || isUntyped(one)
+        || isUntyped(other)
+        || (isNumber(one) && isNumber(other))) {
+      return true;
+    } else if (itemOf(one).resolve() != null && itemOf(other).resolve() != null) {
+      return related(itemOf(one), itemOf(other));
+    }
+    return includes(one, other) || includes(other, one);
+  }
+
+  /// The worker of one variant of a sealed type cannot read the jobs of the other variants.
+  private static boolean includes(ResolvableType parent, ResolvableType child) {
+    Class<?> raw = parent.toClass();
+    if (!raw.isAssignableFrom(child.toClass())
+        || (raw != child.toClass() && raw.isSealed() && raw.getPermittedSubclasses().length > 1)) {
+      return false;
+    } else if (parent.getType() instanceof Class) {
+      return true; // A raw type takes any arguments.
+    }
+    for (int i = 0; i < parent.getGenerics().length; i++) {
+      if (!related(parent.getGeneric(i), child.as(raw).getGeneric(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static ResolvableType itemOf(ResolvableType type) {
+    return type.isArray() ? type.getComponentType() : type.asCollection().getGeneric();
+  }
+
+  private static boolean isNumber(ResolvableType type) {
+    return Number.class.isAssignableFrom(ClassUtils.resolvePrimitiveIfNecessary(type.toClass()));
+  }
+
+  /// Whether it holds any JSON, or any JSON object.
+  private static boolean isUntyped(ResolvableType type) {
+    Class<?> raw = type.toClass();
+    return raw == Object.class
+        || raw.getName().startsWith("tools.jackson.databind.")
+        || (Map.class.isAssignableFrom(raw)
+            && type.asMap().getGeneric(1).toClass() == Object.class);
+  }
+
+  /// Without packages and enclosing classes.
+  @Override
+  public String toString() {
+    return type.toString().replaceAll("\\w+[.$]", "");
+  }
+}

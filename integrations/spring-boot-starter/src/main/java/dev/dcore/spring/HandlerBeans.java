@@ -1,0 +1,240 @@
+package dev.dcore.spring;
+
+import dev.dcore.kernel.resilience.BackoffPolicy;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.properties.Misconfigured;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.beans.factory.support.ScopeNotActiveException;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.util.ClassUtils;
+
+/// Keeps an instance of each bean with a [JobWorker], [TopicSubscriber] or [OnOneInstance] method.
+/// Such a method runs only while its bean exists, and usually no other bean asks for it.
+/// Thread-safe.
+final class HandlerBeans
+    implements DestructionAwareBeanPostProcessor,
+        SmartInitializingSingleton,
+        DisposableBean,
+        ApplicationListener<ContextClosedEvent> {
+  private static final Logger LOG = LoggerFactory.getLogger(HandlerBeans.class);
+
+  /// A scope does not report when it has destroyed its beans, so the first attempt waits too.
+  private static final BackoffPolicy RECREATION =
+      new BackoffPolicy(Duration.ofSeconds(1).toNanos(), Duration.ofSeconds(30).toNanos());
+
+  private final ApplicationContext context;
+  private final ConfigurableListableBeanFactory beans;
+  private final Map<Class<?>, Boolean> handlers = new ConcurrentHashMap<>();
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /// The defined beans with such a method that have had an instance.
+  private final Set<String> created = ConcurrentHashMap.newKeySet();
+
+  /// The beans that are created again when their scope destroys them.
+  private final Set<String> scoped = ConcurrentHashMap.newKeySet();
+
+  /// Instances of prototypes, which run until the application creates its own.
+  private final Map<String, Object> standIns = new ConcurrentHashMap<>();
+
+  HandlerBeans(ApplicationContext context, ConfigurableListableBeanFactory beans) {
+    this.context = context;
+    this.beans = beans;
+  }
+
+  static boolean hasHandlers(Class<?> type) {
+    try {
+      return !WorkerMethods.of(type).isEmpty() || !OneInstanceCheck.methodsOf(type).isEmpty();
+    } catch (IllegalStateException | LinkageError _) {
+      return false; // A bean may be lazy because a class that it needs is missing.
+    }
+  }
+
+  /// Returns `Void` if the type is not known.
+  static Class<?> declaredType(ConfigurableListableBeanFactory beans, String name) {
+    try {
+      return Objects.requireNonNullElse(beans.getType(name, false), Void.class);
+    } catch (BeansException | IllegalStateException | LinkageError _) {
+      return Void.class; // As in hasHandlers.
+    }
+  }
+
+  private boolean handles(Class<?> type) {
+    return handlers.computeIfAbsent(ClassUtils.getUserClass(type), HandlerBeans::hasHandlers);
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (!beans.getBean(DcoreProperties.class).enabled()) {
+      return;
+    }
+    BeanClasses classes = new BeanClasses(beans);
+    for (String name : beans.getBeanDefinitionNames()) {
+      if (beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+          && !definition.isAbstract()) {
+        Class<?> type = declaredType(beans, name);
+        if (created.contains(name) || handles(type) || isRefreshedSubscription(definition, type)) {
+          create(name, definition);
+        } else if (!Modifier.isFinal(type.getModifiers())) {
+          createIfSubtypeHandles(name, definition, type, classes);
+        }
+      }
+    }
+  }
+
+  /// In another scope, such as a request, a subscription is meant to end.
+  private static boolean isRefreshedSubscription(RootBeanDefinition definition, Class<?> type) {
+    return "refresh".equals(definition.getScope()) && Subscription.class.isAssignableFrom(type);
+  }
+
+  private void createIfSubtypeHandles(
+      String name, RootBeanDefinition definition, Class<?> type, BeanClasses classes) {
+    Method factory = definition.getResolvedFactoryMethod();
+    Class<?> maker = declaredType(beans, "&" + name);
+    if (FactoryBean.class.isAssignableFrom(maker)) {
+      factory = ClassUtils.getMethod(maker, "getObject");
+    } else if (beans.containsSingleton(name)
+        || (definition.getFactoryMethodName() == null
+            && definition.getInstanceSupplier() == null)) {
+      return; // The declared type is its class.
+    }
+    Class<?> origin = factory == null ? type : factory.getDeclaringClass();
+    if (origin.getName().startsWith("org.springframework.") && origin != FactoryBean.class) {
+      return;
+    }
+    List<Class<?>> made = factory == null ? List.of() : classes.madeBy(factory, type);
+    if (made.stream().anyMatch(this::handles)) {
+      create(name, definition);
+    } else if (made.isEmpty() && classes.subtypes(type, origin).stream().anyMatch(this::handles)) {
+      try {
+        create(name, definition);
+      } catch (BeansException | Misconfigured e) {
+        if (created.contains(name) || e.getCause() instanceof Misconfigured) {
+          throw e;
+        }
+        LOG.warn("{} cannot be created, so any worker or scheduled method of it is idle", name, e);
+      }
+    }
+  }
+
+  private void create(String name, RootBeanDefinition definition) {
+    if (definition.isPrototype()) {
+      createStandIn(name);
+      return;
+    }
+    try {
+      var _ = beans.getBean(name);
+    } catch (ScopeNotActiveException e) {
+      throw new Misconfigured(
+          "The @JobWorker, @TopicSubscriber or @OnOneInstance method of %s cannot run in the scope \"%s\""
+              .formatted(name, definition.getScope()),
+          "move the method to a singleton",
+          e);
+    }
+    if (!definition.isSingleton()) {
+      scoped.add(name);
+      beans.getBean(Workers.class).expectReplacements();
+    }
+  }
+
+  private void createStandIn(String name) {
+    if (created.contains(name)) {
+      return;
+    }
+    try {
+      standIns.put(name, beans.getBean(name));
+    } catch (BeansException e) {
+      if (e.contains(Misconfigured.class)) {
+        throw e;
+      }
+      // The application may create it later, with arguments.
+      LOG.warn(
+          "The methods of the prototype {} run only once the application creates it: {}",
+          name,
+          e.getMessage());
+    }
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    if (handles(bean.getClass()) && beans.containsBeanDefinition(name)) {
+      created.add(name);
+      Object standIn = standIns.remove(name);
+      if (standIn != null) {
+        beans.destroyBean(name, standIn);
+      }
+    }
+    return bean;
+  }
+
+  @Override
+  public boolean requiresDestruction(Object bean) {
+    return bean instanceof Subscription || handles(bean.getClass());
+  }
+
+  @Override
+  public void postProcessBeforeDestruction(Object bean, String name) {
+    if (scoped.contains(name)) {
+      Thread.ofVirtual().name("dcore-recreate").start(() -> recreate(name));
+    }
+  }
+
+  private void recreate(String name) {
+    try {
+      for (int retries = 0;
+          !closed.await(RECREATION.pauseNanos(retries, Math::max), TimeUnit.NANOSECONDS);
+          retries++) {
+        if (tryRecreate(name)) {
+          return;
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Returns whether no retry is needed. The context does not begin to close meanwhile.
+  private synchronized boolean tryRecreate(String name) {
+    try {
+      if (closed.getCount() > 0 && beans.containsBeanDefinition(name)) {
+        var _ = beans.getBean(name);
+      }
+      return true;
+    } catch (RuntimeException e) {
+      LOG.error("{} cannot be created again, so its methods do not run; retrying", name, e);
+      return false;
+    }
+  }
+
+  @Override
+  public void onApplicationEvent(ContextClosedEvent event) {
+    if (event.getApplicationContext().equals(context)) {
+      destroy();
+    }
+  }
+
+  /// A context that fails to start publishes no event.
+  @Override
+  public synchronized void destroy() {
+    closed.countDown();
+  }
+}
