@@ -281,9 +281,10 @@ class JsonRecordsTest {
   void theSenderRefusesWhatWouldBeUnreadableOrLoseData() {
     BigDecimal precise = new BigDecimal("0.12345678901234567890");
     assertEquals(
-        "value would be read back as Double instead of BigDecimal", refusal(new Anything(precise)));
+        "value would be read back as Double instead of BigDecimal; keep it in a field that declares its class",
+        refusal(new Anything(precise)));
     assertEquals(
-        "value would be read back as Map instead of Exact",
+        "value would be read back as Map instead of Exact; keep it in a field that declares its class",
         refusal(List.of(new Anything(new Exact(precise, null, null)))));
     assertEquals(
         "value has two keys with the same text",
@@ -291,7 +292,7 @@ class JsonRecordsTest {
     assertEquals(
         "value is a locale that has no language tag", refusal(new Anything(Locale.of("a b"))));
     assertEquals(
-        "next would be read back as List instead of a queue with a comparator",
+        "next would be read back as List instead of a queue with a comparator; use a list",
         refusal(new Pending(null, new PriorityQueue<>(Comparator.reverseOrder()))));
     assertEquals(
         "it could not be read back as Opened: open is an object, which is not a valid Open",
@@ -299,7 +300,7 @@ class JsonRecordsTest {
     record Lines(Set<Deque<Integer>> all) {}
     Deque<Integer> line = new ArrayDeque<>(List.of(1));
     assertEquals(
-        "an item of all would be read back as a duplicate, or not at all",
+        "an item of all would be read back as a duplicate, or not at all; use a list, or keys that differ as JSON",
         refusal(new Lines(Set.of(line, new ArrayDeque<>(line)))));
   }
 

@@ -19,8 +19,8 @@ public final class JacksonCodec {
   }
 
   /// Returns a codec with a copy of this mapper. The copy keeps the modules, mix-ins and naming
-  /// strategy. It tolerates unknown and missing fields, writes nulls, enum names and ISO 8601
-  /// dates, and has no default typing.
+  /// strategy. It tolerates unknown and missing fields, writes nulls, enum names and ISO 8601 for
+  /// `java.time`, and has no default typing.
   public static Codec of(JsonMapper mapper) {
     return new JacksonFormat(Conventions.applyTo(mapper));
   }

@@ -6,18 +6,11 @@ import dev.dcore.node.json.Variants;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.BeanDescription;
-import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.introspect.AnnotatedClass;
-import tools.jackson.databind.introspect.AnnotatedField;
-import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The codec behind [JacksonCodec].
@@ -27,13 +20,10 @@ final class JacksonFormat extends CheckedFormat implements Codec {
 
   private final JsonMapper mapper;
 
-  private final ClassValue<Set<String>> ignored =
-      new ClassValue<>() {
-        @Override
-        protected Set<String> computeValue(Class<?> type) {
-          return ignoredProperties(type);
-        }
-      };
+  /// Skips read-only properties. Values are stored whose read-only property cannot be read.
+  private final JsonMapper skipping;
+
+  private final JacksonRules rules;
 
   /// The generic type that this codec reads and writes, in place of the class that it is passed.
   private final @Nullable JavaType generic;
@@ -47,12 +37,14 @@ final class JacksonFormat extends CheckedFormat implements Codec {
   private JacksonFormat(JsonMapper mapper, @Nullable Type generic) {
     this.generic = generic == null ? null : mapper.constructType(generic);
     this.defaultCodec = generic == null ? JSON_RECORDS : JSON_RECORDS.forType(generic);
-    this.mapper = mapper;
+    this.mapper = ReadOnlyProperties.readBy(ExactDates.writtenBy(mapper));
+    this.skipping = mapper;
+    this.rules = new JacksonRules(mapper);
   }
 
   @Override
   public Codec forType(Type type) {
-    return new JacksonFormat(mapper, type);
+    return new JacksonFormat(skipping, type);
   }
 
   private boolean isGeneric(Class<?> type) {
@@ -78,14 +70,19 @@ final class JacksonFormat extends CheckedFormat implements Codec {
   @Override
   public <T> T decode(byte[] bytes, Class<T> type) throws IOException {
     try {
-      return isGeneric(type) ? mapper.readValue(bytes, generic) : mapper.readValue(bytes, type);
+      return read(mapper, bytes, type);
     } catch (JacksonException e) {
       T earlier = storedByDefaultCodec(bytes, type);
-      if (earlier == null) {
+      try {
+        return earlier != null ? earlier : read(skipping, bytes, type);
+      } catch (JacksonException _) {
         throw failure(e);
       }
-      return earlier;
     }
+  }
+
+  private <T> T read(JsonMapper reader, byte[] bytes, Class<T> type) {
+    return isGeneric(type) ? reader.readValue(bytes, generic) : reader.readValue(bytes, type);
   }
 
   /// A class may have got its own format since the default codec stored it. That codec skips the
@@ -104,28 +101,8 @@ final class JacksonFormat extends CheckedFormat implements Codec {
   }
 
   @Override
-  protected boolean ignores(Class<?> type, String field) {
-    return ignored.get(type).contains(field);
-  }
-
-  private Set<String> ignoredProperties(Class<?> type) {
-    DeserializationConfig config = mapper.deserializationConfig();
-    ClassIntrospector classes = config.classIntrospectorInstance().forOperation(config);
-    JavaType resolved = config.constructType(type);
-    AnnotatedClass annotated = classes.introspectClassAnnotations(resolved);
-    BeanDescription bean = classes.introspectForDeserialization(resolved, annotated);
-    var _ = bean.findProperties(); // Collects the ignored ones too.
-    Set<String> names = new LinkedHashSet<>(bean.getIgnoredPropertyNames());
-    for (AnnotatedField field : annotated.fields()) {
-      if (config.getAnnotationIntrospector().hasIgnoreMarker(config, field)) {
-        names.add(field.getName()); // A private field is no property, not even an ignored one.
-      }
-    }
-    var listed = config.getDefaultPropertyIgnorals(type, annotated);
-    if (listed != null) {
-      names.addAll(listed.getIgnored());
-    }
-    return names;
+  protected JacksonRules rules() {
+    return rules;
   }
 
   /// Jackson's own message has several lines, and names the field last.

@@ -155,7 +155,7 @@ class JacksonCodecTest {
     record Dates(Set<Date> all) {}
     assertEquals(
         "an item of all would be read back as Date instead of Timestamp",
-        refusal(new Dates(Set.of(new Timestamp(1))), Dates.class));
+        refusal(new Dates(Set.of(Timestamp.valueOf("2020-01-01 00:00:00.000001"))), Dates.class));
   }
 
   @Test
@@ -243,7 +243,10 @@ class JacksonCodecTest {
     return codec.decode(json.getBytes(UTF_8), type);
   }
 
+  /// Returns the reason without its remedy.
   private static String refusal(Object value, Class<?> type) {
-    return assertThrows(IOException.class, () -> CODEC.encode(value, type)).getMessage();
+    return assertThrows(IOException.class, () -> CODEC.encode(value, type))
+        .getMessage()
+        .replaceFirst("; .*", "");
   }
 }

@@ -147,7 +147,10 @@ public final class RandomTypes {
     leaf("Number", false, () -> oneOf(1, 1L, 0.5, 0.5f, BigDecimal.ONE));
     leaf("CharSequence", false, () -> oneOf("a", CharBuffer.wrap("a")));
     leaf("Open", false, () -> new Dot(1));
-    leaf("Date", false, () -> oneOf(new Date(1), new Timestamp(1)));
+    leaf(
+        "Date",
+        false,
+        () -> oneOf(new Date(1), new Timestamp(1), Timestamp.from(Instant.ofEpochSecond(0, 1))));
     leaf("Locale", false, () -> Locale.of("not a language", "x"));
     leaf("YearMonth", false, () -> YearMonth.of(oneOf(-1, 10_000), 1));
     leaf("Instant", false, () -> oneOf(Instant.MIN, Instant.MAX));
@@ -185,21 +188,26 @@ public final class RandomTypes {
 
   /// Draws records, and compiles them into the directory. Later records may contain earlier ones.
   List<Drawn> compile(int count, Path directory) throws IOException {
-    for (String name : List.of("java.util", "java.util.concurrent", "java.time", "java.math")) {
-      source.append("import ").append(name).append(".*;\n");
-    }
     source.append("import java.net.URI; import dev.dcore.jackson.RandomTypes.*;\n");
     while (records.size() < count) {
       records.add(record("R" + records.size()));
     }
-    Path file = Files.writeString(directory.resolve("Records.java"), source);
+    loader = compile(source, directory);
+    return records;
+  }
+
+  static ClassLoader compile(CharSequence source, Path directory) throws IOException {
+    String imports =
+        "import java.util.*; import java.util.concurrent.*; import java.time.*; import java.math.*;";
+    Path file = Files.writeString(directory.resolve("Drawn.java"), imports + source);
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    if (ToolProvider.getSystemJavaCompiler().run(null, errors, errors, "-proc:none", "" + file)
+    if (ToolProvider.getSystemJavaCompiler()
+            .run(null, errors, errors, "-proc:none", "-parameters", "" + file)
         != 0) {
       throw new AssertionError(errors.toString(StandardCharsets.UTF_8));
     }
-    loader = new URLClassLoader(new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
-    return records;
+    return new URLClassLoader(
+        new URL[] {directory.toUri().toURL()}, RandomTypes.class.getClassLoader());
   }
 
   private Drawn record(String name) {
@@ -373,7 +381,7 @@ public final class RandomTypes {
       case Map<?, ?> map ->
           map.entrySet().stream()
               .map(each -> textOf(each.getKey()) + "=" + describeJson(each.getValue()))
-              .filter(entry -> !entry.endsWith("=null"))
+              .filter(entry -> !entry.endsWith("=null") && !entry.matches("@type=\"(Ok|Failed)\""))
               .sorted()
               .collect(Collectors.joining(", ", "{", "}"));
       case Record record -> {
@@ -398,9 +406,18 @@ public final class RandomTypes {
     return switch (scalar) {
       case Enum<?> constant -> constant.name();
       case Locale locale -> locale.equals(Locale.ROOT) ? "" : locale.toLanguageTag();
-      case Date date -> describe(date);
+      // Jackson's spelling of the drawn locales, as it arrives in an Object.
+      case String text when text.equals("en_US") -> "en-US";
+      case String text when text.equals("zh_TW_#Hant") -> "zh-Hant-TW";
+      case String text when text.equals("not a language_X") -> "und";
+      case Date date -> textOf(date.toInstant());
       case Object array when array.getClass().isArray() -> describeJson(array);
-      case null, default -> String.valueOf(scalar);
+      // Jackson writes a time with its seconds, but without trailing zeros.
+      case null, default ->
+          String.valueOf(scalar)
+              .replaceFirst("(:\\d\\d\\.12)0", "$1")
+              .replaceFirst("(\\d\\d:\\d\\d):00", "$1")
+              .replace("+10000-", "10000-");
     };
   }
 

@@ -40,9 +40,8 @@ public abstract class CheckedFormat {
     return false;
   }
 
-  /// Whether the author of a class has excluded this field from the format.
-  protected boolean ignores(Class<?> type, String field) {
-    return false;
+  protected Comparison.Rules rules() {
+    return (_, _, _) -> false;
   }
 
   /// Writes a value that will be read as this type.
@@ -112,7 +111,7 @@ public abstract class CheckedFormat {
       throw new IOException("it could not be read back as " + type.getSimpleName() + ": " + why, e);
     }
     try {
-      Comparison.requireEqual(value, copy, (owner, field, _) -> ignores(owner, field));
+      new Comparison(rules(), this).requireEqual(value, copy);
     } catch (RuntimeException | StackOverflowError e) {
       throw new IOException("it cannot be compared with its copy: " + e, e);
     }

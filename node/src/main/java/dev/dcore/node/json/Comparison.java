@@ -2,86 +2,183 @@ package dev.dcore.node.json;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.util.ArrayDeque;
+import java.time.Instant;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Calendar;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.Date;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Compares a value with the copy that was read back. Two objects of one class are equal if
-/// `equals` says so, or if their contents are: arrays, queues and many classes have no `equals`.
-/// Lists, sets and maps may differ in their implementation. Where the declared type leaves the
-/// class open, [Untyped] decides.
+/// Compares a value with the copy that was read back, field by field. Only the JDK's scalars are
+/// compared with `equals`: an application's may look at nothing but an id. Lists, sets and maps may
+/// differ in their implementation. Where the declared type leaves the class open, [Untyped]
+/// decides.
 ///
-/// Each private method returns the first difference as a sentence, or null if there is none. The
+/// The comparing methods return the first difference and its remedy, or null if there is none. The
 /// sentence names fields and classes but no values, which may be large or secret.
 public final class Comparison {
-  /// The fields that a format does not promise to read back.
-  public interface Exempt {
-    boolean test(Class<?> owner, String field, @Nullable Object value);
+  /// What a format knows about the classes that it maps.
+  public interface Rules {
+    /// Whether the format does not promise to read this field back.
+    boolean exempts(Class<?> owner, String field, @Nullable Object value);
+
+    /// Returns the fields that are exempt in the objects that this field holds.
+    default Set<String> exemptInside(Class<?> owner, String field) {
+      return Set.of();
+    }
+
+    /// Makes a field accessible, if its module allows that.
+    default boolean open(Field field) {
+      return field.trySetAccessible();
+    }
+
+    /// Returns a node of the format's tree model as a map, list or scalar, and others unchanged.
+    default @Nullable Object plain(@Nullable Object value) {
+      return value;
+    }
   }
 
-  private final Exempt exempt;
+  /// A field, or something inside it.
+  ///
+  /// @param exempt see [Rules#exemptInside]
+  private record Place(String name, Set<String> exempt) {
+    Place item() {
+      return new Place("an item of " + name, exempt);
+    }
 
-  /// The copy of each object that is equal or still being compared. Objects may form cycles.
-  private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>(4);
+    String wouldBe(String how, String remedy) {
+      return name + " would be read back " + how + "; " + remedy;
+    }
 
-  private Comparison(Exempt exempt) {
-    this.exempt = exempt;
+    String changed() {
+      return wouldBe("with another value", MAP_OR_EXCLUDE);
+    }
+  }
+
+  private record Pair(Object value, Object copy) {
+    @Override
+    @SuppressWarnings("ReferenceEquality") // The pair of objects, not of values, marks a cycle.
+    public boolean equals(Object other) {
+      return other instanceof Pair pair && pair.value == value && pair.copy == copy;
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * System.identityHashCode(value) + System.identityHashCode(copy);
+    }
+  }
+
+  private static final String MAP_OR_EXCLUDE =
+      "have it written and read in full, or exclude it with transient or Jackson's @JsonIgnore";
+
+  private final Rules rules;
+  private final @Nullable CheckedFormat format;
+
+  /// The objects that are equal or still being compared, oldest first. Objects may form cycles.
+  private final SequencedSet<Pair> assumed = new LinkedHashSet<>();
+
+  /// The objects whose lazy fields have been computed.
+  private final Set<Object> computed = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
+  /// False once a `hashCode` has failed, as a generated one does in a cycle.
+  private boolean hashable = true;
+
+  /// @param format checks the objects that arrive as plain JSON
+  Comparison(Rules rules, @Nullable CheckedFormat format) {
+    this.rules = rules;
+    this.format = format;
   }
 
   /// @throws IOException with the first difference
-  public static void requireEqual(Object value, @Nullable Object copy, Exempt exempt)
+  public static void requireEqual(Object value, @Nullable Object copy, Rules rules)
       throws IOException {
-    String difference = new Comparison(exempt).difference(value, copy, "it");
+    new Comparison(rules, null).requireEqual(value, copy);
+  }
+
+  void requireEqual(Object value, @Nullable Object copy) throws IOException {
+    String difference = difference(value, copy, new Place("it", Set.of()));
     if (difference != null) {
       throw new IOException(difference);
     }
   }
 
-  private @Nullable String difference(@Nullable Object value, @Nullable Object copy, String where) {
-    if (value instanceof Collection<?> items && copy instanceof ArrayList<?> list) {
-      return ordered(items, list, where); // Also a set or a queue that is declared as a Collection.
-    } else if (value == null || copy == null || kind(value) != kind(copy)) {
-      return (value == null && copy == null) || Untyped.standsFor(copy, value)
-          ? null
-          : "%s would be read back as %s instead of %s".formatted(where, name(copy), name(value));
-    } else if (value instanceof Map<?, ?> map) {
-      return ofMaps(map, (Map<?, ?>) copy, where);
-    } else if (value instanceof Set<?> set) {
-      return unordered(set, (Set<?>) copy, where);
-    } else if (value instanceof Collection<?> items) {
-      return ordered(items, (Collection<?>) copy, where);
-    } else if (equalBothWays(value, copy)) {
+  @SuppressWarnings("ReferenceEquality") // A shared object, such as a logger, is not entered.
+  private @Nullable String difference(
+      @Nullable Object written, @Nullable Object read, Place where) {
+    if (written == read || (written instanceof String && written.equals(read))) {
       return null;
-    } else if (value instanceof Optional || value.getClass().isArray()) {
-      return ordered(CheckedFormat.itemsOf(value), CheckedFormat.itemsOf(copy), where);
-    } else if (value instanceof Map.Entry<?, ?> entry && copy instanceof Map.Entry<?, ?> other) {
-      String ofKey =
-          Untyped.standsForKey(other.getKey(), entry.getKey())
-              ? null
-              : difference(entry.getKey(), other.getKey(), "a key of " + where);
-      return ofKey != null ? ofKey : difference(entry.getValue(), other.getValue(), itemOf(where));
-    } else if (CheckedFormat.isOfJdk(value.getClass())) {
-      return !hasEquals(value) && value.toString().equals(copy.toString()) ? null : changed(where);
     }
-    return ofFields(value, copy);
+    Object value = rules.plain(written);
+    Object copy = rules.plain(read);
+    if (value instanceof Collection<?> items
+        && copy != null
+        && copy.getClass() == ArrayList.class) {
+      return ordered(items, (List<?>) copy, where); // Also a set that is declared as a Collection.
+    } else if (value == null || copy == null || kind(value) != kind(copy)) {
+      return ofKinds(value, copy, where);
+    } else if (value instanceof Map || value instanceof Collection) {
+      return ofContainers(value, copy, where);
+    } else if (value instanceof Optional || value instanceof Object[]) {
+      return ordered(CheckedFormat.itemsOf(value), CheckedFormat.itemsOf(copy), where);
+    } else if (value instanceof AtomicReference<?> reference) {
+      return difference(reference.get(), ((AtomicReference<?>) copy).get(), where);
+    } else if (value instanceof Enum || CheckedFormat.isOfJdk(value.getClass())) {
+      if (value instanceof Map.Entry<?, ?> entry) {
+        return ofEntries(entry, (Map.Entry<?, ?>) copy, where);
+      }
+      return sameScalar(value, copy) ? null : where.changed();
+    }
+    return ofObjects(value, copy, where);
   }
 
-  /// `equals` is not always symmetric: a `Date` equals a `Timestamp`, which has more digits.
-  private static boolean equalBothWays(Object value, Object copy) {
-    return Objects.deepEquals(value, copy) && Objects.deepEquals(copy, value);
+  /// Compares a value with a copy of another class.
+  private @Nullable String ofKinds(@Nullable Object value, @Nullable Object copy, Place where) {
+    if (Proxies.isUnloaded(value)) {
+      return where.wouldBe("without its contents", "load it first, or exclude it with @JsonIgnore");
+    } else if (sameInstant(value, copy) || Untyped.standsFor(copy, value)) {
+      return null;
+    }
+    String how = "as " + name(copy) + " instead of " + name(value);
+    if (value == null || copy == null) {
+      return where.wouldBe(how, MAP_OR_EXCLUDE);
+    }
+    Object target = Proxies.targetOf(value);
+    if (target != null) {
+      return difference(target, copy, where);
+    } else if (Proxies.standsFor(value, copy.getClass())) {
+      return ofObjects(value, copy, where);
+    } else if (value instanceof Collection) {
+      return where.wouldBe(how, "use a list");
+    } else if (!Untyped.isPlain(copy)) {
+      return where.wouldBe(
+          how, "declare its own class, a sealed type, or one with Jackson's @JsonTypeInfo");
+    } else if (value instanceof Optional<?> optional) {
+      return difference(optional.orElse(null), copy, where);
+    } else if (value instanceof Object[] && copy instanceof List<?> list) {
+      return ordered(CheckedFormat.itemsOf(value), list, where);
+    }
+    Object typed = format == null ? null : Untyped.asOwnClass(copy, value, format);
+    return typed == null
+        ? where.wouldBe(how, "keep it in a field that declares its class")
+        : difference(value, typed, where);
   }
 
   /// What a copy must have in common with the value, besides its contents.
@@ -109,12 +206,30 @@ public final class Comparison {
         : kind.isAnonymousClass() ? kind.getName() : kind.getSimpleName();
   }
 
-  private static String itemOf(String where) {
-    return "an item of " + where;
+  /// JDBC puts its subclasses into fields of type `Date`. Only a `Timestamp` has more digits.
+  @SuppressWarnings("JavaUtilDate") // Users declare such fields.
+  private static boolean sameInstant(@Nullable Object value, @Nullable Object copy) {
+    return value instanceof Date date
+        && copy instanceof Date other
+        && CheckedFormat.isOfJdk(date.getClass())
+        && date.getTime() == other.getTime()
+        && (!date.getClass().getName().equals("java.sql.Timestamp")
+            || date.toInstant().equals(Instant.ofEpochMilli(date.getTime())));
   }
 
-  private static String changed(String where) {
-    return where + " would be read back with another value";
+  /// The JDK's fields are closed, so an object without `equals` is compared by its text.
+  private static boolean sameScalar(Object value, Object copy) {
+    if (value instanceof Calendar one && copy instanceof Calendar other) {
+      long millis = one.getTimeInMillis();
+      return millis == other.getTimeInMillis()
+          && one.getTimeZone().getOffset(millis) == other.getTimeZone().getOffset(millis);
+    }
+    return Objects.deepEquals(value, copy)
+        || (!value.getClass().isArray() && !hasEquals(value) && text(value).equals(text(copy)));
+  }
+
+  private static String text(Object value) {
+    return value.toString().replace(Objects.toIdentityString(value), "");
   }
 
   private static boolean hasEquals(Object value) {
@@ -125,11 +240,42 @@ public final class Comparison {
     }
   }
 
-  private @Nullable String ordered(Collection<?> items, Collection<?> copy, String where) {
+  private @Nullable String ofContainers(Object value, Object copy, Place where) {
+    String difference =
+        switch (value) {
+          case Map<?, ?> map -> matched(entries(map), entries((Map<?, ?>) copy), where);
+          case Set<?> set ->
+              matched(new ArrayList<>(set), new ArrayList<>((Set<?>) copy), where.item());
+          default -> ordered((Collection<?>) value, (Collection<?>) copy, where);
+        };
+    return difference == null
+            && value.getClass() == copy.getClass()
+            && Fields.extendsContainer(value.getClass())
+        ? ofObjects(value, copy, where)
+        : difference;
+  }
+
+  /// A library's own entries expose its hash table, and may be reused while iterating.
+  private static List<?> entries(Map<?, ?> map) {
+    List<Object> entries = new ArrayList<>(map.size());
+    map.forEach((key, value) -> entries.add(new SimpleImmutableEntry<>(key, value)));
+    return entries;
+  }
+
+  private @Nullable String ofEntries(Map.Entry<?, ?> entry, Map.Entry<?, ?> copy, Place where) {
+    String ofKey =
+        Untyped.standsForKey(copy.getKey(), entry.getKey())
+            ? null
+            : difference(
+                entry.getKey(), copy.getKey(), new Place("a key of " + where.name, Set.of()));
+    return ofKey != null ? ofKey : difference(entry.getValue(), copy.getValue(), where.item());
+  }
+
+  private @Nullable String ordered(Collection<?> items, Collection<?> copy, Place where) {
     if (items.size() != copy.size()) {
-      return changed(where);
+      return where.changed();
     }
-    String item = itemOf(where);
+    Place item = where.item();
     Iterator<?> others = copy.iterator();
     for (Object each : items) {
       String difference = difference(each, others.next(), item);
@@ -140,69 +286,106 @@ public final class Comparison {
     return null;
   }
 
-  private @Nullable String ofMaps(Map<?, ?> map, Map<?, ?> copy, String where) {
-    return equalBothWays(map, copy) ? null : matched(map.entrySet(), copy.entrySet(), where);
-  }
-
-  private @Nullable String unordered(Set<?> set, Set<?> copy, String where) {
-    return equalBothWays(set, copy) ? null : matched(set, copy, itemOf(where));
-  }
-
-  /// Finds a copy for each item. That takes linear time if the copy has kept the order.
-  private @Nullable String matched(Collection<?> items, Collection<?> copy, String where) {
+  /// Finds a copy for each item. That takes linear time if `equals` finds it, or if the copy has
+  /// kept the order.
+  private @Nullable String matched(List<?> items, List<?> copy, Place where) {
     if (items.size() != copy.size()) {
-      return where + " would be read back as a duplicate, or not at all";
+      return where.wouldBe(
+          "as a duplicate, or not at all",
+          copy.isEmpty() ? MAP_OR_EXCLUDE : "use a list, or keys that differ as JSON");
     }
-    Deque<Optional<?>> unmatched = new ArrayDeque<>();
-    copy.forEach(each -> unmatched.add(Optional.ofNullable(each)));
-    for (Object item : items) {
-      String first = difference(item, unmatched.getFirst().orElse(null), where);
-      boolean found = first == null;
-      for (int tried = 1; !found && tried < unmatched.size(); tried++) {
-        unmatched.addLast(unmatched.removeFirst());
-        found = difference(item, unmatched.getFirst().orElse(null), where) == null;
-      }
-      if (!found) {
-        return first;
-      }
-      unmatched.removeFirst();
-    }
-    return null;
-  }
-
-  @SuppressWarnings("ReferenceEquality") // The pair of objects, not of values, marks a cycle.
-  private @Nullable String ofFields(Object value, Object copy) {
-    if (copies.put(value, copy) == copy) {
-      return null;
-    }
-    Class<?> type = value.getClass();
-    for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
-      for (Field field : owner.getDeclaredFields()) {
-        String difference =
-            isState(field) && !exempt.test(type, field.getName(), valueOf(field, value))
-                ? difference(valueOf(field, value), valueOf(field, copy), field.getName())
-                : null;
-        if (difference != null) {
-          copies.remove(value);
+    int[] likely = likelyPositions(items, copy);
+    BitSet taken = new BitSet();
+    int firstFree = 0;
+    for (int i = 0; i < items.size(); i++) {
+      firstFree = taken.nextClearBit(firstFree);
+      int guess = taken.get(likely[i]) ? firstFree : likely[i];
+      String difference = difference(items.get(i), copy.get(guess), where);
+      int at = difference == null ? guess : firstFree;
+      while (difference != null
+          && (at == guess || difference(items.get(i), copy.get(at), where) != null)) {
+        at = taken.nextClearBit(at + 1);
+        if (at == copy.size()) {
           return difference;
         }
       }
+      taken.set(at);
     }
     return null;
   }
 
-  /// Compilers put a `$` into the names of their own fields, such as Kotlin's lazy properties.
-  private static boolean isState(Field field) {
-    return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-        && field.getName().indexOf('$') < 0
-        && field.trySetAccessible();
+  /// Returns for each item where the copy has an equal one, or else 0.
+  private int[] likelyPositions(List<?> items, List<?> copy) {
+    int[] likely = new int[items.size()];
+    if (hashable && likely.length > 1) {
+      try {
+        Map<@Nullable Object, Integer> positions = HashMap.newHashMap(likely.length);
+        for (int i = 0; i < likely.length; i++) {
+          positions.put(keyOf(copy.get(i)), i);
+        }
+        Arrays.setAll(likely, i -> positions.getOrDefault(keyOf(items.get(i)), 0));
+      } catch (RuntimeException | StackOverflowError _) {
+        hashable = false;
+      }
+    }
+    return likely;
   }
 
-  private static @Nullable Object valueOf(Field field, Object owner) {
-    try {
-      return field.get(owner);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException(e);
+  private static @Nullable Object keyOf(@Nullable Object item) {
+    return item instanceof Map.Entry<?, ?> entry ? entry.getKey() : item;
+  }
+
+  private @Nullable String ofObjects(Object value, Object copy, Place where) {
+    if (value instanceof Record) {
+      return ofFields(value, copy, where);
     }
+    int before = assumed.size();
+    if (!assumed.add(new Pair(value, copy))) {
+      return null;
+    }
+    String difference = ofFields(value, copy, where);
+    if (difference != null) {
+      boolean ofValue = computeLazyFields(value);
+      if (computeLazyFields(copy) || ofValue) {
+        difference = ofFields(value, copy, where);
+      }
+    }
+    while (difference != null && assumed.size() > before) {
+      assumed.removeLast(); // These may have relied on this pair.
+    }
+    return difference;
+  }
+
+  /// Returns false if that was done before.
+  private boolean computeLazyFields(Object owner) {
+    boolean first = computed.add(owner);
+    if (first) {
+      Fields.computeLazy(owner, field -> !rules.exempts(owner.getClass(), field, owner));
+    }
+    return first;
+  }
+
+  private @Nullable String ofFields(Object value, Object copy, Place where) {
+    Class<?> type = copy.getClass();
+    for (Fields.State state : Fields.of(type)) {
+      String name = state.field().getName();
+      boolean direct =
+          rules.open(state.field()) && (value.getClass() == type || !state.hasGetter());
+      Object one = direct ? state.read(value) : state.get(value);
+      if (where.exempt.contains(name) || rules.exempts(type, name, one)) {
+        continue;
+      }
+      Object other = direct ? state.read(copy) : state.get(copy);
+      Place place = new Place(name, rules.exemptInside(type, name));
+      String difference = difference(one, other, place);
+      if (difference != null && one == null && state.hasGetter()) {
+        // The getter may replace null with a default.
+        difference = difference(state.get(value), other, place);
+      }
+      if (difference != null && !state.isDisposable(value, copy)) {
+        return difference;
+      }
+    }
+    return null;
   }
 }

@@ -18,17 +18,41 @@ final class Untyped {
   /// Whether the copy is the value's JSON. An absent value may arrive as null or as an empty
   /// `Optional`.
   static boolean standsFor(@Nullable Object copy, @Nullable Object value) {
-    boolean plain =
-        switch (copy) {
-          case null -> true;
-          case Queue<?> _ -> false;
-          case String _, Number _, Boolean _, List<?> _, Map<?, ?> _ -> true;
-          default -> Mapper.isOptional(copy.getClass());
-        };
+    if (value instanceof Long number && copy instanceof Integer other) {
+      return number.longValue() == other.longValue(); // The commonest case needs no JSON.
+    }
     try {
-      return plain && same(treeOf(value), treeOf(copy));
+      return isPlain(copy) && same(treeOf(value), treeOf(copy));
     } catch (IOException _) {
       return false; // Only another codec can write this value, and may lose some of it.
+    }
+  }
+
+  static boolean isPlain(@Nullable Object copy) {
+    return switch (copy) {
+      case null -> true;
+      case Queue<?> _ -> false;
+      case String _, Number _, Boolean _, List<?> _, Map<?, ?> _ -> true;
+      default -> Mapper.isOptional(copy.getClass());
+    };
+  }
+
+  /// Reads the value back as its own class, which shows whether its JSON has all of it. Returns
+  /// null if that fails, or if the copy is not that JSON.
+  static @Nullable Object asOwnClass(Object copy, Object value, CheckedFormat format) {
+    Class<?> type =
+        value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    try {
+      // In an array both are written as they are in a field of type Object.
+      byte[] bytes = format.write(new Object[] {value, copy}, Object[].class);
+      if (!(JsonRecords.EXACT.anyFrom(bytes) instanceof List<?> both)
+          || !same(both.getFirst(), both.getLast())) {
+        return null;
+      }
+      Object typed = format.decode(format.write(value, type), type);
+      return type.isInstance(typed) ? typed : null;
+    } catch (IOException _) {
+      return null;
     }
   }
 

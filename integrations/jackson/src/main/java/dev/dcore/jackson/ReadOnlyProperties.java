@@ -1,0 +1,65 @@
+package dev.dcore.jackson;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Makes a mapper read the read-only properties that it writes. That mark keeps an application's
+/// clients from setting a field, whereas a stored value comes from the application itself.
+final class ReadOnlyProperties extends AnnotationIntrospectorPair {
+  private static final long serialVersionUID = 1;
+
+  private ReadOnlyProperties(AnnotationIntrospector annotations) {
+    super(annotations, AnnotationIntrospector.nopInstance());
+  }
+
+  static JsonMapper readBy(JsonMapper mapper) {
+    JsonMapper.Builder copy = mapper.rebuild();
+    return copy.annotationIntrospector(new ReadOnlyProperties(copy.annotationIntrospector()))
+        .build();
+  }
+
+  @Override
+  public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated of) {
+    JsonProperty.Access own = super.findPropertyAccess(config, of);
+    return own == JsonProperty.Access.READ_ONLY ? JsonProperty.Access.READ_WRITE : own;
+  }
+
+  /// `allowGetters` is another way to make properties read-only. A computed one stays ignored, or
+  /// it would end up in a `@JsonAnySetter`.
+  @Override
+  public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(
+      MapperConfig<?> config, Annotated of) {
+    JsonIgnoreProperties.Value own = super.findPropertyIgnoralByName(config, of);
+    if (own == null || !own.getAllowGetters()) {
+      return own;
+    }
+    Set<String> computed = new LinkedHashSet<>(own.getIgnored());
+    computed.removeIf(
+        name ->
+            !(of instanceof AnnotatedClass)
+                || hasField(of.getRawType(), name.replaceAll("[-_]", "")));
+    return own.withIgnored(computed);
+  }
+
+  private static boolean hasField(Class<?> type, String name) {
+    for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
+      for (Field field : owner.getDeclaredFields()) {
+        if (field.getName().equalsIgnoreCase(name) && !Modifier.isStatic(field.getModifiers())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+}

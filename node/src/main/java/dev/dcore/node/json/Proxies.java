@@ -1,0 +1,48 @@
+package dev.dcore.node.json;
+
+import java.util.Collection;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Recognises the objects that frameworks substitute for an application's. Hibernate's are known by
+/// their methods, which avoids a dependency.
+final class Proxies {
+  private static final String INITIALIZER = "getHibernateLazyInitializer";
+
+  private Proxies() {}
+
+  /// Whether this is a lazy association that writing did not load.
+  static boolean isUnloaded(@Nullable Object value) {
+    return (value instanceof Collection || value instanceof Map)
+        ? call(value, "wasInitialized") instanceof Boolean loaded && !loaded
+        : call(call(value, INITIALIZER), "isUninitialized") instanceof Boolean unloaded && unloaded;
+  }
+
+  /// Returns the entity behind a proxy, or null for another value.
+  static @Nullable Object targetOf(Object value) {
+    return call(call(value, INITIALIZER), "getImplementation");
+  }
+
+  /// Whether the value's class is a generated or empty anonymous subclass that adds no state.
+  static boolean standsFor(Object value, Class<?> type) {
+    Class<?> own = value.getClass();
+    return own.getSuperclass() == type
+        && !CheckedFormat.isOfJdk(type)
+        && !type.isEnum()
+        && Fields.of(own).size() == Fields.of(type).size()
+        && (own.isAnonymousClass()
+            ? own.getDeclaredMethods().length == 0
+            : own.getSimpleName().contains("$"));
+  }
+
+  private static @Nullable Object call(@Nullable Object owner, String method) {
+    if (owner == null || owner instanceof Record || CheckedFormat.isOfJdk(owner.getClass())) {
+      return null;
+    }
+    try {
+      return Fields.call(owner.getClass().getMethod(method), owner);
+    } catch (NoSuchMethodException _) {
+      return null;
+    }
+  }
+}
