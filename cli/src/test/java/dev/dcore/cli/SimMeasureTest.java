@@ -90,6 +90,28 @@ final class SimMeasureTest {
   }
 
   @Test
+  void everyFormShowsTheRoundTripsAndTheRegionThatIsCutOff() throws IOException {
+    String cut = "raft --reads 0 --load 30 --for 2s --fault partition:tokyo@0s --runs 1";
+    Path page = directory.resolve("cut.html");
+    Path plot = directory.resolve("cut.svg");
+
+    String text = measure(cut, "--report=" + page).succeeded().out();
+    JsonObject json =
+        JsonObject.parse(measure(cut, "--json", "--report=" + plot).succeeded().out());
+    List<List<String>> csv =
+        measure(cut, "--csv").succeeded().out().lines().map(it -> List.of(it.split(","))).toList();
+
+    assertTrue(text.matches("(?s).*failed %, by.* 0 +0 +100\n.*\ntokyo +152.4 ±0.04.*"), text);
+    String html = Files.readString(page);
+    assertTrue(html.contains("<td>0<td>0<td>100") && html.contains("<td>tokyo<td>152.4"), html);
+    String svg = Files.readString(plot);
+    assertTrue(svg.contains(": tokyo 100 %") && svg.contains("virginia↔tokyo 152.4"), svg);
+    assertEquals("152.4", String.valueOf(json.list("roundTrips").get(2).get("millis")));
+    assertEquals("1", csv.get(1).get(csv.get(0).indexOf("regions.tokyo.failed")));
+    assertEquals("152.4", csv.get(1).get(csv.get(0).indexOf("roundTripMillis.virginia.tokyo")));
+  }
+
+  @Test
   void namesStayTextInASpreadsheet() throws IOException {
     Path links = Files.writeString(directory.resolve("links.csv"), "from,to,rtt\n=A1,@b,2\n");
 

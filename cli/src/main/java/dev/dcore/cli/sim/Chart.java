@@ -18,6 +18,8 @@ final class Chart {
   private static final int WIDTH = 750;
   private static final int LEGEND_TOP = BOTTOM + 64;
   private static final int LEGEND_ROW = 20;
+  private static final int CAPTION_ROW = 16;
+  private static final int CAPTION_CHARS_MAX = 110;
 
   /// Okabe and Ito's palette, which most colour-blind readers can tell apart.
   private static final List<String> COLOURS =
@@ -60,13 +62,16 @@ final class Chart {
     }
   }
 
+  private final String title;
   private final List<Series> series;
   private final List<String> categories;
   private final Axis across;
   private final Axis up;
   private final StringBuilder svg = new StringBuilder();
 
-  private Chart(List<Series> series, List<String> categories) {
+  /// @param categories the labels of the horizontal axis; empty if it shows throughput
+  Chart(String title, List<Series> series, List<String> categories) {
+    this.title = title;
     this.series = series;
     this.categories = categories;
     List<Mark> marks = series.stream().flatMap(each -> each.marks.stream()).toList();
@@ -74,13 +79,23 @@ final class Chart {
     this.up = Axis.around(marks.stream().mapToDouble(mark -> mark.millis.mean()));
   }
 
-  /// @param categories the labels of the horizontal axis; empty if it shows throughput
-  static String svg(String title, List<Series> series, List<String> categories) {
-    return new Chart(series, categories).draw(title);
+  /// Breaks a caption into lines at its semicolons.
+  private static List<String> wrap(String caption) {
+    List<String> lines = new ArrayList<>();
+    for (String part : caption.split("(?<=;) ", -1)) {
+      boolean fits =
+          !lines.isEmpty() && lines.getLast().length() + part.length() < CAPTION_CHARS_MAX;
+      lines.add(fits ? lines.removeLast() + " " + part : part);
+    }
+    return lines;
   }
 
-  private String draw(String title) {
-    int height = LEGEND_TOP + Math.ceilDiv(series.size(), 2) * LEGEND_ROW;
+  /// @param captions paragraphs below the legend
+  String svg(List<String> captions) {
+    List<String> lines = captions.stream().flatMap(it -> wrap(it).stream()).toList();
+    int captionTop = LEGEND_TOP + Math.ceilDiv(series.size(), 2) * LEGEND_ROW;
+    int height = captionTop + lines.size() * CAPTION_ROW;
+    svg.setLength(0);
     line(
         "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' viewBox='0 0 %1$d %2$d'"
             + " font-family='system-ui,sans-serif' font-size='13' fill='#1f2328'>",
@@ -93,6 +108,11 @@ final class Chart {
     axes();
     for (int index = 0; index < series.size(); index++) {
       series(index);
+    }
+    for (int index = 0; index < lines.size(); index++) {
+      line(
+          "<text x='16' y='%d' font-size='11'>%s</text>",
+          captionTop + index * CAPTION_ROW, escape(lines.get(index)));
     }
     return svg + "</svg>\n";
   }

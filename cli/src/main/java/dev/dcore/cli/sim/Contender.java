@@ -2,7 +2,7 @@ package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.sim.experiment.Experiment;
-import dev.dcore.sim.experiment.Measurement;
+import dev.dcore.sim.experiment.LoadResult;
 import dev.dcore.sim.runtime.Simulation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -38,7 +38,7 @@ final class Contender {
   /// @param figures null if it has failed
   /// @param why it has failed, or empty
   /// @param endless whether it had to be stopped
-  record Run(long seed, @Nullable Measurement figures, String why, boolean endless) {}
+  record Run(long seed, @Nullable LoadResult figures, String why, boolean endless) {}
 
   private Contender(String name, @Nullable CompiledSource source) throws CommandFailed {
     this.name = name;
@@ -131,7 +131,7 @@ final class Contender {
     private final long seed;
     private volatile Thread worker = Thread.currentThread();
     private volatile @Nullable Simulation simulation;
-    private @Nullable Measurement figures;
+    private @Nullable LoadResult figures;
 
     Attempt(Variant variant, long seed) {
       this.variant = variant;
@@ -141,7 +141,7 @@ final class Contender {
     @Override
     public FileRun run() {
       try {
-        figures = Measurement.take(declare(variant), variant.setup(), seed, this::begin);
+        figures = LoadResult.take(declare(variant), variant.setup(), seed, this::begin);
         return FileRun.of(seed, null);
       } catch (RuntimeException | AssertionError | LoopGuard.Stopped | StackOverflowError e) {
         return FileRun.of(seed, why(e));

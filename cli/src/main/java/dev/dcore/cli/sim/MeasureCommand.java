@@ -112,7 +112,7 @@ final class MeasureCommand implements Callable<Integer> {
       SweepPage page = new SweepPage(results);
       boolean picture = file.endsWith(".svg");
       String command = shell(words(protocols, _ -> true));
-      ShowCommand.write(report, picture ? page.plots().getFirst() : page.html(command));
+      ShowCommand.write(report, picture ? page.picture() : page.html(command));
       System.err.println("dcore: the plots are in " + report);
     }
     return sweep.failures().isEmpty() ? 0 : 1;

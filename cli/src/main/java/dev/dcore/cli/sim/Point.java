@@ -3,6 +3,7 @@ package dev.dcore.cli.sim;
 import static java.util.Objects.requireNonNull;
 
 import dev.dcore.sim.costs.Usage;
+import dev.dcore.sim.experiment.LoadResult;
 import dev.dcore.sim.experiment.Measurement;
 import java.util.Comparator;
 import java.util.List;
@@ -12,9 +13,20 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The runs of one protocol in one variant, a run for each seed.
-record Point(String protocol, Variant variant, List<Measurement> runs) {
+record Point(String protocol, Variant variant, List<LoadResult> results) {
+  private List<Measurement> runs() {
+    return results.stream().map(LoadResult::figures).toList();
+  }
+
+  /// The share of a region's operations that failed, as a part of `whole`.
+  Estimate failed(String region, int whole) {
+    return Estimate.of(
+        results.stream()
+            .mapToDouble(it -> whole * requireNonNull(it.failedByRegion().get(region))));
+  }
+
   Estimate estimate(ToDoubleFunction<Measurement> figure) {
-    return Estimate.of(runs.stream().mapToDouble(figure));
+    return Estimate.of(runs().stream().mapToDouble(figure));
   }
 
   Estimate estimate(String region, ToDoubleFunction<Measurement.Latency> figure) {
@@ -23,7 +35,7 @@ record Point(String protocol, Variant variant, List<Measurement> runs) {
 
   /// The names of the regions that have clients.
   List<String> regions() {
-    return List.copyOf(runs.getFirst().regions().keySet());
+    return List.copyOf(runs().getFirst().regions().keySet());
   }
 
   /// The name of each node's region.
@@ -34,7 +46,7 @@ record Point(String protocol, Variant variant, List<Measurement> runs) {
 
   /// Why the first operation failed, in the first run that has a failure; null if none has.
   @Nullable String firstFailure() {
-    return runs.stream()
+    return runs().stream()
         .map(Measurement::firstFailure)
         .filter(Objects::nonNull)
         .findFirst()
@@ -42,20 +54,20 @@ record Point(String protocol, Variant variant, List<Measurement> runs) {
   }
 
   boolean isSaturated() {
-    return 2 * runs.stream().filter(Measurement::saturated).count() >= runs.size();
+    return 2 * runs().stream().filter(Measurement::saturated).count() >= runs().size();
   }
 
   boolean hasRecovered() {
-    return runs.stream().allMatch(Measurement::recovered);
+    return runs().stream().allMatch(Measurement::recovered);
   }
 
   /// The busiest resource of the run in which it has the median usage.
   Usage busiest() {
-    return runs.stream()
+    return runs().stream()
         .map(Measurement::busiest)
         .sorted(Comparator.comparingDouble(Usage::share))
         .toList()
-        .get(runs.size() / 2);
+        .get(runs().size() / 2);
   }
 
   /// Such as `n1 processor`.

@@ -55,18 +55,37 @@ final class SweepPage {
     }
     if (!sweep.points().isEmpty()) {
       page.append("<p>").append(escape(report.note())).append("</p>\n");
-      plots().forEach(page::append);
+      plots().forEach(plot -> page.append(plot.svg(List.of())));
       table("All clients", report.overview(), page);
-      if (report.hasRegions()) {
-        table("p50 / p99 in ms, by the clients' region", report.byRegion(), page);
-      }
     }
+    report.details().forEach((title, rows) -> table(title, rows, page));
     return page.append("</html>\n").toString();
   }
 
+  /// The first plot alone, with the failures and the round trips as captions.
+  String picture() {
+    List<String> captions = new ArrayList<>();
+    String amount = sweep.variables().getLast();
+    for (var curve : curves.entrySet()) {
+      for (Point point : curve.getValue()) {
+        List<String> shares =
+            point.regions().stream()
+                .filter(it -> point.failed(it, 100).mean() > 0)
+                .map(it -> it + " " + point.failed(it, 100).brief() + " %")
+                .toList();
+        if (!shares.isEmpty()) {
+          String name = curve.getKey() + ", " + amount + "=" + point.variant().values().get(amount);
+          captions.add("failed operations of " + name + ": " + String.join("; ", shares));
+        }
+      }
+    }
+    captions.add(new RoundTrips(sweep).caption());
+    return plots().getFirst().svg(captions);
+  }
+
   /// The most telling one comes first.
-  List<String> plots() {
-    List<String> plots = new ArrayList<>();
+  private List<Chart> plots() {
+    List<Chart> plots = new ArrayList<>();
     if (sweep.varies(sweep.variables().getLast())) {
       plots.add(overLoad("Mean latency in ms", Latency::mean));
       plots.add(overLoad("99th percentile of latency in ms", Latency::p99));
@@ -76,17 +95,17 @@ final class SweepPage {
     return plots;
   }
 
-  private String overLoad(String title, ToDoubleFunction<Latency> figure) {
+  private Chart overLoad(String title, ToDoubleFunction<Latency> figure) {
     Function<Point, Chart.Mark> mark =
         point ->
             new Chart.Mark(
                 point.estimate(Measurement::throughput).mean(),
                 point.estimate(run -> figure.applyAsDouble(run.latency())),
                 point.isSaturated());
-    return Chart.svg(title, series(points -> points.stream().map(mark).toList()), List.of());
+    return new Chart(title, series(points -> points.stream().map(mark).toList()), List.of());
   }
 
-  private String byRegion(String title, ToDoubleFunction<Latency> figure) {
+  private Chart byRegion(String title, ToDoubleFunction<Latency> figure) {
     List<String> regions =
         sweep.points().stream().flatMap(it -> it.regions().stream()).distinct().toList();
     String amount = sweep.variables().getLast();
@@ -98,7 +117,7 @@ final class SweepPage {
                         new Chart.Mark(
                             i, point.estimate(regions.get(i), figure), point.isSaturated()))
                 .toList();
-    return Chart.svg(
+    return new Chart(
         title
             + " by the clients' region, at "
             + amount

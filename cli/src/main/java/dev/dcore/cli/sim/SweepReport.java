@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
@@ -23,17 +24,31 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
   private static final Pattern FORMULA = Pattern.compile("(?![+-][\\d.]+\\z)\\s*[=+@-]");
 
   String text() {
-    String tables =
-        sweep.points().isEmpty()
-            ? ""
-            : Output.table(overview())
-                + (hasRegions()
-                    ? "\np50 / p99 in ms, by the clients' region\n" + Output.table(byRegion())
-                    : "")
-                + "\n"
-                + note()
-                + "\n";
-    return tables + (tables.isEmpty() || sweep.failures().isEmpty() ? "" : "\n") + failures();
+    List<String> parts = new ArrayList<>();
+    details().forEach((title, rows) -> parts.add(title + "\n" + Output.table(rows)));
+    if (!sweep.points().isEmpty()) {
+      parts.addFirst(Output.table(overview()));
+      parts.add(note() + "\n");
+    }
+    if (!sweep.failures().isEmpty()) {
+      parts.add(failures());
+    }
+    return String.join("\n", parts);
+  }
+
+  /// The tables that follow the overview, by their titles.
+  Map<String, List<List<String>>> details() {
+    Map<String, List<List<String>>> tables = new LinkedHashMap<>();
+    if (sweep.points().stream().anyMatch(it -> it.regions().size() > 1)) {
+      tables.put("p50 / p99 in ms, by the clients' region", byRegion(SweepReport::percentiles));
+      if (hasFailedOperations()) {
+        tables.put(
+            "failed %, by the clients' region",
+            byRegion((point, region) -> point.failed(region, 100).brief()));
+      }
+    }
+    tables.put(RoundTrips.TITLE, new RoundTrips(sweep).table());
+    return tables;
   }
 
   String note() {
@@ -69,14 +84,13 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
         .collect(Collectors.joining());
   }
 
-  boolean hasRegions() {
-    return sweep.points().getFirst().regions().size() > 1;
+  private boolean hasFailedOperations() {
+    return sweep.points().stream().anyMatch(it -> it.estimate(Measurement::failed).mean() > 0);
   }
 
   /// The first row is the heading.
   List<List<String>> overview() {
-    boolean failures =
-        sweep.points().stream().anyMatch(it -> it.estimate(Measurement::failed).mean() > 0);
+    boolean failures = hasFailedOperations();
     return table(
         point -> {
           Map<String, String> row = new LinkedHashMap<>();
@@ -105,17 +119,17 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
         });
   }
 
-  List<List<String>> byRegion() {
+  private static String percentiles(Point point, String region) {
+    return point.estimate(region, Latency::p50).brief()
+        + " / "
+        + point.estimate(region, Latency::p99).brief();
+  }
+
+  private List<List<String>> byRegion(BiFunction<Point, String, String> cell) {
     return table(
         point -> {
           Map<String, String> row = new LinkedHashMap<>();
-          for (String region : point.regions()) {
-            row.put(
-                region,
-                point.estimate(region, Latency::p50).brief()
-                    + " / "
-                    + point.estimate(region, Latency::p99).brief());
-          }
+          point.regions().forEach(region -> row.put(region, cell.apply(point, region)));
           return row;
         });
   }
@@ -141,7 +155,8 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
         .with("verdict", sweep.failures().isEmpty() ? "pass" : "fail")
         .with("seeds", sweep.seeds())
         .with("points", sweep.points().stream().map(SweepReport::json).toList())
-        .with("failures", sweep.failures().stream().map(this::json).toList());
+        .with("failures", sweep.failures().stream().map(this::json).toList())
+        .with("roundTrips", new RoundTrips(sweep).json());
   }
 
   private JsonObject json(Sweep.Failure failure) {
@@ -155,7 +170,11 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
 
   private static JsonObject json(Point point) {
     JsonObject regions = new JsonObject();
-    point.regions().forEach(name -> regions.with(name, latency(it -> point.estimate(name, it))));
+    for (String name : point.regions()) {
+      regions.with(
+          name,
+          latency(it -> point.estimate(name, it)).with("failed", point.failed(name, 1).json()));
+    }
     return new JsonObject()
         .with("protocol", point.protocol())
         .with("variables", point.variant().values())
@@ -189,12 +208,21 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
         .with("p99", estimate.apply(Latency::p99).json());
   }
 
-  /// A row for each point of the JSON, with a column for each of its paths.
+  /// A row for each point of the JSON, with a column for each of its paths and each round trip.
   String csv() {
+    List<JsonObject> links = new RoundTrips(sweep).json();
     StringBuilder text = new StringBuilder();
     for (Point point : sweep.points()) {
       Map<String, @Nullable Object> row = new LinkedHashMap<>();
       json(point).forEach((name, value) -> flatten(name, value, row));
+      // These come last, so that the columns of earlier releases keep their positions.
+      for (String region : point.regions()) {
+        String path = "regions." + region + ".failed";
+        List.of(path, path + ".margin").forEach(it -> row.put(it, row.remove(it)));
+      }
+      for (JsonObject link : links) {
+        row.put("roundTripMillis." + link.get("from") + "." + link.get("to"), link.get("millis"));
+      }
       if (text.isEmpty()) {
         text.append(Output.csv(row.keySet())).append('\n');
       }

@@ -5,10 +5,15 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads [Regions] from a table in one of two layouts:
 ///
@@ -20,23 +25,31 @@ import java.util.regex.Pattern;
 ///
 /// A missing direction is like the opposite one, and a region without a link to itself is one rack.
 /// Times are round trips in milliseconds, unless their cell or their heading says otherwise; the
-/// heading of a matrix is its corner. Titles above the table and notes beside it are ignored.
+/// heading of a matrix is its corner. Titles and notes are ignored, unless they contradict these
+/// defaults. A table with two readings is refused.
 final class RoundTripTable {
   private static final int REGIONS_MAX = 1_000;
 
-  private static final String UNITS = "ms|msec|milliseconds|[uµμ]s|microseconds|ns|s|sec|seconds";
-  private static final Pattern UNIT = Pattern.compile("(?i)(?<![\\p{L}'’])(" + UNITS + ")(?!\\pL)");
   private static final Pattern QUANTITY =
-      Pattern.compile("(?i)([+-]?[\\d.,][\\d.,'’\\h]*(?:e[+-]?\\d\\d?)?)\\h*(%|" + UNITS + ")?");
+      Pattern.compile(
+          "(?iu)([+-]?[\\d.,][\\d.,'’\\h]*(?:e[+-]?\\d\\d?)?)\\h*(%|" + Heading.UNITS + ")?");
   private static final Pattern PLUS_MINUS = Pattern.compile("\\h*(±|\\+/?-)\\h*");
   private static final Pattern ABSENT = Pattern.compile("(?i)[-–—]*|#?n/a|null|nan");
 
   private static final Pattern FROM = Pattern.compile("(from|source|src|origin)(region)?");
   private static final Pattern TO = Pattern.compile("(to|destination|dest|dst|target)(region)?");
-  private static final Pattern TIME =
-      Pattern.compile("(mean|avg|average)?(rtt|roundtrip|latency|ping|oneway).*|avg|mean|ms");
-  private static final Pattern JITTER = Pattern.compile("jitter.*");
-  private static final Pattern LOSS = Pattern.compile("(packet)?loss.*");
+  private static final Pattern UNIT = Pattern.compile("(rtt|latency|time)?units?");
+
+  /// @param index -1 if the table has no such column
+  private record Column(Row header, int index, Heading heading) {
+    Column(Row header, int index) {
+      this(header, index, new Heading(header.cell(index)));
+    }
+
+    String cell(Row row) {
+      return row.cell(index);
+    }
+  }
 
   private final Sheet sheet;
 
@@ -45,6 +58,12 @@ final class RoundTripTable {
 
   /// By the keys of both ends.
   private final Map<List<String>, Link> links = new LinkedHashMap<>();
+
+  /// The column of a list that gives each row's unit, or -1.
+  private int unitColumn = -1;
+
+  /// Whether a round trip had no unit.
+  private boolean assumedMillis;
 
   private RoundTripTable(String csv) {
     this.sheet = new Sheet(csv);
@@ -79,29 +98,93 @@ final class RoundTripTable {
   }
 
   private void readList(Row header, List<Row> body) {
-    int time = column(header, TIME);
-    if (time < 0) {
-      throw wrong(header, "there is no column rtt");
+    unitColumn = column(header, UNIT);
+    List<Row> data = body.stream().filter(row -> row.filled() > 1).toList();
+    Column time =
+        choose(header, data, "rtt", Heading::isTime, (row, it) -> link(row, it.cell(row), it));
+    if (time.index < 0) {
+      throw wrong(header, "there is no column rtt: give that name to the column of round trips");
     }
     int from = column(header, FROM);
     int to = column(header, TO);
-    int jitter = column(header, JITTER);
-    int loss = column(header, LOSS);
-    for (Row row : body) {
-      if (row.filled() > 1) {
-        for (int column = header.cells().size(); column < row.cells().size(); column++) {
-          if (isQuantity(row.cell(column))) {
-            throw wrong(row, row.cell(column) + " has no heading above it");
-          }
+    Column jitter =
+        choose(header, data, "jitter", Heading::isJitter, (row, it) -> jitterNanos(row, it, time));
+    Column loss = choose(header, data, "loss", Heading::isLoss, this::share);
+    for (Row row : data) {
+      for (int column = header.cells().size(); column < row.cells().size(); column++) {
+        if (isQuantity(row.cell(column))) {
+          throw wrong(row, row.cell(column) + " has no heading above it");
         }
-        Link timed = link(row, row.cell(time), header.cell(time));
-        long jitterNanos =
-            isAbsent(row.cell(jitter))
-                ? timed.jitterNanos()
-                : nanos(row, row.cell(jitter), header.cell(jitter));
-        double share = isAbsent(row.cell(loss)) ? 0 : share(row, row.cell(loss), header.cell(loss));
-        Link link = checked(row, timed.roundTripNanos(), jitterNanos, share);
-        add(row, region(row, row.cell(from)), region(row, row.cell(to)), link);
+      }
+      long nanos = link(row, time.cell(row), time).roundTripNanos();
+      Link link = checked(row, nanos, jitterNanos(row, jitter, time), share(row, loss));
+      add(row, region(row, row.cell(from)), region(row, row.cell(to)), link);
+    }
+    checkNotes(
+        time, sheet.rows().stream().filter(row -> row.line() < header.line() || row.filled() == 1));
+  }
+
+  /// Returns the column with the best [Heading#rank]. If there are several, they must agree.
+  private static Column choose(
+      Row header,
+      List<Row> data,
+      String name,
+      Predicate<Heading> fits,
+      BiFunction<Row, Column, Object> value) {
+    TreeMap<Integer, List<Column>> ranked = new TreeMap<>();
+    for (int index = 0; index < header.cells().size(); index++) {
+      Column column = new Column(header, index);
+      int rank = column.heading.rank(name);
+      if (fits.test(column.heading)
+          && (rank == 0 || data.stream().map(column::cell).anyMatch(RoundTripTable::hasDigit))) {
+        ranked.computeIfAbsent(rank, _ -> new ArrayList<>()).add(column);
+      }
+    }
+    if (ranked.isEmpty()) {
+      return new Column(header, -1);
+    }
+    List<Column> best = ranked.firstEntry().getValue();
+    Column first = best.getFirst();
+    for (Column other : best.subList(1, best.size())) {
+      if (data.stream()
+          .filter(row -> isQuantity(other.cell(row)))
+          .anyMatch(row -> !value.apply(row, first).equals(value.apply(row, other)))) {
+        throw wrong(
+            header,
+            "both '%s' and '%s' could be the %s: name only the right column %3$s"
+                .formatted(first.heading.text(), other.heading.text(), name));
+      }
+    }
+    return first;
+  }
+
+  /// A title such as "One-way times in µs" may or may not describe the numbers, so the heading must
+  /// say what they are.
+  private void checkNotes(Column time, Stream<Row> rows) {
+    List<Column> notes = new ArrayList<>();
+    for (Row row : Stream.concat(rows, sheet.comments().stream()).toList()) {
+      for (int index = 0; index < row.cells().size(); index++) {
+        String cell = row.cell(index);
+        if (!isAbsent(cell) && !isQuantity(cell) && !names.containsKey(Regions.key(cell))) {
+          notes.add(new Column(row, index));
+        }
+      }
+    }
+    boolean unitKnown =
+        !assumedMillis
+            || notes.stream().anyMatch(it -> it.heading.declaredUnits().contains(Heading.MILLIS));
+    boolean waysKnown =
+        time.heading.saysOneWay()
+            || time.heading.saysRoundTrip()
+            || notes.stream().anyMatch(it -> it.heading.saysRoundTrip());
+    String place = " in column " + (time.index + 1) + " of line " + time.header.line();
+    for (Column note : notes) {
+      String quoted = "'" + note.heading.text() + "'";
+      if (!unitKnown && !note.heading.declaredUnits().isEmpty()) {
+        throw wrong(note.header, quoted + " suggests another unit than ms: write the unit" + place);
+      }
+      if (!waysKnown && note.heading.saysOneWay()) {
+        throw wrong(note.header, quoted + " suggests one-way times: write one-way or rtt" + place);
       }
     }
   }
@@ -128,6 +211,7 @@ final class RoundTripTable {
   }
 
   private void readMatrix(Row header, int labels, List<Row> body) {
+    Column corner = new Column(header, labels);
     List<String> columns = keys(header);
     List<Row> rows = new ArrayList<>();
     for (Row row : body) {
@@ -152,10 +236,11 @@ final class RoundTripTable {
                   : "the column '" + header.cell(column) + "' has no row of that name");
         }
         if (names.containsKey(to) && column != labels && !isAbsent(cell)) {
-          add(row, Regions.key(row.cell(labels)), to, link(row, cell, header.cell(labels)));
+          add(row, Regions.key(row.cell(labels)), to, link(row, cell, corner));
         }
       }
     }
+    checkNotes(corner, sheet.rows().stream());
   }
 
   private String region(Row row, String name) {
@@ -197,48 +282,89 @@ final class RoundTripTable {
 
   // ----------------------------------------------------------------------------------------- cells
 
-  private Link link(Row row, String cell, String heading) {
+  private Link link(Row row, String cell, Column column) {
     String[] parts = PLUS_MINUS.split(cell, 2);
-    // In "280 ± 20 µs", the last unit holds for both numbers.
-    String unit = UNIT.matcher(cell).find() ? cell : heading;
-    int ways = Regions.key(heading).contains("oneway") ? 2 : 1;
+    OptionalInt stated = unit(row, cell, column);
+    int unit = stated.orElse(Heading.MILLIS);
+    int ways = at(column.header, column.heading::ways);
+    long nanos = nanos(row, parts[0], unit);
+    assumedMillis |= stated.isEmpty() && nanos > 0;
     long jitterNanos = parts.length == 1 ? 0 : nanos(row, parts[1], unit);
-    return checked(row, ways * nanos(row, parts[0], unit), ways * jitterNanos, 0);
+    return checked(row, ways * nanos, ways * jitterNanos, 0);
+  }
+
+  private long jitterNanos(Row row, Column jitter, Column time) {
+    Link timed = link(row, time.cell(row), time);
+    String cell = jitter.cell(row);
+    if (isAbsent(cell)) {
+      return timed.jitterNanos();
+    }
+    OptionalInt stated = unit(row, cell, jitter);
+    long nanos = nanos(row, cell, stated.orElse(Heading.MILLIS));
+    if (stated.isEmpty()) {
+      long likeTime = nanos(row, cell, unit(row, time.cell(row), time).orElse(Heading.MILLIS));
+      if (likeTime != nanos && likeTime <= timed.roundTripNanos()) {
+        throw wrong(
+            row, "the jitter " + cell + " can be in ms or in the round trip's unit: add its unit");
+      }
+    }
+    return nanos;
+  }
+
+  /// In "280 ± 20 µs", one unit holds for both numbers.
+  private OptionalInt unit(Row row, String cell, Column column) {
+    OptionalInt own =
+        PLUS_MINUS.splitAsStream(cell).flatMapToInt(part -> suffix(part).stream()).findFirst();
+    if (own.isPresent()) {
+      return own;
+    }
+    OptionalInt above = at(column.header, column.heading::unit);
+    return above.isPresent() ? above : suffix("1" + row.cell(unitColumn));
+  }
+
+  private static OptionalInt suffix(String cell) {
+    Matcher quantity = QUANTITY.matcher(cell);
+    String unit = quantity.matches() ? quantity.group(2) : null;
+    return unit == null || unit.equals("%")
+        ? OptionalInt.empty()
+        : OptionalInt.of(Heading.digits(unit));
   }
 
   private static Link checked(Row row, long roundTripNanos, long jitterNanos, double loss) {
+    return at(row, () -> new Link(roundTripNanos, jitterNanos, loss));
+  }
+
+  /// Adds the row's line to a refusal.
+  private static <T> T at(Row row, Supplier<T> reading) {
     try {
-      return new Link(roundTripNanos, jitterNanos, loss);
+      return reading.get();
     } catch (IllegalArgumentException e) {
       throw wrong(row, String.valueOf(e.getMessage()));
     }
   }
 
-  private long nanos(Row row, String cell, String heading) {
-    Matcher unit = UNIT.matcher(UNIT.matcher(cell).find() ? cell : heading);
-    int digits =
-        switch (unit.find() ? unit.group().toLowerCase(Locale.ROOT) : "ms") {
-          case "s", "sec", "seconds" -> 9;
-          case "ms", "msec", "milliseconds" -> 6;
-          case "ns" -> 0;
-          default -> 3;
-        };
+  private long nanos(Row row, String cell, int unit) {
     if (cell.endsWith("%")) {
       throw wrong(row, "'" + cell + "' is not a time");
     }
+    int digits = suffix(cell).orElse(unit);
+    BigDecimal number = number(row, cell, digits < Heading.MILLIS);
     // Capped, so that a huge value is refused instead of overflowing.
-    return Math.round(Math.min(number(row, cell).movePointRight(digits).doubleValue(), 1e18));
+    return Math.round(Math.min(number.movePointRight(digits).doubleValue(), 1e18));
   }
 
-  private double share(Row row, String cell, String heading) {
-    boolean percent = (cell + heading).matches("(?is).*(%|percent|pct).*");
-    return number(row, cell).movePointLeft(percent ? 2 : 0).doubleValue();
+  private double share(Row row, Column loss) {
+    String cell = loss.cell(row);
+    boolean percent = (cell + loss.heading.text()).matches("(?is).*(%|percent|pct).*");
+    return isAbsent(cell)
+        ? 0
+        : number(row, cell, false).movePointLeft(percent ? 2 : 0).doubleValue();
   }
 
-  private BigDecimal number(Row row, String cell) {
+  private BigDecimal number(Row row, String cell, boolean fine) {
     Matcher quantity = QUANTITY.matcher(cell);
     try {
-      return sheet.number(quantity.matches() ? quantity.group(1) : "");
+      return sheet.number(quantity.matches() ? quantity.group(1) : "", fine);
     } catch (NumberFormatException _) {
       throw wrong(
           row, cell.isEmpty() ? "a round trip is missing" : "'" + cell + "' is not a number");
@@ -249,6 +375,10 @@ final class RoundTripTable {
 
   private static boolean isQuantity(String cell) {
     return QUANTITY.matcher(PLUS_MINUS.split(cell, 2)[0]).matches();
+  }
+
+  private static boolean hasDigit(String cell) {
+    return cell.chars().anyMatch(Character::isDigit);
   }
 
   private static boolean isAbsent(String cell) {

@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// The cells and numbers of a CSV file (RFC 4180), with the separator and the decimal mark of any
-/// locale. Empty rows and comments are left out.
+/// locale. Empty rows are left out, and comments are kept apart.
 final class Sheet {
   /// The comma is last, because it can also be a decimal mark.
   private static final String SEPARATORS = "\t;|,";
 
   /// Such as 1,234: either a fraction or a number above a thousand.
   private static final Pattern AMBIGUOUS = Pattern.compile("[1-9][.,]\\d{3}");
+
+  /// In a unit below a millisecond, 92,000 is also plausible both ways.
+  private static final Pattern AMBIGUOUS_IF_FINE = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
 
   private static final Pattern NUMBER = Pattern.compile("\\d*[.,]\\d+");
 
@@ -23,15 +26,22 @@ final class Sheet {
       return column >= 0 && column < cells.size() ? cells.get(column) : "";
     }
 
+    boolean isComment() {
+      return cell(0).startsWith("#") && cell(0).length() > 1;
+    }
+
     long filled() {
       return cells.stream().filter(cell -> !cell.isEmpty()).count();
     }
   }
 
   private final List<Row> rows;
+  private final List<Row> comments;
 
   /// The decimal marks of the numbers that are not ambiguous.
   private final List<Character> marks;
+
+  private final List<Character> marksIfFine;
 
   Sheet(String text) {
     String lines = text.replace("\r\n", "\n").replace('\r', '\n');
@@ -39,29 +49,40 @@ final class Sheet {
     for (int i = 0; i < SEPARATORS.length() && !isTable(split); i++) {
       split = split(lines, SEPARATORS.charAt(i));
     }
-    this.rows = split;
-    this.marks =
-        rows.stream()
-            .filter(row -> row.filled() > 1)
-            .flatMap(row -> row.cells.stream())
-            .flatMap(cell -> NUMBER.matcher(cell).results())
-            .filter(number -> !AMBIGUOUS.matcher(number.group()).matches())
-            .map(number -> number.group().contains(",") ? ',' : '.')
-            .distinct()
-            .toList();
+    this.rows = split.stream().filter(row -> !row.isComment()).toList();
+    this.comments = split.stream().filter(Row::isComment).toList();
+    this.marks = marks(rows, AMBIGUOUS);
+    this.marksIfFine = marks(rows, AMBIGUOUS_IF_FINE);
+  }
+
+  private static List<Character> marks(List<Row> rows, Pattern ambiguous) {
+    return rows.stream()
+        .filter(row -> row.filled() > 1)
+        .flatMap(row -> row.cells.stream())
+        .flatMap(cell -> NUMBER.matcher(cell).results())
+        .filter(number -> !ambiguous.matcher(number.group()).matches())
+        .map(number -> number.group().contains(",") ? ',' : '.')
+        .distinct()
+        .toList();
   }
 
   List<Row> rows() {
     return rows;
   }
 
+  List<Row> comments() {
+    return comments;
+  }
+
   /// @param digits may have a decimal mark, group separators and an exponent
-  BigDecimal number(String digits) {
+  /// @param fine whether the unit is below a millisecond
+  BigDecimal number(String digits, boolean fine) {
     String plain = digits.replaceAll("[\\h'’]", "");
     char mark = plain.lastIndexOf(',') > plain.lastIndexOf('.') ? ',' : '.';
-    if (AMBIGUOUS.matcher(plain).matches()) {
-      if (marks.size() == 1) {
-        mark = marks.getFirst();
+    if ((fine ? AMBIGUOUS_IF_FINE : AMBIGUOUS).matcher(plain).matches()) {
+      List<Character> known = fine ? marksIfFine : marks;
+      if (known.size() == 1) {
+        mark = known.getFirst();
       } else if (mark == ',') {
         throw new IllegalArgumentException(
             "write " + plain.replace(',', '.') + " or " + plain.replace(",", ""));
@@ -71,7 +92,7 @@ final class Sheet {
   }
 
   private static boolean isTable(List<Row> rows) {
-    return rows.stream().filter(row -> row.cells.size() > 1).count() > 1;
+    return rows.stream().filter(row -> !row.isComment() && row.cells.size() > 1).count() > 1;
   }
 
   private static List<Row> split(String text, char separator) {
@@ -95,7 +116,7 @@ final class Sheet {
         cell.setLength(0);
         if (c == '\n') {
           Row row = new Row(began, List.copyOf(cells));
-          if (row.filled() > 0 && !(row.cell(0).startsWith("#") && row.cell(0).length() > 1)) {
+          if (row.filled() > 0) {
             rows.add(row);
           }
           cells.clear();

@@ -33,6 +33,7 @@ final class Calls implements Observer {
   /// All calls before this one have ended.
   private int oldest;
 
+  private int inFlight;
   private String lastFailure = "no node has answered";
 
   Calls(Hardware hardware, Subject.Started started) {
@@ -127,6 +128,7 @@ final class Calls implements Observer {
 
     private void end() {
       ended = true;
+      inFlight--;
       onEnd.accept(this);
     }
   }
@@ -140,6 +142,7 @@ final class Calls implements Observer {
     List<SimProcess> near = nearest.get(region);
     Call call = new Call(request, region, near.get(turns[region]++ % near.size()), onEnd);
     all.add(call);
+    inFlight++;
     if (oldest == all.size() - 1) {
       simulation.queue().in(TIMEOUT_NANOS, this::expire);
     }
@@ -189,6 +192,10 @@ final class Calls implements Observer {
   private long distance(int region, SimProcess node) {
     int own = hardware.regionOf(node.index());
     return hardware.costs().regions().link(region, own).roundTripNanos();
+  }
+
+  boolean haveEnded() {
+    return inFlight == 0;
   }
 
   /// How long the oldest request in flight has waited, or 0 if there is none.

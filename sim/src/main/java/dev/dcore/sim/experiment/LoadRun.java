@@ -60,11 +60,11 @@ final class LoadRun {
     this.requests = new Requests(load.reads(), keys, load.skew(), choices);
     this.gaps = choices.choice("gap");
     this.origins = choices.choice("region");
-    this.window = new Window(load, hardware, queue.nowNanos());
+    this.window = new Window(load, hardware, queue.nowNanos(), 0);
   }
 
   /// The figures, and the history that has yet to be checked.
-  record Result(Measurement figures, List<Operation<Request, Long>> history) {}
+  record Result(LoadResult figures, List<Operation<Request, Long>> history) {}
 
   /// @throws AssertionError if there is no service
   Result run() {
@@ -76,7 +76,8 @@ final class LoadRun {
     }
     over = true;
     boolean overdue = calls.longestWaitNanos() > OVERDUE * idleNanos;
-    return new Result(window.close(queue.nowNanos(), overdue), calls.history());
+    Runnable drain = () -> pass(Calls.TIMEOUT_NANOS + 1, calls::haveEnded);
+    return new Result(window.close(queue.nowNanos(), overdue, drain), calls.history());
   }
 
   /// Returns the idle latency, once a write from each region has succeeded.
@@ -114,7 +115,7 @@ final class LoadRun {
     arrive(Math.round(1e9 / rate));
     pass(Math.max(WARM_UP * idleNanos, leastNanos / 10), () -> false);
     long mostNanos = Math.max(STRETCH_MAX * leastNanos, Window.SPAN * idleNanos);
-    measure(leastNanos, mostNanos, () -> window.isBalanced(queue.nowNanos(), idleNanos));
+    measure(idleNanos, leastNanos, mostNanos, () -> window.isBalanced(queue.nowNanos(), idleNanos));
   }
 
   private void arrive(long gapMeanNanos) {
@@ -136,7 +137,7 @@ final class LoadRun {
     pass(WARM_UP * idleNanos, () -> false);
     pass(CLOSED_NANOS_MAX, () -> window.ended() >= WARM_UP * all);
     long least = Math.max(load.operations(), ROUNDS * all);
-    measure(WARM_UP * idleNanos, CLOSED_NANOS_MAX, () -> window.ended() >= least);
+    measure(idleNanos, WARM_UP * idleNanos, CLOSED_NANOS_MAX, () -> window.ended() >= least);
   }
 
   private void loop(int region) {
@@ -153,8 +154,9 @@ final class LoadRun {
   }
 
   /// The arguments decide the length of the window only if neither the load nor a fault does.
-  private void measure(long leastNanos, long mostNanos, BooleanSupplier isComplete) {
-    window = new Window(load, hardware, queue.nowNanos());
+  private void measure(
+      long idleNanos, long leastNanos, long mostNanos, BooleanSupplier isComplete) {
+    window = new Window(load, hardware, queue.nowNanos(), OVERDUE * idleNanos);
     long lastNanos = 0;
     for (TimedFault fault : load.faults()) {
       fault.schedule(simulation);

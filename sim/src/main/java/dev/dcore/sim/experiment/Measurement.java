@@ -1,15 +1,11 @@
 package dev.dcore.sim.experiment;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.costs.Costs;
-import dev.dcore.sim.costs.Hardware;
 import dev.dcore.sim.costs.Usage;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param seconds the virtual time that was measured
 /// @param throughput successful operations per second
-/// @param failed the share of the operations that failed or timed out
+/// @param failed the share of the operations that failed or timed out, even if they did so after
+///   the measured time
 /// @param firstFailure why the first of those failed; null if none did
 /// @param saturated whether an open load was more than the nodes could serve. Latencies then grow
 ///   with the length of the run
@@ -57,28 +54,6 @@ public record Measurement(
   ///   linearizable
   public static Measurement take(
       Experiment experiment, Setup setup, long seed, Consumer<Simulation> watch) {
-    AtomicReference<Hardware> hardware = new AtomicReference<>();
-    AtomicReference<LoadRun.Result> result = new AtomicReference<>();
-    Consumer<Simulation> prepare =
-        simulation -> {
-          Hardware charged = simulation.charge(setup.costs);
-          for (int node = 0; node < experiment.nodes(); node++) {
-            charged.place(node, setup.placement.get(node));
-          }
-          hardware.set(charged);
-          watch.accept(simulation);
-        };
-    int keys = experiment.hasOneKey() ? 1 : setup.load.keys();
-    Consumer<Subject.Started> body =
-        started ->
-            result.set(
-                new LoadRun(setup.load, keys, requireNonNull(hardware.get()), started).run());
-    experiment.subject().run(seed, experiment.nodes(), prepare, body);
-    LoadRun.Result ended = requireNonNull(result.get());
-    String violation = Registers.violation(ended.history());
-    if (!violation.isEmpty()) {
-      throw new AssertionError(violation);
-    }
-    return ended.figures();
+    return LoadResult.take(experiment, setup, seed, watch).figures();
   }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,16 @@ final class Window {
   private final Map<Integer, LongStream.Builder> latencies = new LinkedHashMap<>();
   private final LongStream.Builder reads = LongStream.builder();
   private final LongStream.Builder writes = LongStream.builder();
+
+  /// A request that was sent earlier has no part in the shares of failures. An open load piles up
+  /// unanswered requests during the warm-up, which would inflate them.
+  private final long countedFromNanos;
+
+  /// By region, including the requests that end after the window has closed.
+  private final int[] outcomes;
+
+  private final int[] failures;
+  private boolean closed;
   private long latencyNanosSum;
   private long sent;
   private long succeeded;
@@ -47,13 +58,16 @@ final class Window {
   private boolean failedSinceServed;
   private long gapNanosMax;
 
-  Window(Load load, Hardware hardware, long nowNanos) {
+  Window(Load load, Hardware hardware, long nowNanos, long overdueNanos) {
     this.load = load;
     this.hardware = hardware;
     this.beganNanos = nowNanos;
     this.servedNanos = nowNanos;
     this.faultNanos =
         nowNanos + load.faults().stream().mapToLong(it -> it.from().toNanos()).min().orElse(0);
+    this.countedFromNanos = load.arrivals() instanceof Load.Open ? nowNanos - overdueNanos : 0;
+    this.outcomes = new int[hardware.costs().regions().names().size()];
+    this.failures = new int[outcomes.length];
     load.regions().forEach(region -> latencies.put(region, LongStream.builder()));
     hardware.resetUsage();
   }
@@ -63,10 +77,18 @@ final class Window {
   }
 
   void onEnded(Calls.Call call, long nowNanos) {
-    if (!call.succeeded()) {
-      if (failed++ == 0) {
+    if (call.sentNanos >= countedFromNanos) {
+      outcomes[call.region]++;
+      failures[call.region] += call.succeeded() ? 0 : 1;
+      if (firstFailure == null) {
         firstFailure = call.failure();
       }
+    }
+    if (closed) {
+      return;
+    }
+    if (!call.succeeded()) {
+      failed++;
       failedSinceServed = true;
       return;
     }
@@ -102,7 +124,16 @@ final class Window {
 
   /// At a low load, the last gap between writes can be the longest by chance. So it counts as an
   /// ongoing outage only if a request has failed or is overdue.
-  Measurement close(long nowNanos, boolean overdue) {
+  ///
+  /// @param drain waits until each request in flight is answered or has timed out. That decides
+  ///   whether it has failed, and changes no other figure
+  LoadResult close(long nowNanos, boolean overdue, Runnable drain) {
+    double messages = perOperation(hardware.messages());
+    double bytes = perOperation(hardware.bytes());
+    Usage busiest =
+        hardware.usage().stream().max(Comparator.comparingDouble(Window::weight)).orElseThrow();
+    closed = true;
+    drain.run();
     List<String> names = hardware.costs().regions().names();
     Map<String, long[]> samples = new LinkedHashMap<>();
     latencies.forEach((region, each) -> samples.put(names.get(region), each.build().toArray()));
@@ -110,21 +141,25 @@ final class Window {
     samples.forEach((name, nanos) -> regions.put(name, latency(Stream.of(nanos))));
     double seconds = (nowNanos - beganNanos) / 1e9;
     boolean calm = load.faults().isEmpty();
-    return new Measurement(
-        seconds,
-        succeeded / seconds,
-        failed / (double) Math.max(1, ended()),
-        firstFailure,
-        calm && load.arrivals() instanceof Load.Open && succeeded < KEEPING_UP * sent,
-        latency(samples.values().stream()),
-        latency(Stream.of(reads.build().toArray())),
-        latency(Stream.of(writes.build().toArray())),
-        regions,
-        perOperation(hardware.messages()),
-        perOperation(hardware.bytes()),
-        hardware.usage().stream().max(Comparator.comparingDouble(Window::weight)).orElseThrow(),
-        calm ? Double.NaN : Math.max(gapNanosMax, gapNanos(nowNanos)) / 1e6,
-        calm || gapNanos(nowNanos) < gapNanosMax || !(failedSinceServed || overdue));
+    Measurement figures =
+        new Measurement(
+            seconds,
+            succeeded / seconds,
+            IntStream.of(failures).sum() / (double) Math.max(1, IntStream.of(outcomes).sum()),
+            firstFailure,
+            calm && load.arrivals() instanceof Load.Open && succeeded < KEEPING_UP * sent,
+            latency(samples.values().stream()),
+            latency(Stream.of(reads.build().toArray())),
+            latency(Stream.of(writes.build().toArray())),
+            regions,
+            messages,
+            bytes,
+            busiest,
+            calm ? Double.NaN : Math.max(gapNanosMax, gapNanos(nowNanos)) / 1e6,
+            calm || gapNanos(nowNanos) < gapNanosMax || !(failedSinceServed || overdue));
+    Map<String, Double> shares = new LinkedHashMap<>();
+    load.regions().forEach(it -> shares.put(names.get(it), failures[it] / (double) outcomes[it]));
+    return new LoadResult(figures, shares);
   }
 
   private double perOperation(long total) {

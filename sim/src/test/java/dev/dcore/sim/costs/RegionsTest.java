@@ -44,6 +44,35 @@ class RegionsTest {
         "\"one-way, ms\",\"a\",\"b\"\n\"a\",\"\",\"14,25\"\n\"b\",\"\",\"\"",
         "# measured, by hand\nFrom,To,RTT\na,b,2.85E+01\nFrom,To,RTT",
         "b,region,a\n28.5,a,\n,b,28.5",
+        "EU & US regions,a,b\na,,28.5\nb",
+        "Latency US (ms),a,b\na,,28.5\nb",
+        "U.S. sites,a,b\na,,28.5\nb",
+        "Region(s),a,b\na,,28.5\nb",
+        "S3 latency,a,b\na,,28.5\nb",
+        "from us-east-1,a,b\na,,28.5\nb",
+        "RTT over 60 s,a,b\na,,28.5\nb",
+        "Latency in the US\n,a,b\na,,28.5\nb",
+        "Pinged every few seconds\n,a,b\na,,28.5\nb",
+        "In µs at first\nms,a,b\na,,28.5\nb",
+        "from,to,Ping count,Avg RTT (ms)\na,b,20,28.5",
+        "from,to,Pings,Latency\na,b,20,28.5",
+        "from,to,rtt_min,rtt_avg,rtt_max\na,b,20,28.5,40",
+        "from,to,rttMin,Avg (ms)\na,b,20,28.5",
+        "from,to,rtt_p99,rtt_p50\na,b,40,28.5",
+        "from,to,RTT stddev,RTT (mean of 20 pings)\na,b,2,28.5",
+        "from,to,rtt,RTT last year\na,b,28.5,40",
+        "from,to,rtt_ms,rtt_us\na,b,28.5,28500",
+        "from,to,Latency,Latency class\na,b,28.5,low",
+        "from,to,Latency,One-way\na,b,28.5,14",
+        "from,to,rtt_min\na,b,28.5",
+        "from,to,RTT_US\na,b,28500",
+        "from,to,RTT in us\na,b,28500",
+        "from,to,rttMicros\na,b,28500",
+        "from,to,rtt_usec\na,b,28500",
+        "from,to,RTT(s)\na,b,0.0285",
+        "from,to,RTT/2\na,b,14.25",
+        "from,to,rtt,unit\na,b,28500,us",
+        "from,to,rtt,jitter_max,jitter_avg\na,b,28.5,3,0",
         "rtt_s|source|destination\n0.0285|a|b"
       })
   void tablesAreReadAsSpreadsheetsSaveThem(String csv) {
@@ -96,6 +125,44 @@ class RegionsTest {
         "expected a matrix with the same regions above and to the left,"
             + " or a list with the columns from, to and rtt");
     refused("from,to,rtt\na,b,1,5", "line 2: 5 has no heading above it");
+  }
+
+  @Test
+  void aTableWithTwoReadingsIsRefused() {
+    refused(
+        "from,to,RTT May,RTT June\na,b,1,2",
+        "line 1: both 'RTT May' and 'RTT June' could be the rtt: name only the right column rtt");
+    refused(
+        "from,to,rtt_min,max_rtt\na,b,1,2",
+        "line 1: both 'rtt_min' and 'max_rtt' could be the rtt: name only the right column rtt");
+    refused(
+        "from,to,Pings\na,b,20",
+        "line 1: there is no column rtt: give that name to the column of round trips");
+    refused(
+        "US,a,b\na,,1\nb",
+        "line 1: in 'US', 'US' can be a unit or a name: add the unit, such as (ms) or (µs)");
+    refused("ms or µs,a,b\na,,1\nb", "line 1: 'ms or µs' names two units: keep one");
+    refused(
+        "RTT or one-way,a,b\na,,1\nb",
+        "line 1: 'RTT or one-way' names both one-way times and round trips: keep one");
+    refused(
+        "In µs\n,a,b\na,,1\nb",
+        "line 1: 'In µs' suggests another unit than ms: write the unit in column 1 of line 2");
+    refused(
+        "from,to,rtt\n,,us\na,b,1",
+        "line 2: 'us' suggests another unit than ms: write the unit in column 3 of line 1");
+    refused(
+        "# One-way\n,a,b\na,,1\nb",
+        "line 1: '# One-way' suggests one-way times: write one-way or rtt in column 1 of line 2");
+    refused("µs;a;b\na;;92,000\nb", "line 2: '92,000' is ambiguous: write 92.000 or 92000");
+    refused(
+        "from,to,rtt_us,jitter\na,b,9000,5",
+        "line 2: the jitter 5 can be in ms or in the round trip's unit: add its unit");
+  }
+
+  @Test
+  void aRegionMayBeNamedLikeAUnit() {
+    assertEquals(92_000_000, Regions.parse(",eu,us\neu,,92\nus").link(0, 1).roundTripNanos());
   }
 
   private static void refused(String csv, String sentence) {

@@ -138,6 +138,17 @@ class MeasurementTest {
   }
 
   @Test
+  void aRequestInFlightAtTheEndFailsOnlyIfItIsNeverAnswered() {
+    Load.Arrivals open = new Load.Open(200);
+    TimedFault lasting = new TimedFault(FaultKind.PAUSE, List.of(0), ofSeconds(1), Duration.ZERO);
+    TimedFault passing = new TimedFault(FaultKind.PAUSE, List.of(0), ofSeconds(1), ofSeconds(4));
+
+    assertEquals(2 / 3.0, take(memory(1), SLOW, open, 1, lasting).failed(), 0.05);
+    assertTrue(take(memory(1), SLOW, new Load.Closed(1), 1, lasting).failed() > 0);
+    assertEquals(0, take(memory(1), SLOW, open, 1, passing).failed());
+  }
+
+  @Test
   void aGapBetweenRareRequestsIsNoOngoingOutage() {
     Load.Arrivals rare = new Load.Open(3);
     TimedFault brief = new TimedFault(FaultKind.PAUSE, List.of(0), ofSeconds(1), ofMillis(1_001));

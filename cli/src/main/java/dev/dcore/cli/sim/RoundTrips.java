@@ -1,0 +1,86 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.costs.Link;
+import dev.dcore.sim.costs.Regions;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/// The links that a [Sweep] has used: those between regions with nodes or clients. Jitter or loss
+/// that the sweep varies is left out, since each row of results has its own.
+final class RoundTrips {
+  static final String TITLE = "round trips used, in ms ± jitter";
+
+  private final Regions regions;
+  private final TreeSet<Integer> used = new TreeSet<>();
+  private final boolean jitterVaries;
+  private final boolean lossVaries;
+
+  RoundTrips(Sweep sweep) {
+    this.regions = sweep.variants().getFirst().setup().costs().regions();
+    this.jitterVaries = sweep.varies("jitter");
+    this.lossVaries = sweep.varies("loss");
+    for (Variant variant : sweep.variants()) {
+      used.addAll(variant.setup().placement());
+      used.addAll(variant.setup().load().regions());
+    }
+  }
+
+  /// A matrix, whose first row is the heading.
+  List<List<String>> table() {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(new ArrayList<>(List.of("from")));
+    for (int from : used) {
+      rows.getFirst().add(name(from));
+      rows.add(new ArrayList<>(List.of(name(from))));
+      used.forEach(to -> rows.getLast().add(text(regions.link(from, to))));
+    }
+    return rows;
+  }
+
+  /// One sentence, which names a pair once if both directions are equal.
+  String caption() {
+    List<String> pairs = new ArrayList<>();
+    for (int from : used) {
+      for (int to : used) {
+        Link link = regions.link(from, to);
+        boolean symmetric = link.equals(regions.link(to, from));
+        if (from <= to || !symmetric) {
+          String other = from == to ? "" : (symmetric ? "↔" : "→") + name(to);
+          pairs.add(name(from) + other + " " + text(link));
+        }
+      }
+    }
+    return TITLE + ": " + String.join("; ", pairs);
+  }
+
+  List<JsonObject> json() {
+    return used.stream().flatMap(from -> used.stream().map(to -> json(from, to))).toList();
+  }
+
+  private JsonObject json(int from, int to) {
+    Link link = regions.link(from, to);
+    return new JsonObject()
+        .with("from", name(from))
+        .with("to", name(to))
+        .with("millis", Estimate.exported(link.roundTripNanos() / 1e6))
+        .with("jitterMillis", jitterVaries ? null : Estimate.exported(link.jitterNanos() / 1e6))
+        .with("loss", lossVaries ? null : BigDecimal.valueOf(link.loss()));
+  }
+
+  private String text(Link link) {
+    return Estimate.exported(link.roundTripNanos() / 1e6)
+        + (jitterVaries || link.jitterNanos() == 0
+            ? ""
+            : " ±" + Estimate.exported(link.jitterNanos() / 1e6))
+        + (lossVaries || link.loss() == 0
+            ? ""
+            : ", " + Estimate.exported(100 * link.loss()) + " % loss");
+  }
+
+  private String name(int region) {
+    return regions.names().get(region);
+  }
+}

@@ -1,0 +1,189 @@
+package dev.dcore.sim.costs;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/// What a column's heading, a matrix's corner or a title says about the numbers of a table. A unit
+/// is given as the power of ten that converts it to nanoseconds. Text with two readings is an
+/// [IllegalArgumentException].
+final class Heading {
+  static final int MILLIS = 6;
+  static final String UNITS =
+      "[mnuµμ]?s(?:ecs?)?|seconds|(?:milli|micro|nano)(?:s|-?secs?|[ -]?seconds?)";
+
+  private static final String TIMES = "rtts?|round ?trips?|latenc(?:y|ies)|pings?|one ?way";
+  private static final String MEANS = "avg|mean|average";
+  private static final String MEDIANS = "median|med|p50";
+  private static final String EXTREMES =
+      "min|minimum|max|maximum|best|worst|peak|last|low|lowest|high|highest|p\\d+|percentile";
+  private static final String SPREADS = "jitter|m?dev|std?(?:dev)?|sd|deviation|var|variance";
+  private static final String COUNTS =
+      "count|cnt|num|number|nr|no$|id|seq|samples|sent|received|size|bytes|interval|timeout|ttl"
+          + "|date|timestamp";
+
+  /// The words that a unit stands next to.
+  private static final String MEASURES =
+      String.join("|", TIMES, MEANS, MEDIANS, EXTREMES, "jitter|times?|delay|trips?|way|units?|in");
+
+  private static final Pattern WORD_BREAK =
+      Pattern.compile("(?<=\\pL\\p{Ll})(?=\\p{Lu})|(?<=(?i:rtt))(?=\\pL\\w)");
+
+  /// After a number, as in "60 s average", a unit belongs to that number.
+  private static final Pattern UNIT =
+      Pattern.compile("(?iu)(?<![\\pL'’])(?<!\\b\\d{1,3}[ -]?)(" + UNITS + ")(?![\\pL\\d])");
+
+  private static final Pattern DECLARED_UNIT =
+      Pattern.compile("(?iu)(^|\\bin |[(\\[:,=#]) *(" + UNITS + ")(?!\\pL)|[µμ]s|\\bms\\b");
+
+  private enum Reading {
+    UNIT,
+    NAME,
+    EITHER
+  }
+
+  private final String text;
+  private final String key;
+
+  /// In lower case, and without details such as "± jitter" or "20 samples".
+  private final String words;
+
+  private final TreeSet<Integer> units = new TreeSet<>();
+  private final TreeSet<String> doubts = new TreeSet<>();
+  private final boolean oneWay;
+  private final boolean roundTrip;
+
+  Heading(String text) {
+    this.text = text;
+    this.key = Regions.key(text);
+    String spaced = WORD_BREAK.matcher(text.replaceAll("[\\h\\v]+", " ")).replaceAll("_");
+    String lower = spaced.toLowerCase(Locale.ROOT);
+    this.words =
+        lower
+            .replaceFirst("(±|\\+/?-|\\b\\d+[ -](?!way)|\\w+ ?=).*", "")
+            .replaceAll("[^\\pL\\d]+", " ")
+            .strip();
+    boolean halved = lower.matches(".*((rtt|trip) ?/ ?2\\b|(half|½).{0,8}(rtt|round)).*");
+    this.oneWay = halved || key.contains("oneway") || has("1 ?way|owd");
+    this.roundTrip = !halved && (lower.contains("rtt") || key.contains("roundtrip"));
+    for (MatchResult unit : UNIT.matcher(spaced).results().toList()) {
+      Reading reading =
+          reading(spaced.substring(0, unit.start()), unit.group(), spaced.substring(unit.end()));
+      if (reading == Reading.UNIT) {
+        units.add(digits(unit.group()));
+      } else if (reading == Reading.EITHER) {
+        doubts.add(unit.group());
+      }
+    }
+  }
+
+  /// The shortest units also occur in names: "EU & US", "us-east", "U.S.", "Region(s)".
+  private static Reading reading(String before, String word, String after) {
+    if (!word.matches("(?i)[un]?s")) {
+      return Reading.UNIT;
+    }
+    boolean follows = before.matches("(?i)((.*\\PL)?(" + MEASURES + "))?\\PL*");
+    boolean ending = !follows && word.length() == 1 && before.matches(".*\\pL[(.]");
+    if (ending || after.matches("(?i)[ _-](east|west|central|north|south|gov|region).*")) {
+      return Reading.NAME;
+    }
+    boolean apart = before.matches(".*([(\\[_]|[,:/] )") && !before.matches("(?i)(.*\\PL)?eu\\PL+");
+    boolean ends =
+        after.matches("(?i)\\PL*| ?[()\\[\\],;:].*|[ _](between|from|" + MEASURES + ")(\\PL.*)?");
+    if ((follows || apart) && ends) {
+      return word.equals("US") && !before.endsWith("_") ? Reading.EITHER : Reading.UNIT;
+    }
+    return Character.isUpperCase(word.charAt(0)) ? Reading.NAME : Reading.EITHER;
+  }
+
+  /// @param unit one of [#UNITS]
+  static int digits(String unit) {
+    String lower = unit.toLowerCase(Locale.ROOT);
+    return switch (lower.charAt(0)) {
+      case 's' -> 9;
+      case 'm' -> lower.startsWith("micro") ? 3 : MILLIS;
+      case 'n' -> 0;
+      default -> 3;
+    };
+  }
+
+  String text() {
+    return text;
+  }
+
+  OptionalInt unit() {
+    if (units.size() > 1) {
+      throw new IllegalArgumentException("'" + text + "' names two units: keep one");
+    }
+    if (units.isEmpty() && !doubts.isEmpty()) {
+      throw new IllegalArgumentException(
+          "in '%s', '%s' can be a unit or a name: add the unit, such as (ms) or (µs)"
+              .formatted(text, doubts.first()));
+    }
+    return units.isEmpty() ? OptionalInt.empty() : OptionalInt.of(units.first());
+  }
+
+  /// The units that a title declares, as "in seconds" does and "every few seconds" does not.
+  List<Integer> declaredUnits() {
+    return DECLARED_UNIT.matcher(text).find() ? List.copyOf(units) : List.of();
+  }
+
+  boolean saysOneWay() {
+    return oneWay;
+  }
+
+  boolean saysRoundTrip() {
+    return roundTrip;
+  }
+
+  /// The factor that makes a round trip of a time.
+  int ways() {
+    if (oneWay && roundTrip) {
+      throw new IllegalArgumentException(
+          "'" + text + "' names both one-way times and round trips: keep one");
+    }
+    return oneWay ? 2 : 1;
+  }
+
+  boolean isTime() {
+    boolean counts =
+        has(COUNTS) || text.contains("#") || (units.isEmpty() && has("pings") && !has(MEANS));
+    return (beginsWithMeasure() || has(TIMES))
+        && !counts
+        && !isJitter()
+        && !isLoss()
+        && !has(SPREADS + "|lost");
+  }
+
+  boolean isJitter() {
+    return key.startsWith("jitter") || has("jitter");
+  }
+
+  boolean isLoss() {
+    return (key.matches("(packet)?loss.*") || has("loss")) && !has(COUNTS);
+  }
+
+  /// Of several columns for one figure, that of the lowest rank is meant: the one with the figure's
+  /// own name, or else a mean, or else a median.
+  int rank(String name) {
+    if (key.matches(name + "(" + UNITS + ")?")) {
+      return 0;
+    }
+    if (!has(MEANS) && has(MEDIANS + "|" + EXTREMES)) {
+      return has(MEDIANS) ? 3 : 4;
+    }
+    return !oneWay && (beginsWithMeasure() || has(MEANS)) ? 1 : 2;
+  }
+
+  private boolean beginsWithMeasure() {
+    return key.matches(
+        "(%s)?(%s|jitter|(packet)?loss).*|(%1$s)(%s)?|ms".formatted(MEANS, TIMES, UNITS));
+  }
+
+  private boolean has(String alternatives) {
+    return words.matches("(.* )?(" + alternatives + ")( .*)?");
+  }
+}

@@ -1,0 +1,45 @@
+package dev.dcore.sim.experiment;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.sim.costs.Hardware;
+import dev.dcore.sim.runtime.Simulation;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/// A [Measurement], and where its operations failed.
+///
+/// @param failedByRegion the share of each region's operations that failed or timed out; NaN for a
+///   region whose clients sent none
+@Internal
+public record LoadResult(Measurement figures, Map<String, Double> failedByRegion) {
+  /// Runs an experiment once, as [Measurement#take] describes.
+  public static LoadResult take(
+      Experiment experiment, Measurement.Setup setup, long seed, Consumer<Simulation> watch) {
+    AtomicReference<Hardware> hardware = new AtomicReference<>();
+    AtomicReference<LoadRun.Result> result = new AtomicReference<>();
+    Consumer<Simulation> prepare =
+        simulation -> {
+          Hardware charged = simulation.charge(setup.costs());
+          for (int node = 0; node < experiment.nodes(); node++) {
+            charged.place(node, setup.placement().get(node));
+          }
+          hardware.set(charged);
+          watch.accept(simulation);
+        };
+    int keys = experiment.hasOneKey() ? 1 : setup.load().keys();
+    Consumer<Subject.Started> body =
+        started ->
+            result.set(
+                new LoadRun(setup.load(), keys, requireNonNull(hardware.get()), started).run());
+    experiment.subject().run(seed, experiment.nodes(), prepare, body);
+    LoadRun.Result ended = requireNonNull(result.get());
+    String violation = Registers.violation(ended.history());
+    if (!violation.isEmpty()) {
+      throw new AssertionError(violation);
+    }
+    return ended.figures();
+  }
+}
