@@ -19,6 +19,7 @@
     <!-- That of Spring Boot. -->
     <jackson.version>3.1.8</jackson.version>
     <kotlin.version>2.2.21</kotlin.version>
+    <lombok.version>1.18.48</lombok.version>
   </properties>
 
   <dependencies>
@@ -56,7 +57,7 @@
   </build>
 
   <profiles>
-    <!-- For KotlinTest. The compiler is too large for every build. -->
+    <!-- For KotlinTest and LombokTest. Kotlin's compiler is too large for every build. -->
     <profile>
       <id>soak</id>
       <activation>
@@ -66,6 +67,12 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>org.projectlombok</groupId>
+          <artifactId>lombok</artifactId>
+          <version>${lombok.version}</version>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>org.jetbrains.kotlin</groupId>
           <artifactId>kotlin-compiler-embeddable</artifactId>

@@ -17,6 +17,7 @@ data class Attachment(val id: Id, val bytes: ByteArray, val isInline: Boolean, v
 
 sealed class State {
   data class Sent(val mail: Mail) : State()
+  data class Failed(val mail: Mail, val codes: List<Int> = listOf(1)) : State()
   data object Idle : State()
 }
 
@@ -42,6 +43,10 @@ fun main() {
   same(State.Sent(Mail("ann")), copy<State>(State.Sent(Mail("ann"))))
   same(State.Idle, copy<State>(State.Idle))
   same(State.Idle, codec.decode(codec.encode(State.Idle), State::class.java))
+  refused { codec.decode(codec.encode(State.Sent(Mail("ann"))), State.Failed::class.java) }
+  refused { codec.decode(codec.encode(State.Sent(Mail("ann"))), State.Idle::class.java) }
+  same(State.Failed(Mail("ann")), read<State.Failed>("""{"@type":"Failed","mail":{"to":"ann"}}"""))
+  same(Stored("a", 1), read<Stored>("""{"name":"a"}"""))
   val attachment = copy(Attachment(Id(7), byteArrayOf(1, 2), true, setOf("a")).apply { cache = Any() })
   same(listOf(Id(7), 2, true), listOf(attachment.id, attachment.size, attachment.isInline))
   same(Stored("a", 2), codec.decode(Codec.JSON_RECORDS.encode(Stored("a", 2)), Stored::class.java))

@@ -12,14 +12,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -27,7 +32,9 @@ import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.StdScalarSerializer;
 import tools.jackson.databind.ser.std.ToStringSerializer;
+import tools.jackson.databind.ser.std.ToStringSerializerBase;
 
 /// Makes a mapper spell values as the default codec does, and lets classes change between versions.
 /// An application's own annotations take precedence.
@@ -38,19 +45,29 @@ final class Conventions extends AnnotationIntrospectorPair {
       JsonTypeInfo.Value.construct(
           JsonTypeInfo.Id.SIMPLE_NAME, JsonTypeInfo.As.PROPERTY, Variants.FIELD, null, false, true);
 
-  private Conventions(AnnotationIntrospector annotations) {
+  /// The application's mapper, without these conventions.
+  private final JsonMapper original;
+
+  private Conventions(AnnotationIntrospector annotations, JsonMapper original) {
     super(annotations, AnnotationIntrospector.nopInstance());
+    this.original = original;
   }
 
   static JsonMapper applyTo(JsonMapper mapper) {
+    return DefaultSpellings.applyTo(configured(mapper));
+  }
+
+  private static JsonMapper configured(JsonMapper mapper) {
     JsonMapper.Builder copy = mapper.rebuild();
-    return copy.annotationIntrospector(new Conventions(copy.annotationIntrospector()))
+    return copy.annotationIntrospector(new Conventions(copy.annotationIntrospector(), mapper))
         .deactivateDefaultTyping()
         .addModule(
             new SimpleModule("dcore")
                 .setDeserializerModifier(new VariantCheck())
                 .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                 .addSerializer(Month.class, ToStringSerializer.instance))
+        .addModule(
+            new SimpleModule("dcore-initial-values").setDeserializerModifier(new InitialValues()))
         .withConfigOverride(
             Year.class, year -> year.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING)))
         .changeDefaultPropertyInclusion(
@@ -107,10 +124,54 @@ final class Conventions extends AnnotationIntrospectorPair {
         : own;
   }
 
-  private static boolean hasVariants(Annotated type) {
+  private boolean hasVariants(Annotated type) {
     return type instanceof AnnotatedClass
         && !Variants.of(type.getRawType()).isEmpty()
-        && !type.hasAnnotation(JsonDeserialize.class);
+        && !type.hasAnnotation(JsonDeserialize.class)
+        && !hasOwnFormat(type.getRawType());
+  }
+
+  /// Whether a module reads the sealed type as a whole, and writes it in a format that cannot be
+  /// read with a name in it.
+  private boolean hasOwnFormat(Class<?> sealed) {
+    try {
+      return !(readerOf(sealed) instanceof AbstractDeserializer)
+          && !Variants.of(sealed).values().stream().allMatch(this::canBeNamed);
+    } catch (JacksonException _) {
+      return false; // The call that needs the class reports what is wrong with it.
+    }
+  }
+
+  private boolean canBeNamed(Class<?> variant) {
+    ValueSerializer<?> writer = original._serializationContext().findValueSerializer(variant);
+    boolean scalar =
+        writer instanceof StdScalarSerializer || writer instanceof ToStringSerializerBase;
+    return writesNames(writer) && (!scalar || readsScalars(variant));
+  }
+
+  private ValueDeserializer<?> readerOf(Class<?> type) {
+    return original
+        ._deserializationContext()
+        .findNonContextualValueDeserializer(original.constructType(type));
+  }
+
+  private static boolean writesNames(ValueSerializer<?> writer) {
+    return Stream.of(writer.getClass().getMethods())
+        .anyMatch(
+            each ->
+                each.getName().equals("serializeWithType")
+                    && each.getDeclaringClass() != ValueSerializer.class);
+  }
+
+  private boolean readsScalars(Class<?> type) {
+    if (readerOf(type) instanceof BeanDeserializerBase bean) {
+      var creator = bean.getValueInstantiator();
+      return creator.canCreateUsingDelegate()
+          || creator.canCreateFromString()
+          || creator.canCreateFromInt()
+          || creator.canCreateFromLong();
+    }
+    return true;
   }
 
   /// The default codec has stored a record's fields under their Java names, whatever an annotation

@@ -25,6 +25,7 @@ class KotlinTest {
     String classes = scratch.resolve("classes").toString();
 
     java(
+        scratch,
         libraries,
         "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
         "-no-stdlib",
@@ -35,10 +36,10 @@ class KotlinTest {
         "-d",
         classes,
         source);
-    java(classes + File.pathSeparator + libraries, "ValuesKt");
+    java(scratch, classes + File.pathSeparator + libraries, "ValuesKt");
   }
 
-  private void java(String classPath, String... arguments) throws Exception {
+  static void java(Path scratch, String classPath, String... arguments) throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =
         new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath));

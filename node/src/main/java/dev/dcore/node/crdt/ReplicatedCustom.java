@@ -42,7 +42,7 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
           T state = joined(stored);
           Writer writer = localWriter.writer(earlier -> state.join(decode(earlier)).equals(state));
           byte[] written = encode(state.join(change.apply(state, writer)));
-          return Stream.concat(Stream.of(written), stored.stream().filter(values::hasUnknownFields))
+          return Stream.concat(Stream.of(written), values.incomplete(WHOLE, stored).stream())
               .toList();
         };
     return decode(object.merge(WHOLE, step, level));

@@ -39,7 +39,7 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
     }
   }
 
-  boolean hasUnknownFields(byte[] value) {
+  private boolean hasUnknownFields(byte[] value) {
     return object.session().keepsUnknownFields()
         && type != byte[].class
         && type != String.class
@@ -108,12 +108,29 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
               ? UnknownFields.carry(read, written, reencoding())
               : written);
     } catch (UnknownFields.WouldBeLost e) {
-      throw new DcoreException(
-          ErrorCode.FAILED_PRECONDITION,
-          "%s cannot be written as %s, because %s: upgrade this program, or write through discardingUnknownFields()"
-              .formatted(describe(key), type.getSimpleName(), e.getMessage()),
-          e);
+      throw unwritable(key, e);
     }
+  }
+
+  /// Returns the states that must stay next to a custom type's new one.
+  List<byte[]> incomplete(String key, List<byte[]> states) throws DcoreException {
+    List<byte[]> kept = states.stream().filter(this::hasUnknownFields).toList();
+    try {
+      for (byte[] state : kept) {
+        UnknownFields.requireNoSubstitute(state, reencoding());
+      }
+    } catch (UnknownFields.WouldBeLost e) {
+      throw unwritable(key, e);
+    }
+    return kept;
+  }
+
+  private DcoreException unwritable(String key, UnknownFields.WouldBeLost e) {
+    return new DcoreException(
+        ErrorCode.FAILED_PRECONDITION,
+        "%s cannot be written as %s, because %s: upgrade this program, or write through discardingUnknownFields()"
+            .formatted(describe(key), type.getSimpleName(), e.getMessage()),
+        e);
   }
 
   Reencoding reencoding() {

@@ -341,8 +341,17 @@ public final class JsonRecords implements Dialect {
   }
 
   /// Jackson too spells the root locale as an empty text.
-  private static Locale locale(String tag) {
+  private static Locale locale(String text) {
+    String tag = text.contains("_") ? languageTag(text) : text;
     return tag.isEmpty() ? Locale.ROOT : new Locale.Builder().setLanguageTag(tag).build();
+  }
+
+  /// Jackson spells a map's key as [Locale#toString] does: `zh_TW_#Hant` for `zh-Hant-TW`.
+  private static String languageTag(String key) {
+    return key.replaceFirst("^_", "und_")
+        .replaceFirst("^([a-z]+)(_.*)#([A-Z][a-z]{3})", "$1_$3$2")
+        .replaceAll("[_#]+", "-")
+        .replaceFirst("-$", "");
   }
 
   private static IOException other(Object json, Class<?> type, String where) {

@@ -25,11 +25,18 @@ public final class KnownFields {
 
   /// Moves from the first token of a value to its last.
   private static boolean cover(JsonParser parser, Declared type) throws IOException {
-    if (parser.currentToken().isScalarValue() || type.raw == Object.class) {
+    if (type.raw == Optional.class) {
+      return cover(parser, type.argument(0));
+    } else if (type.raw == float.class || type.raw == Float.class) {
+      // Another version may have widened the number.
+      return !parser.currentToken().isNumeric()
+          || parser.getText().equals(Float.toString(parser.getFloatValue()));
+    } else if (type.raw == double.class || type.raw == Double.class) {
+      return !parser.currentToken().isNumeric()
+          || parser.getText().equals(Double.toString(parser.getDoubleValue()));
+    } else if (parser.currentToken().isScalarValue() || type.raw == Object.class) {
       parser.skipChildren();
       return true;
-    } else if (type.raw == Optional.class) {
-      return cover(parser, type.argument(0));
     } else if (parser.hasToken(JsonToken.START_ARRAY)) {
       return coverItems(parser, type.raw.isArray() ? type.component() : type.argument(0));
     } else if (type.isRecord()) {

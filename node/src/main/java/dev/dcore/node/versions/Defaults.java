@@ -130,7 +130,7 @@ public final class Defaults {
   }
 
   /// Whether a codec gives this value to a field that it does not find.
-  private static boolean isZero(@Nullable Tree value) {
+  static boolean isZero(@Nullable Tree value) {
     return value == null
         || value.equals(new Text("\0"))
         || (value instanceof Literal(String text)

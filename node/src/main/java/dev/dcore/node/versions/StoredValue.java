@@ -1,28 +1,29 @@
 package dev.dcore.node.versions;
 
 import dev.dcore.node.base.Gzip;
+import dev.dcore.node.versions.Substitutes.Place;
 import dev.dcore.node.versions.Trees.Fields;
 import dev.dcore.node.versions.Trees.Items;
+import dev.dcore.node.versions.Trees.Text;
 import dev.dcore.node.versions.Trees.Tree;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A stored value, split into what this program's class holds and the fields that it lacks.
+/// A stored value, split into what this program's class holds and the fields that it lacks or
+/// cannot hold.
 ///
 /// @param known the value's round trip; null if it was not parsed
 /// @param opaque whether the value is not JSON, and loses something in its round trip
 record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) {
   private static final StoredValue COMPLETE = new StoredValue(null, List.of(), false);
-
-  /// No field of a class accepts this, unless it accepts everything.
-  private static final Tree PROBE =
-      new Items(List.of(new Items(List.of(new Fields(Map.of("?", new Items(List.of())))))));
 
   /// One level of the way to a nested object.
   ///
@@ -31,8 +32,11 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
   /// @param known what the class holds of the nested value
   record Step(@Nullable String name, int equalsBefore, Tree known) {}
 
+  /// @param path begins at the value's [Trees#holder]
   /// @param owner the stored object that has the field
-  record Unknown(List<Step> path, Fields owner, String name, Tree value) {}
+  /// @param substitute what the class reads instead of the value; null if it writes no such field
+  record Unknown(
+      List<Step> path, Fields owner, String name, Tree value, @Nullable Tree substitute) {}
 
   static StoredValue of(byte[] stored, Reencoding reencoding) {
     byte[] again = reencoding.keepsAllOf(stored) ? null : reencoding.attempt(stored);
@@ -44,9 +48,23 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
       return new StoredValue(null, List.of(), shrinks(stored, again, reencoding.attempt(again)));
     }
     Tree known = Trees.parse(again);
-    List<Unknown> dropped = new ArrayList<>();
-    collect(tree, known, List.of(), dropped);
-    return new StoredValue(known, ignored(dropped, tree, Gzip.isPacked(stored), reencoding), false);
+    if (known == null) {
+      return COMPLETE;
+    }
+    Fields holder = Trees.holder(tree);
+    boolean packed = Gzip.isPacked(stored);
+    Walk walk = new Walk(new Substitutes(known, () -> roundTrip(holder, packed, reencoding)));
+    boolean _ = walk.losesKey(holder, Trees.holder(known).byName(), List.of());
+    walk.replaced.addAll(ignored(walk.dropped, tree, packed, reencoding));
+    return new StoredValue(known, walk.replaced, false);
+  }
+
+  private static @Nullable Tree roundTrip(Fields holder, boolean packed, Reencoding reencoding) {
+    try {
+      return Trees.parse(reencoding.attempt(Trees.print(Trees.held(holder), packed)));
+    } catch (IOException _) {
+      return null;
+    }
   }
 
   boolean isComplete() {
@@ -68,44 +86,120 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
     }
   }
 
-  private static void collect(
-      Tree stored, @Nullable Tree known, List<Step> path, List<Unknown> dropped) {
-    if (stored instanceof Fields owner && known instanceof Fields(Map<String, Tree> held)) {
-      owner
-          .byName()
-          .forEach(
-              (name, value) -> {
-                Tree inner = held.get(name);
-                if (inner == null && !value.equals(Trees.NULL)) {
-                  dropped.add(new Unknown(path, owner, name, value));
-                } else if (inner != null && !inner.equals(value)) {
-                  collect(value, inner, with(path, new Step(name, 0, inner)), dropped);
-                }
-              });
-    } else if (stored instanceof Items(List<Tree> items)
-        && known instanceof Items(List<Tree> held)) {
-      List<Tree> unpaired = new ArrayList<>(held);
-      Map<Tree, Integer> paired = new LinkedHashMap<>();
-      for (int i = 0; i < items.size() && !unpaired.isEmpty(); i++) {
-        Tree inner = unpaired.remove(counterpart(items.get(i), unpaired));
-        int equalsBefore = paired.merge(inner, 1, Integer::sum) - 1;
-        collect(items.get(i), inner, with(path, new Step(null, equalsBefore, inner)), dropped);
-      }
+  /// Compares a value with its round trip. The loss of a list's element or a map's key is that of
+  /// the nearest field.
+  private static final class Walk {
+    final List<Unknown> dropped = new ArrayList<>();
+    final List<Unknown> replaced = new ArrayList<>();
+    private final Substitutes substitutes;
+
+    Walk(Substitutes substitutes) {
+      this.substitutes = substitutes;
     }
+
+    private boolean loses(Tree stored, Tree known, List<Step> path, Place place) {
+      if (stored.equals(known)) {
+        return false;
+      } else if (stored instanceof Fields owner
+          && known instanceof Fields(Map<String, Tree> held)) {
+        return losesKey(owner, held, path);
+      } else if (stored instanceof Items(List<Tree> items)
+          && known instanceof Items(List<Tree> held)) {
+        return losesElement(items, held, path, place.field());
+      }
+      return substitutes.replace(stored, List.of(known), place);
+    }
+
+    boolean losesKey(Fields owner, Map<String, Tree> held, List<Step> path) {
+      Map<String, Tree> fields = owner.byName();
+      List<String> names = List.copyOf(fields.keySet());
+      Map<String, Tree> added = new LinkedHashMap<>(held);
+      names.forEach(added::remove);
+      boolean dropsFields = !held.keySet().containsAll(names);
+      for (String name : names) {
+        Tree value = fields.getOrDefault(name, Trees.NULL);
+        Tree inner = held.get(name);
+        boolean mayNameType = inner != null && (dropsFields || name.equals(names.getFirst()));
+        Place place =
+            new Place(path.size() + ":" + name, mayNameType, other -> fields.put(name, other));
+        Unknown field = new Unknown(path, owner, name, value, inner);
+        if (inner != null) {
+          if (loses(value, inner, with(path, new Step(name, 0, inner)), place)) {
+            replaced.add(field);
+          }
+        } else if (!value.equals(Trees.NULL)) {
+          if (substitutes.reads(value, place)
+              && substitutes.replaceKey(owner, name, List.copyOf(added.keySet()))) {
+            return true;
+          }
+          boolean omitted =
+              value instanceof Text
+                  && substitutes.replace(value, List.copyOf(added.values()), place);
+          (omitted ? replaced : dropped).add(field);
+        }
+      }
+      return false;
+    }
+
+    private boolean losesElement(List<Tree> items, List<Tree> held, List<Step> path, String field) {
+      Set<Tree> all = new HashSet<>(items);
+      Set<Tree> kept = new HashSet<>(held);
+      List<Tree> added = held.stream().filter(each -> !all.contains(each)).distinct().toList();
+      List<Tree> unpaired = new ArrayList<>(held.stream().filter(StoredValue::isNested).toList());
+      if (all.stream().filter(StoredValue::isNested).count()
+          > unpaired.size() + added.stream().filter(Text.class::isInstance).count()) {
+        return true;
+      }
+      Map<Tree, Integer> paired = new LinkedHashMap<>();
+      for (int i = 0; i < items.size(); i++) {
+        int index = i;
+        Tree item = items.get(i);
+        Place place = new Place(field, false, other -> items.set(index, other));
+        if (isNested(item) && !unpaired.isEmpty()) {
+          Tree inner = unpaired.remove(counterpart(item, unpaired));
+          int equalsBefore = paired.merge(inner, 1, Integer::sum) - 1;
+          if (loses(item, inner, with(path, new Step(null, equalsBefore, inner)), place)) {
+            return true;
+          }
+        } else if (!kept.contains(item)
+            && substitutes.replace(item, item instanceof Text ? added : held, place)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  private static boolean isNested(Tree tree) {
+    return tree instanceof Fields || tree instanceof Items;
   }
 
   private static List<Step> with(List<Step> path, Step step) {
     return Stream.concat(path.stream(), Stream.of(step)).toList();
   }
 
-  /// A set changes its order in a round trip. An element that matches none was normalized.
+  /// A set changes its order in a round trip. An element that matches none was normalized or has a
+  /// substitute, and gets the most similar one.
   private static int counterpart(Tree stored, List<Tree> candidates) {
     for (int i = 0; i < candidates.size(); i++) {
       if (agree(stored, candidates.get(i))) {
         return i;
       }
     }
-    return 0;
+    int best = 0;
+    for (int i = 1; i < candidates.size(); i++) {
+      if (shared(stored, candidates.get(i)) > shared(stored, candidates.get(best))) {
+        best = i;
+      }
+    }
+    return best;
+  }
+
+  private static long shared(Tree one, Tree other) {
+    return one instanceof Fields(Map<String, Tree> a)
+            && other instanceof Fields(Map<String, Tree> b)
+        ? a.entrySet().stream().filter(b.entrySet()::contains).count()
+        : 0;
   }
 
   /// Whether the fields that both have are equal, in any order of elements.
@@ -139,7 +233,7 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
 
   private static boolean ignores(
       List<Unknown> fields, Tree stored, boolean packed, Reencoding reencoding) {
-    fields.forEach(each -> each.owner.byName().put(each.name, PROBE));
+    fields.forEach(each -> each.owner.byName().put(each.name, Substitutes.PROBE));
     try {
       return reencoding.attempt(Trees.print(stored, packed)) != null;
     } catch (IOException _) {

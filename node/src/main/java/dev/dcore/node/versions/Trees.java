@@ -55,6 +55,15 @@ final class Trees {
     }
   }
 
+  /// Returns an object whose only field has this value, so that the value too can be replaced.
+  static Fields holder(Tree value) {
+    return new Fields(new LinkedHashMap<>(Map.of("value", value)));
+  }
+
+  static Tree held(Fields holder) {
+    return holder.children().iterator().next();
+  }
+
   private static Tree read(JsonParser parser) throws IOException {
     if (parser.hasToken(JsonToken.START_OBJECT)) {
       Map<String, Tree> fields = new LinkedHashMap<>();

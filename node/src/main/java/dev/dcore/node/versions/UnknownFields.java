@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// A field stays with its object. A nested object is identified by its field name or map key, and
 /// an element of a list by its content. An object that the program moved takes its fields along,
 /// and one that it removed loses them. Where that leaves a doubt, the write is refused.
+///
+/// A field for which the class read one of its [Substitutes] gets its stored value back, unless the
+/// program has set another.
 public final class UnknownFields {
   /// The write would lose a field, or give it to the wrong object.
   public static final class WouldBeLost extends Exception {
@@ -32,7 +35,7 @@ public final class UnknownFields {
     }
   }
 
-  private final Tree written;
+  private final Fields written;
   private final Map<Tree, List<Tree>> inWritten;
 
   /// The content of every object in the values that were read.
@@ -42,13 +45,23 @@ public final class UnknownFields {
   private final IdentityHashMap<Fields, Map<String, Tree>> additions = new IdentityHashMap<>();
 
   private UnknownFields(Tree written) {
-    this.written = written;
+    this.written = Trees.holder(written);
     this.inWritten = index(written, new HashMap<>());
   }
 
   /// Whether the value has fields that the class lacks.
   public static boolean areIn(byte[] stored, Reencoding reencoding) {
     return !StoredValue.of(stored, reencoding).isComplete();
+  }
+
+  /// Refuses a value whose copy a join could not tell from the original. It can if the copy only
+  /// lacks something.
+  public static void requireNoSubstitute(byte[] stored, Reencoding reencoding) throws WouldBeLost {
+    for (Unknown field : StoredValue.of(stored, reencoding).unknown()) {
+      if (!Defaults.isZero(field.substitute())) {
+        throw lost(field, "it has");
+      }
+    }
   }
 
   /// Returns `written` with the unknown fields of the values that it replaces.
@@ -88,7 +101,7 @@ public final class UnknownFields {
   }
 
   private void add(Unknown field, Map<Tree, List<Tree>> inValue) throws WouldBeLost {
-    if (owner(field, inValue) instanceof Fields owner) {
+    if (owner(field, inValue) instanceof Fields owner && isUntouched(field, owner)) {
       Tree other =
           additions
               .computeIfAbsent(owner, _ -> new LinkedHashMap<>())
@@ -97,6 +110,20 @@ public final class UnknownFields {
         throw lost(field, "its concurrent values differ in");
       }
     }
+  }
+
+  /// Whether the program writes the field as it has read it.
+  private static boolean isUntouched(Unknown field, Fields owner) throws WouldBeLost {
+    Tree now = owner.byName().get(field.name());
+    Tree read = field.substitute();
+    if (Objects.equals(now, read)) {
+      return true;
+    } else if (now != null
+        && !now.children().isEmpty()
+        && (read instanceof Items || read instanceof Fields)) {
+      throw lost(field, "the write changes");
+    }
+    return false;
   }
 
   /// @return null if the program has removed the object
@@ -146,9 +173,9 @@ public final class UnknownFields {
   }
 
   private byte[] print(byte[] plain, boolean packed, Reencoding reencoding) throws WouldBeLost {
-    additions.forEach((owner, fields) -> fields.forEach(owner.byName()::putIfAbsent));
+    additions.forEach((owner, fields) -> fields.forEach(owner.byName()::put));
     try {
-      byte[] carried = Trees.print(written, packed);
+      byte[] carried = Trees.print(Trees.held(written), packed);
       if (Objects.equals(Trees.parse(reencoding.of(carried)), Trees.parse(reencoding.of(plain)))) {
         return carried;
       }
@@ -161,6 +188,8 @@ public final class UnknownFields {
 
   private static WouldBeLost lost(Unknown field, String why) {
     return new WouldBeLost(
-        "%s the field \"%s\", which this program's class lacks".formatted(why, field.name()));
+        "%s the field \"%s\", which this program's class %s"
+            .formatted(
+                why, field.name(), field.substitute() == null ? "lacks" : "cannot read in full"));
   }
 }

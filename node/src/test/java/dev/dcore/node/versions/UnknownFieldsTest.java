@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UnknownFieldsTest {
@@ -147,5 +149,28 @@ class UnknownFieldsTest {
     assertFalse(UnknownFields.areIn(bytes("a,b"), twoColumns));
     assertFalse(UnknownFields.areIn(bytes("a,b#1"), _ -> bytes("a,b#2")), "a nonce");
     assertFalse(UnknownFields.areIn(bytes("old:a,b"), _ -> bytes("a,b")), "a conversion");
+  }
+
+  @Test
+  void aWidenedNumberKeepsItsDigits() throws Exception {
+    record Parcel(float weight, int count) {}
+    assertEquals(
+        "{'weight':0.5000000001,'count':2}",
+        write(new Parcel(0.5f, 2), "{'weight':0.5000000001,'count':1}"));
+  }
+
+  @Test
+  void theElementsOfAListShareTheirProbes() {
+    Reencoding carts = new Payloads(Codec.JSON_RECORDS).reencoding(Cart.class);
+    var items = IntStream.range(0, 500).mapToObj(i -> "{'name':'tea','x':'" + i + "'}").toList();
+    AtomicInteger roundTrips = new AtomicInteger();
+    Reencoding counted =
+        json -> {
+          roundTrips.incrementAndGet();
+          return carts.of(json);
+        };
+
+    assertTrue(UnknownFields.areIn(bytes("{'items':" + items + "}"), counted));
+    assertEquals(3, roundTrips.get());
   }
 }

@@ -264,4 +264,28 @@ final class ChangedClassesTest {
     assertEquals(new Paid(2), published.message());
     assertEquals(0, published.lost());
   }
+
+  record OldPeak(float value) implements Crdt<OldPeak> {
+    @Override
+    public OldPeak join(OldPeak other) {
+      return value < other.value ? other : this;
+    }
+  }
+
+  record Peak(double value) implements Crdt<Peak> {
+    @Override
+    public Peak join(Peak other) {
+      return value < other.value ? other : this;
+    }
+  }
+
+  @Test
+  void aCustomStateThatWasReadWithAnotherValueIsNotUpdated() throws Exception {
+    Crdts crdts = LocalCluster.start(1).node(1).crdts();
+    var _ = crdts.custom("peak", Peak.class, new Peak(0)).update((_, _) -> new Peak(Math.PI));
+    var old = crdts.custom("peak", OldPeak.class, new OldPeak(0));
+
+    var refusal = assertThrows(DcoreException.class, () -> old.update((state, _) -> state));
+    assertEquals(ErrorCode.FAILED_PRECONDITION, refusal.code());
+  }
 }

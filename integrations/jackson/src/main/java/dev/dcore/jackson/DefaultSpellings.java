@@ -1,0 +1,176 @@
+package dev.dcore.jackson;
+
+import dev.dcore.node.Codec;
+import dev.dcore.node.json.JsonRecords;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.util.TokenBuffer;
+
+/// Reads what the default codec stored, where an annotation makes Jackson spell it differently:
+/// enum constants, dates and unwrapped records. Jackson's own spelling takes precedence.
+final class DefaultSpellings extends ValueDeserializerModifier {
+  private static final long serialVersionUID = 1;
+
+  /// Shows how Jackson spells a value.
+  private final JsonMapper writer;
+
+  private DefaultSpellings(JsonMapper writer) {
+    this.writer = writer;
+  }
+
+  static JsonMapper applyTo(JsonMapper mapper) {
+    return mapper
+        .rebuild()
+        .addModule(
+            new SimpleModule("dcore-spellings")
+                .setDeserializerModifier(new DefaultSpellings(mapper)))
+        .addHandler(new IsoTexts())
+        .build();
+  }
+
+  @Override
+  public ValueDeserializer<?> modifyEnumDeserializer(
+      DeserializationConfig config,
+      JavaType type,
+      BeanDescription.Supplier bean,
+      ValueDeserializer<?> reader) {
+    Map<String, Object> renamed = renamed(type, each -> writer.valueToTree(each).stringValue(""));
+    return renamed.isEmpty() ? reader : new JavaNames(reader, renamed);
+  }
+
+  @Override
+  public KeyDeserializer modifyKeyDeserializer(
+      DeserializationConfig config, JavaType type, KeyDeserializer reader) {
+    Map<String, Object> renamed =
+        renamed(
+            type, each -> writer.valueToTree(Map.of(each, 0)).propertyNames().iterator().next());
+    if (renamed.isEmpty()) {
+      return reader;
+    }
+    return new KeyDeserializer() {
+      @Override
+      public Object deserializeKey(String key, DeserializationContext context) {
+        Object constant = renamed.get(key);
+        return constant == null ? reader.deserializeKey(key, context) : constant;
+      }
+    };
+  }
+
+  /// Returns an enum's constants by those of their Java names that Jackson never writes.
+  private static Map<String, Object> renamed(JavaType type, Function<Object, String> spelling) {
+    Object[] constants = type.getRawClass().getEnumConstants();
+    if (constants == null) {
+      return Map.of();
+    }
+    Map<String, Object> renamed = new HashMap<>();
+    Stream.of(constants).forEach(each -> renamed.put(((Enum<?>) each).name(), each));
+    for (Object constant : constants) {
+      try {
+        renamed.remove(spelling.apply(constant));
+      } catch (RuntimeException _) {
+        // A constant such as UNKNOWN may refuse to be written.
+      }
+    }
+    return renamed;
+  }
+
+  @Override
+  public ValueDeserializer<?> modifyDeserializer(
+      DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> reader) {
+    if (!bean.getBeanClass().isRecord()) {
+      return reader;
+    }
+    List<AnnotatedField> unwrapped = new ArrayList<>();
+    for (AnnotatedField field : bean.getClassInfo().fields()) {
+      if (config.getAnnotationIntrospector().findUnwrappingNameTransformer(config, field) != null) {
+        unwrapped.add(field);
+      }
+    }
+    List<String> names = unwrapped.stream().map(AnnotatedField::getName).toList();
+    Class<?> type = bean.getBeanClass();
+    return names.isEmpty() || type.getTypeParameters().length > 0
+        ? reader
+        : new Lookahead(
+            reader,
+            true,
+            (object, tokens, _) ->
+                names.stream().anyMatch(name -> object.path(name).isObject())
+                    ? nested(object, tokens, type, names)
+                    : null);
+  }
+
+  /// Reads a record whose unwrapped components are nested objects.
+  ///
+  /// @return null if the object has a field that only Jackson writes
+  private @Nullable Object nested(
+      JsonNode object, TokenBuffer tokens, Class<?> type, List<String> unwrapped) {
+    try {
+      Object value = Codec.JSON_RECORDS.decode(writer.writeValueAsBytes(tokens), type);
+      Set<String> ofJackson = new HashSet<>(writer.valueToTree(value).propertyNames());
+      Stream.of(type.getRecordComponents())
+          .map(RecordComponent::getName)
+          .filter(name -> !unwrapped.contains(name))
+          .forEach(ofJackson::remove);
+      return ofJackson.stream().anyMatch(object::has) ? null : value;
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  private static final class JavaNames extends DelegatingDeserializer {
+    private final Map<String, Object> constants;
+
+    JavaNames(ValueDeserializer<?> reader, Map<String, Object> constants) {
+      super(reader);
+      this.constants = constants;
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+      return new JavaNames(reader, constants);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context) {
+      Object constant =
+          parser.hasToken(JsonToken.VALUE_STRING) ? constants.get(parser.getString()) : null;
+      return constant == null ? super.deserialize(parser, context) : constant;
+    }
+  }
+
+  private static final class IsoTexts extends DeserializationProblemHandler {
+    @Override
+    public Object handleWeirdStringValue(
+        DeserializationContext context, Class<?> type, String text, String why) {
+      try {
+        return JsonRecords.isText(type) ? JsonRecords.MESSAGES.decodeTree(text, type) : NOT_HANDLED;
+      } catch (IOException _) {
+        return NOT_HANDLED;
+      }
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package dev.dcore.jackson;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.PropertyValueBuffer;
+import tools.jackson.databind.deser.std.StdValueInstantiator;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+
+/// Gives a missing field its initial value where Jackson calls a constructor with arguments, and
+/// would pass null or zero. The value comes from Lombok's `@Builder.Default`, or from an instance
+/// made by the constructor without arguments.
+final class InitialValues extends ValueDeserializerModifier {
+  private static final long serialVersionUID = 1;
+
+  @Override
+  public BeanDeserializerBuilder updateBuilder(
+      DeserializationConfig config,
+      BeanDescription.Supplier description,
+      BeanDeserializerBuilder builder) {
+    ValueInstantiator creator = builder.getValueInstantiator();
+    // A module with its own instantiator, such as Kotlin's, supplies its own defaults.
+    if (creator.getClass() == StdValueInstantiator.class
+        && creator.canCreateFromObjectWith()
+        && !description.getBeanClass().isRecord()) {
+      BeanDescription bean = description.get();
+      Map<String, Field> fields = new HashMap<>();
+      for (BeanPropertyDefinition property : bean.findProperties()) {
+        for (AnnotatedField field : bean.getClassInfo().fields()) {
+          if (holds(field, property) && isAlwaysWritten(config, bean, property, field)) {
+            fields.put(property.getName(), field.getAnnotated());
+          }
+        }
+      }
+      builder.setValueInstantiator(new Completing((StdValueInstantiator) creator, fields));
+    }
+    return builder;
+  }
+
+  private static boolean holds(AnnotatedField field, BeanPropertyDefinition property) {
+    String name = property.hasField() ? property.getField().getName() : property.getInternalName();
+    return field.getName().equals(name) && field.getRawType() == property.getRawPrimaryType();
+  }
+
+  /// Where a class omits null or zero, a missing field already stands for that.
+  private static boolean isAlwaysWritten(
+      DeserializationConfig config,
+      BeanDescription bean,
+      BeanPropertyDefinition property,
+      AnnotatedField field) {
+    AnnotationIntrospector annotations = config.getAnnotationIntrospector();
+    JsonInclude.Value inclusion =
+        JsonInclude.Value.mergeAll(
+            annotations.findPropertyInclusion(config, bean.getClassInfo()),
+            config.getDefaultInclusion(
+                bean.getBeanClass(), field.getRawType(), JsonInclude.Value.empty()),
+            annotations.findPropertyInclusion(config, field),
+            property.couldSerialize() ? property.findInclusion() : JsonInclude.Value.empty());
+    return switch (inclusion.getValueInclusion()) {
+      case ALWAYS, USE_DEFAULTS -> true;
+      case NON_NULL, NON_ABSENT, NON_EMPTY -> field.getRawType().isPrimitive();
+      case NON_DEFAULT, CUSTOM -> false;
+    };
+  }
+
+  private static final class Completing extends StdValueInstantiator {
+    /// By the names of their properties.
+    private final Map<String, Field> fields;
+
+    Completing(StdValueInstantiator creator, Map<String, Field> fields) {
+      super(creator);
+      this.fields = fields;
+    }
+
+    @Override
+    public Object createFromObjectWith(
+        DeserializationContext context,
+        SettableBeanProperty[] parameters,
+        PropertyValueBuffer given) {
+      Object[] arguments = given.getParameters(context, parameters);
+      Object blank = null; // One for each value, because initial values may be mutable.
+      for (SettableBeanProperty parameter : parameters) {
+        Field field = fields.get(parameter.getName());
+        if (field == null
+            || given.hasParameter(parameter)
+            || parameter.getInjectableValueId() != null) {
+          continue;
+        }
+        Object initial = builderDefault(field);
+        if (initial == null) {
+          blank = blank == null ? blank() : blank;
+          initial = blank == null ? null : valueOf(field, blank);
+        }
+        if (initial != null) {
+          arguments[parameter.getCreatorIndex()] = initial;
+        }
+      }
+      return createFromObjectWith(context, arguments);
+    }
+
+    private @Nullable Object blank() {
+      return ifPossible(() -> opened(getValueClass().getDeclaredConstructor()).newInstance());
+    }
+  }
+
+  private static @Nullable Object builderDefault(Field field) {
+    String name = "$default$" + field.getName();
+    return ifPossible(() -> opened(field.getDeclaringClass().getDeclaredMethod(name)).invoke(null));
+  }
+
+  private static @Nullable Object valueOf(Field field, Object owner) {
+    return ifPossible(() -> opened(field).get(owner));
+  }
+
+  private static <T extends AccessibleObject> T opened(T member) {
+    boolean _ = member.trySetAccessible();
+    return member;
+  }
+
+  /// A class that lacks the member, or does not allow its use, has no initial value to give.
+  private static @Nullable Object ifPossible(Callable<@Nullable Object> reflection) {
+    try {
+      return reflection.call();
+    } catch (Exception _) {
+      return null;
+    }
+  }
+}
