@@ -102,7 +102,8 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>3.10.3</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <!-- Generated code refuses an older runtime, so this is the first release of version 4. -->
+          <protocVersion>4.26.0</protocVersion>
           <!-- Nothing is imported from other jars, so they need not be unpacked. -->
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
           <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
