@@ -100,7 +100,7 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
       String path = name + "." + method.getName();
       var worker = AnnotatedElementUtils.findMergedAnnotation(method, JobWorker.class);
       if (worker != null) {
-        opens.add(worker(worker, path, type, method, exposed));
+        opens.add(worker(worker, path, type, method, targetOf(bean), exposed));
       }
       var subscriber = AnnotatedElementUtils.findMergedAnnotation(method, TopicSubscriber.class);
       if (subscriber != null) {
@@ -153,7 +153,12 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
   }
 
   private Consumer<Dcore> worker(
-      JobWorker worker, String path, Class<?> type, Method method, Supplier<Object> bean) {
+      JobWorker worker,
+      String path,
+      Class<?> type,
+      Method method,
+      Object target,
+      Supplier<Object> bean) {
     String subject = "@JobWorker method " + path;
     var handler =
         new HandlerMethod(subject, type, method, List.of(Job.class, TextTransaction.class));
@@ -163,10 +168,10 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
     String timeoutText = resolve(subject, worker.visibilityTimeout());
     Duration timeout =
         timeoutText.isEmpty() ? null : check(subject, () -> TypedValues.duration(timeoutText));
+    if (concurrency > 0) {
+      addTaker(new Taker(target, path, queue, handler.body()));
+    }
     return dcore -> {
-      if (concurrency > 0) {
-        addTaker(new Taker(targetOf(bean.get()), path, queue, handler.body()));
-      }
       HandlerMethod.Bound bound = handler.bind(bean.get());
       JobHandler<Object> handle =
           handler.takes(TextTransaction.class)
