@@ -8,7 +8,6 @@ import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -151,8 +150,9 @@ final class Preemptions {
 
   private void tell(String line, long nanos) {
     String thread = Objects.requireNonNull(world.carrier().running()).name();
-    String words =
-        String.format(Locale.ROOT, "preempts \"%s\" at %s for %.2f ms", thread, line, nanos / 1e6);
+    long hundredths = (nanos + 5_000) / 10_000; // A formatter would cost more than the preemption.
+    String millis = hundredths / 100 + (hundredths % 100 < 10 ? ".0" : ".") + hundredths % 100;
+    String words = "preempts \"" + thread + "\" at " + line + " for " + millis + " ms";
     simulation.observer().preempted(process, ShownText.of(words));
   }
 

@@ -27,7 +27,10 @@ final class IdentityHashes {
   private static final int X_OFFSET = Integer.BYTES;
 
   private static final Memory MEMORY = Memory.raw();
-  private static final long NATIVE_THREAD = MEMORY.objectFieldOffset(Thread.class, "eetop");
+
+  /// Caches the names of classes that are neither hidden nor proxies, which takes two native calls
+  /// to find out. Threads race for its slots, and a loser only asks again.
+  private static final @Nullable String[] STABLE_NAMES = new String[1 << 13];
 
   /// Of W within a thread; negative on a JVM that draws hashes in another way.
   private static final long GENERATOR = findGenerator();
@@ -36,7 +39,7 @@ final class IdentityHashes {
 
   /// W is the last hash that was drawn.
   private static long findGenerator() {
-    long thread = MEMORY.getLong(Internals.carrier(), NATIVE_THREAD);
+    long thread = NativeThread.address(Internals.carrier());
     for (int at = 0; at < THREAD_BYTES_MAX; at += Integer.BYTES) {
       if (followsHashes(thread + at) && obeys(thread + at)) {
         return at;
@@ -94,7 +97,7 @@ final class IdentityHashes {
     Carrier own = Carrier.of(carrier);
     if (object instanceof Class<?> type) {
       name = nameOf(type);
-      if (type.isHidden() && OwnLoader.covers(type.getClassLoader())) {
+      if (!hasStableName(type) && type.isHidden() && OwnLoader.covers(type.getClassLoader())) {
         return name & HASH_MASK; // The JVM has drawn its own while it defined the class.
       }
     } else if (object instanceof Enum<?> constant) {
@@ -110,7 +113,7 @@ final class IdentityHashes {
     }
     int counter = counters == null ? 0 : counterOf(name, counters);
     int w = mix(name, counters == null ? 0 : counters[counter]);
-    long generator = MEMORY.getLong(carrier, NATIVE_THREAD) + GENERATOR;
+    long generator = NativeThread.address(carrier) + GENERATOR;
     int oldX = MEMORY.getInt(generator + X_OFFSET);
     int oldW = MEMORY.getInt(generator);
     MEMORY.putInt(generator + X_OFFSET, 0);
@@ -123,7 +126,7 @@ final class IdentityHashes {
       return hash;
     } finally {
       // A hashCode that has blocked may continue after this real thread has ended.
-      if (MEMORY.getLong(carrier, NATIVE_THREAD) != 0) {
+      if (NativeThread.address(carrier) != 0) {
         MEMORY.putInt(generator + X_OFFSET, oldX);
         MEMORY.putInt(generator, oldW);
       }
@@ -148,10 +151,22 @@ final class IdentityHashes {
   /// The names of lambdas and proxies contain numbers that differ between JVMs.
   private static int nameOf(Class<?> type) {
     String name = type.getName();
-    if (type.isHidden()) {
-      return name.substring(0, name.indexOf('/')).hashCode();
+    if (hasStableName(type)) {
+      return name.hashCode();
     }
-    return type.getSuperclass() == Proxy.class ? 1 : name.hashCode();
+    return type.isHidden() ? name.substring(0, name.indexOf('/')).hashCode() : 1;
+  }
+
+  private static boolean hasStableName(Class<?> type) {
+    String name = type.getName();
+    int slot = name.hashCode() & (STABLE_NAMES.length - 1);
+    if (!name.equals(STABLE_NAMES[slot])) {
+      if (type.isHidden() || type.getSuperclass() == Proxy.class) {
+        return false;
+      }
+      STABLE_NAMES[slot] = name;
+    }
+    return true;
   }
 
   /// The finalizer of SplitMix64.

@@ -42,7 +42,9 @@ final class JdkMonitors {
   }
 
   private static void beforeCall(Carrier carrier, @Nullable Object receiver, boolean updates) {
-    if (carrier.preempted.isEmpty() || !carrier.isOnThread()) {
+    if (carrier.preempted.isEmpty()
+        || !NativeThread.mayBeInInitializer()
+        || !carrier.isOnThread()) {
       return;
     }
     Object backing = read(BACKING, receiver);

@@ -25,6 +25,38 @@ final class Preemptibility {
   /// It calls the program's `equals` under a read lock, for which writers wait in real time.
   private static final String CROWDED_BUCKET = TABLE + "$TreeBin";
 
+  /// Classes at the bottom of most stacks, which call the program without a JVM-wide monitor.
+  private static final List<String> RUNNERS =
+      List.of(
+          "java.lang.Thread",
+          "java.lang.VirtualThread",
+          "java.util.concurrent.",
+          "java.util.stream.",
+          "dev.dcore.sim.threads.",
+          "dev.dcore.sim.machines.",
+          "dev.dcore.sim.loading.");
+
+  /// What the class of a frame says about its thread.
+  ///
+  /// @param hidesMonitors whether it may enter a monitor that matters here without a hook
+  private record Caller(
+      boolean isAtomic, boolean isTable, boolean isUsers, boolean hidesMonitors) {}
+
+  private static final ClassValue<Caller> CALLERS =
+      new ClassValue<>() {
+        @Override
+        protected Caller computeValue(Class<?> type) {
+          String name = type.getName();
+          boolean isTable = name.startsWith(TABLE);
+          boolean hasHooks = type.getClassLoader() instanceof OwnLoader;
+          return new Caller(
+              Stacks.isAmong(JVM_WIDE, name) || name.equals(CROWDED_BUCKET),
+              isTable,
+              Stacks.isUsers(name),
+              isTable || !(hasHooks || Stacks.isAmong(RUNNERS, name)));
+        }
+      };
+
   private Preemptibility() {}
 
   /// The line of the caller's preemption point; empty if the thread must not be preempted.
@@ -38,6 +70,9 @@ final class Preemptibility {
   }
 
   private static String line(boolean shared) {
+    if (SharedState.initializesClass()) {
+      return "";
+    }
     Carrier carrier = Objects.requireNonNull(Carrier.current());
     List<StackWalker.StackFrame> frames =
         STACK.walk(
@@ -46,27 +81,38 @@ final class Preemptibility {
                     .skip(1)
                     .toList());
     Jvm jvm = carrier.home().jvm();
+    boolean hidesMonitors = false;
     for (StackWalker.StackFrame frame : frames) {
-      String type = frame.getClassName();
+      Caller caller = CALLERS.get(frame.getDeclaringClass());
       if (frame.isNativeMethod()
-          || frame.getMethodName().equals("<clinit>")
-          || Stacks.isAmong(JVM_WIDE, type)
-          || type.equals(CROWDED_BUCKET)
-          || (shared && type.startsWith(TABLE))
-          || (jvm != null && isOfTest(frame.getDeclaringClass(), jvm))) {
+          || caller.isAtomic
+          || (shared && caller.isTable)
+          || (jvm != null && caller.isUsers && isOfTest(frame.getDeclaringClass(), jvm))) {
         return "";
       }
+      hidesMonitors |= caller.hidesMonitors;
     }
-    for (Object monitor : Locking.of(Thread.currentThread()).held()) {
-      if (isJvmWide(monitor)
-          || (jvm != null && isOfTest(monitor, carrier.home().sharedObjects()))) {
-        return "";
-      }
-    }
-    return Stacks.lineOf(frames.getFirst().toStackTraceElement());
+    return holdsLastingMonitor(Objects.requireNonNull(carrier.running()), hidesMonitors)
+        ? ""
+        : Stacks.lineOf(frames.getFirst().toStackTraceElement());
   }
 
-  /// Whether the class belongs to a checker that the test shares with the process.
+  /// Lists the thread's monitors only if it has to, because that costs as much as a thread dump.
+  private static boolean holdsLastingMonitor(SimThread thread, boolean hidesMonitors) {
+    List<Object> ofTest = thread.home.jvm() == null ? List.of() : thread.home.sharedObjects();
+    if (!hidesMonitors && !thread.mayHoldJvmWideMonitor) {
+      return ofTest.stream().anyMatch(Thread::holdsLock);
+    }
+    for (Object monitor : Locking.of(thread.virtual).held()) {
+      if (SharedState.isJvmWide(monitor) || isOfTest(monitor, ofTest)) {
+        return true;
+      }
+    }
+    thread.mayHoldJvmWideMonitor = false;
+    return false;
+  }
+
+  /// Whether a user's class belongs to a checker that the test shares with the process.
   private static boolean isOfTest(Class<?> type, Jvm jvm) {
     ClassLoader loader = type.getClassLoader();
     if (loader == null || loader.equals(ClassLoader.getPlatformClassLoader())) {
@@ -75,7 +121,7 @@ final class Preemptibility {
     while (loader != null && !loader.equals(jvm.command.loader())) {
       loader = loader.getParent();
     }
-    return loader == null && Stacks.isUsers(type.getName());
+    return loader == null;
   }
 
   /// Whether the monitor is a shared object, or may be a bucket of a shared table.
@@ -84,15 +130,5 @@ final class Preemptibility {
     boolean isBucket = monitor != null && monitor.getClass().getName().startsWith(TABLE + "$");
     return shared.stream()
         .anyMatch(each -> each == monitor || (isBucket && each instanceof ConcurrentHashMap));
-  }
-
-  @SuppressWarnings("ReferenceEquality")
-  private static boolean isJvmWide(@Nullable Object monitor) {
-    return switch (monitor) {
-      case String _, Boolean _, Character _, Byte _, Short _, Integer _, Long _ -> true;
-      case Class<?> type -> SharedState.isShared(type);
-      case Enum<?> constant -> SharedState.isShared(constant.getDeclaringClass());
-      case null, default -> monitor == System.out || monitor == System.err;
-    };
   }
 }

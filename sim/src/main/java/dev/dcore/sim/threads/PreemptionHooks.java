@@ -104,7 +104,14 @@ public final class PreemptionHooks {
   @SuppressWarnings("ReferenceEquality") // A monitor belongs to an object's identity.
   static void monitorPoint(Carrier carrier, @Nullable Object monitor, int site, boolean shared) {
     point(carrier, site, shared);
-    if (monitor != null && !carrier.preempted.isEmpty() && carrier.isOnThread()) {
+    SimThread thread = carrier.running();
+    if (thread != null && SharedState.isJvmWide(monitor)) {
+      thread.mayHoldJvmWideMonitor = true;
+    }
+    if (monitor != null
+        && !carrier.preempted.isEmpty()
+        && NativeThread.mayBeInInitializer()
+        && carrier.isOnThread()) {
       carrier.preempted.freeForInitializer(held -> held == monitor);
     }
   }

@@ -2,6 +2,7 @@ package dev.dcore.sim.threads;
 
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a run apart from the state that it shares with later runs.
 ///
@@ -12,6 +13,10 @@ import java.util.function.Predicate;
 public final class SharedState {
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  static {
+    boolean _ = initializesSharedClass(); // Loads what a walk needs, which a hook must not do.
+  }
 
   private SharedState() {}
 
@@ -32,11 +37,31 @@ public final class SharedState {
   }
 
   private static boolean initializes(Predicate<Class<?>> wanted) {
-    return STACK.walk(
-        frames ->
-            frames
-                .filter(frame -> frame.getMethodName().equals("<clinit>"))
-                .anyMatch(frame -> wanted.test(frame.getDeclaringClass())));
+    return NativeThread.mayBeInInitializer()
+        && STACK.walk(
+            frames ->
+                frames
+                    .filter(frame -> frame.getMethodName().equals("<clinit>"))
+                    .anyMatch(frame -> wanted.test(frame.getDeclaringClass())));
+  }
+
+  /// Whether every run that locks such an object gets the same monitor.
+  @SuppressWarnings("ReferenceEquality")
+  static boolean isJvmWide(@Nullable Object monitor) {
+    if (monitor instanceof Class<?> type) {
+      return isShared(type);
+    } else if (monitor instanceof Enum<?> constant) {
+      return isShared(constant.getDeclaringClass());
+    }
+    return monitor instanceof String
+        || monitor instanceof Boolean
+        || monitor instanceof Character
+        || monitor instanceof Byte
+        || monitor instanceof Short
+        || monitor instanceof Integer
+        || monitor instanceof Long
+        || monitor == System.out
+        || monitor == System.err;
   }
 
   static boolean isShared(Class<?> type) {

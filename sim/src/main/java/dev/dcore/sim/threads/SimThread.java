@@ -30,6 +30,9 @@ public final class SimThread implements Executor {
   /// The monitor of the last `Object.wait`.
   @Nullable Object lastWait;
 
+  /// Whether it has entered a JVM-wide monitor since it was last seen to hold none.
+  boolean mayHoldJvmWideMonitor;
+
   /// The target of the last `Thread.join`.
   @Nullable SimThread lastJoin;
 
