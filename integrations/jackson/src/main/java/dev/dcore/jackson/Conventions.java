@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationFeature;
@@ -121,6 +122,17 @@ final class Conventions extends AnnotationIntrospectorPair {
     List<NamedType> own = super.findSubtypes(config, of);
     return (own == null || own.isEmpty()) && hasVariants(of)
         ? Variants.of(of.getRawType()).values().stream().map(NamedType::new).toList()
+        : own;
+  }
+
+  @Override
+  public @Nullable Object findDeserializer(MapperConfig<?> config, Annotated of) {
+    Object own = super.findDeserializer(config, of);
+    return own instanceof Class<?> using
+            && of instanceof AnnotatedClass type
+            && config instanceof DeserializationConfig reading
+            && !Variants.sealedAbove(type.getRawType()).isEmpty()
+        ? VariantCheck.ofAnnotation(using, type, reading)
         : own;
   }
 

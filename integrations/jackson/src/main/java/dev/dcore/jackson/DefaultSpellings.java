@@ -24,7 +24,6 @@ import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -141,7 +140,7 @@ final class DefaultSpellings extends ValueDeserializerModifier {
     }
   }
 
-  private static final class JavaNames extends DelegatingDeserializer {
+  private static final class JavaNames extends Decorator {
     private final Map<String, Object> constants;
 
     JavaNames(ValueDeserializer<?> reader, Map<String, Object> constants) {

@@ -13,6 +13,7 @@ import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -20,6 +21,8 @@ import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.POJONode;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
+import tools.jackson.databind.ser.impl.UnknownSerializer;
 import tools.jackson.databind.util.ClassUtil;
 
 /// Tells the comparison which fields the author of a class has excluded, and what a tree means.
@@ -30,6 +33,7 @@ final class JacksonRules implements Comparison.Rules {
 
   private static final Marks NONE = new Marks(false, false, Set.of());
 
+  private final JsonMapper mapper;
   private final SerializationConfig config;
 
   private final ClassValue<Map<String, Marks>> marks =
@@ -41,6 +45,7 @@ final class JacksonRules implements Comparison.Rules {
       };
 
   JacksonRules(JsonMapper mapper) {
+    this.mapper = mapper;
     config = mapper.serializationConfig();
   }
 
@@ -54,6 +59,17 @@ final class JacksonRules implements Comparison.Rules {
   @Override
   public Set<String> exemptInside(Class<?> owner, String field) {
     return marks.get(owner).getOrDefault(field, NONE).ignoredInside;
+  }
+
+  @Override
+  public boolean mapsOtherClasses() {
+    return true;
+  }
+
+  @Override
+  public boolean hasSerializer(Class<?> type) {
+    ValueSerializer<?> writer = mapper._serializationContext().findValueSerializer(type);
+    return !(writer instanceof BeanSerializerBase || writer instanceof UnknownSerializer);
   }
 
   /// An application's module may be open only to Jackson.

@@ -6,11 +6,10 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.util.TokenBuffer;
 
 /// Shows an object's JSON to an inspector before Jackson reads it.
-final class Lookahead extends DelegatingDeserializer {
+final class Lookahead extends Decorator {
   @FunctionalInterface
   interface Inspector {
     /// @param tokens the same object, with its numbers as they were written

@@ -1,14 +1,20 @@
 package dev.dcore.jackson;
 
 import dev.dcore.node.json.Variants;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
+import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.util.ClassUtil;
 
 /// Refuses to read one variant of a sealed type as another. Jackson looks at the name only where
 /// the sealed type itself is declared.
@@ -27,17 +33,63 @@ final class VariantCheck extends ValueDeserializerModifier {
     if (properties.stream().anyMatch(each -> each.getName().equals(Variants.FIELD))) {
       return reader; // The field is the application's own.
     }
+    return checked(reader, type, config, object -> fits(object, properties));
+  }
+
+  /// Jackson shows a modifier no deserializer that an annotation names.
+  static ValueDeserializer<?> ofAnnotation(
+      Class<?> using, AnnotatedClass variant, DeserializationConfig config) {
+    var factory = config.getHandlerInstantiator();
+    ValueDeserializer<?> reader =
+        factory == null ? null : factory.deserializerInstance(config, variant, using);
+    if (reader == null) {
+      reader =
+          (ValueDeserializer<?>)
+              ClassUtil.createInstance(using, config.canOverrideAccessModifiers());
+    }
+    return checked(reader, variant.getRawType(), config, _ -> true);
+  }
+
+  private static ValueDeserializer<?> checked(
+      ValueDeserializer<?> reader,
+      Class<?> type,
+      DeserializationConfig config,
+      Predicate<JsonNode> fits) {
+    Map<String, Class<?>> annotated = annotatedNames(type, config);
     return new Lookahead(
         reader,
         false,
         (object, _, context) -> {
-          JsonNode name = object.path(Variants.FIELD);
-          return name.isString()
-                  && Variants.namesAnother(name.asString(), type, fits(object, properties))
+          if (!object.path(Variants.FIELD).isString()) {
+            return null;
+          }
+          String name = object.path(Variants.FIELD).asString();
+          Class<?> named = annotated.get(name);
+          boolean another =
+              named == null
+                  ? Variants.namesAnother(name, type, fits.test(object))
+                  : !type.isAssignableFrom(named);
+          return another
               ? context.reportInputMismatch(
-                  type, "it is of type %s, not %s", name.asString(), type.getSimpleName())
+                  type, "it is of type %s, not %s", name, type.getSimpleName())
               : null;
         });
+  }
+
+  /// Returns the variants that `@JsonTypeName` or `@JsonSubTypes` names.
+  private static Map<String, Class<?>> annotatedNames(Class<?> type, DeserializationConfig config) {
+    var classes = config.classIntrospectorInstance().forOperation(config);
+    Map<String, Class<?>> names = new HashMap<>();
+    for (Class<?> sealed : Variants.sealedAbove(type)) {
+      AnnotatedClass parent = classes.introspectClassAnnotations(config.constructType(sealed));
+      for (NamedType each :
+          config.getSubtypeResolver().collectAndResolveSubtypesByTypeId(config, parent)) {
+        if (each.hasName()) {
+          names.putIfAbsent(each.getName(), each.getType());
+        }
+      }
+    }
+    return names;
   }
 
   private static Class<?> builtBy(BeanDescription.Supplier builder, DeserializationConfig config) {

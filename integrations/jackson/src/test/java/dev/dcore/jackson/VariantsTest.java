@@ -6,13 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.dcore.node.Codec;
 import dev.dcore.node.messaging.Payloads;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 class VariantsTest {
   private static final Codec JACKSON = JacksonCodec.create();
@@ -79,6 +86,38 @@ class VariantsTest {
     assertEquals(new Payment("a", 1), codec.decode(paid, Payment.class));
     assertEquals(new Summary("a"), codec.decode(paid, Summary.class));
     assertEquals(new Paid("a", 0), codec.decode(codec.encode(new Summary("a")), Paid.class));
+  }
+
+  sealed interface Door {}
+
+  @JsonTypeName("opened")
+  record Opened(int door) implements Door {}
+
+  @JsonTypeName("closed")
+  record Closed(int door) implements Door {}
+
+  @JsonDeserialize(using = LockedReader.class)
+  record Locked(int door) implements Door {}
+
+  static final class LockedReader extends ValueDeserializer<Locked> {
+    @Override
+    public Locked deserialize(JsonParser parser, DeserializationContext context) {
+      return new Locked(context.readTree(parser).path("door").asInt());
+    }
+  }
+
+  @Test
+  void aVariantIsKnownByItsAnnotatedName() throws IOException {
+    byte[] newer = "{\"@type\":\"opened\",\"door\":1,\"by\":2}".getBytes(StandardCharsets.UTF_8);
+
+    assertSkipped(JACKSON, new Closed(1), Opened.class);
+    assertEquals(new Opened(1), JACKSON.decode(newer, Opened.class));
+  }
+
+  @Test
+  void aVariantWithItsOwnDeserializerGetsNoOther() throws IOException {
+    assertSkipped(JACKSON, new Closed(1), Locked.class);
+    assertSkipped(JACKSON, new Locked(1), Closed.class);
   }
 
   private static void assertSkipped(Codec codec, Object message, Class<?> type) throws IOException {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
@@ -17,6 +18,7 @@ import com.fasterxml.jackson.annotation.JsonProperty.Access;
 import dev.dcore.node.Codec;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.sql.Timestamp;
 import java.text.SimpleDateFormat;
 import java.util.AbstractList;
@@ -32,9 +34,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /// Which values of ordinary classes count as whole.
 @SuppressWarnings("JavaUtilDate") // Users declare such fields.
@@ -119,6 +127,133 @@ class WholeValuesTest {
     assertEquals(value.label(), copy(value).label());
     value.label = "not computed";
     assertTrue(refusal(value).startsWith("label "));
+  }
+
+  static final class Sequence {
+    public long next;
+    private String label;
+
+    long next() {
+      return next++;
+    }
+
+    String label() {
+      if (label == null) {
+        label = "ids";
+      }
+      return label;
+    }
+  }
+
+  @Test
+  void theCheckDoesNotAdvanceACounter() throws IOException {
+    Sequence value = new Sequence();
+
+    assertEquals(value.label(), copy(value).label());
+    assertEquals(0, value.next());
+  }
+
+  static final class Quote extends Entity {
+    String cachedBy;
+
+    public void setCachedBy(String server) {
+      cachedBy = server;
+    }
+  }
+
+  @Test
+  void aFieldWithASetterIsNoCache() {
+    Quote quote = new Quote();
+    quote.setCachedBy("a");
+
+    assertTrue(refusal(quote).startsWith("cachedBy "));
+  }
+
+  /// Like a library's value class, it has several implementations and its own serializer.
+  abstract static class Rope {
+    protected int cursor;
+    public String note;
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Rope of(String text) {
+      return new Rope() {
+        @Override
+        public String toString() {
+          return text;
+        }
+      };
+    }
+
+    @Override
+    public abstract String toString();
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Rope && toString().equals(other.toString());
+    }
+
+    @Override
+    public int hashCode() {
+      return toString().hashCode();
+    }
+  }
+
+  static final class EmptyRope extends Rope {
+    @Override
+    public String toString() {
+      return "";
+    }
+  }
+
+  @Test
+  void aLibrarysValueMayChangeItsRepresentation() throws IOException {
+    record Texts(Rope used, Rope empty, ByteBuffer bytes) {}
+    var module = new SimpleModule().addSerializer(Rope.class, ToStringSerializer.instance);
+    Codec codec = JacksonCodec.of(JsonMapper.builder().addModule(module).build());
+    var texts = new Texts(Rope.of("a"), new EmptyRope(), ByteBuffer.allocate(2).asReadOnlyBuffer());
+    texts.used.cursor = 1;
+
+    assertEquals(texts, codec.decode(codec.encode(texts), Texts.class));
+    texts.used.note = "visible";
+    assertThrows(IOException.class, () -> codec.encode(texts));
+  }
+
+  @Test
+  void aPatternKeepsItsFlagsOrIsRefused() throws IOException {
+    record Rule(Pattern names) {}
+
+    assertTrue(copy(new Rule(Pattern.compile("(?i)a"))).names.matcher("A").matches());
+    assertTrue(refusal(new Rule(Pattern.compile("a", Pattern.DOTALL))).startsWith("names "));
+  }
+
+  enum Size {
+    @JsonProperty("s")
+    SMALL
+  }
+
+  @Test
+  void aModuleMayReadAnEnum() throws IOException {
+    ValueDeserializer<Size> reader =
+        new ValueDeserializer<>() {
+          @Override
+          public Size deserialize(JsonParser parser, DeserializationContext context) {
+            return Size.SMALL;
+          }
+        };
+    var module = new SimpleModule().addDeserializer(Size.class, reader);
+    Codec codec = JacksonCodec.of(JsonMapper.builder().addModule(module).build());
+
+    assertEquals(Size.SMALL, codec.decode("\"tiny\"".getBytes(UTF_8), Size.class));
+  }
+
+  @Test
+  void aLossDeepInsideUntypedFieldsIsFoundPromptly() {
+    Object value = new BigDecimal("3.14159265358979323846");
+    for (int depth = 0; depth < 40; depth++) {
+      value = new Envelope<>(value);
+    }
+
+    assertTrue(refusal(value).startsWith("body "));
   }
 
   @JsonIgnoreProperties(

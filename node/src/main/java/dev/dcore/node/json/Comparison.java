@@ -2,10 +2,10 @@ package dev.dcore.node.json;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.time.Instant;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Calendar;
 import java.util.Collection;
@@ -21,16 +21,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Compares a value with the copy that was read back, field by field. Only the JDK's scalars are
-/// compared with `equals`: an application's may look at nothing but an id. Lists, sets and maps may
-/// differ in their implementation. Where the declared type leaves the class open, [Untyped]
-/// decides.
+/// Compares a value with the copy that was read back, field by field. `equals` may look at nothing
+/// but an id, so it decides only for the JDK's scalars and for the internals of a value class.
+/// Lists, sets and maps may differ in their implementation. Where the declared type leaves the
+/// class open, [Untyped] decides.
 ///
 /// The comparing methods return the first difference and its remedy, or null if there is none. The
 /// sentence names fields and classes but no values, which may be large or secret.
@@ -43,6 +45,16 @@ public final class Comparison {
     /// Returns the fields that are exempt in the objects that this field holds.
     default Set<String> exemptInside(Class<?> owner, String field) {
       return Set.of();
+    }
+
+    /// Whether the format maps more classes than the default one, which [Untyped] tries first.
+    default boolean mapsOtherClasses() {
+      return false;
+    }
+
+    /// Whether the class is written by code that was made for it, instead of property by property.
+    default boolean hasSerializer(Class<?> type) {
+      return false;
     }
 
     /// Makes a field accessible, if its module allows that.
@@ -126,8 +138,8 @@ public final class Comparison {
     if (written == read || (written instanceof String && written.equals(read))) {
       return null;
     }
-    Object value = rules.plain(written);
-    Object copy = rules.plain(read);
+    Object value = Proxies.contentsOf(rules.plain(written));
+    Object copy = Proxies.contentsOf(rules.plain(read));
     if (value instanceof Collection<?> items
         && copy != null
         && copy.getClass() == ArrayList.class) {
@@ -165,6 +177,8 @@ public final class Comparison {
       return difference(target, copy, where);
     } else if (Proxies.standsFor(value, copy.getClass())) {
       return ofObjects(value, copy, where);
+    } else if (isOtherImplementation(value, copy)) {
+      return null;
     } else if (value instanceof Collection) {
       return where.wouldBe(how, "use a list");
     } else if (!Untyped.isPlain(copy)) {
@@ -175,10 +189,29 @@ public final class Comparison {
     } else if (value instanceof Object[] && copy instanceof List<?> list) {
       return ordered(CheckedFormat.itemsOf(value), list, where);
     }
-    Object typed = format == null ? null : Untyped.asOwnClass(copy, value, format);
+    Object typed =
+        format == null || !rules.mapsOtherClasses()
+            ? null
+            : Untyped.asOwnClass(copy, value, format);
     return typed == null
         ? where.wouldBe(how, "keep it in a field that declares its class")
         : difference(value, typed, where);
+  }
+
+  /// A copy of the value's superclass is no other implementation: it has lost the subclass.
+  private boolean isOtherImplementation(Object value, Object copy) {
+    return CheckedFormat.isOfJdk(value.getClass())
+        ? value.equals(copy) && copy.equals(value)
+        : !copy.getClass().isInstance(value) && sameOpaqueValue(value, copy);
+  }
+
+  /// A library's value class has internals that no application can make transient. Its serializer,
+  /// `equals` and `toString` together say what its state is.
+  private boolean sameOpaqueValue(Object value, Object copy) {
+    return rules.hasSerializer(value.getClass())
+        && value.equals(copy)
+        && !value.toString().startsWith(value.getClass().getName() + "@")
+        && value.toString().equals(copy.toString());
   }
 
   /// What a copy must have in common with the value, besides its contents.
@@ -223,6 +256,8 @@ public final class Comparison {
       long millis = one.getTimeInMillis();
       return millis == other.getTimeInMillis()
           && one.getTimeZone().getOffset(millis) == other.getTimeZone().getOffset(millis);
+    } else if (value instanceof Pattern one && copy instanceof Pattern other) {
+      return one.pattern().equals(other.pattern()) && one.flags() == other.flags();
     }
     return Objects.deepEquals(value, copy)
         || (!value.getClass().isArray() && !hasEquals(value) && text(value).equals(text(copy)));
@@ -244,8 +279,8 @@ public final class Comparison {
     String difference =
         switch (value) {
           case Map<?, ?> map -> matched(entries(map), entries((Map<?, ?>) copy), where);
-          case Set<?> set ->
-              matched(new ArrayList<>(set), new ArrayList<>((Set<?>) copy), where.item());
+          case Collection<?> items when isUnordered(items, copy) ->
+              matched(new ArrayList<>(items), new ArrayList<>((Collection<?>) copy), where.item());
           default -> ordered((Collection<?>) value, (Collection<?>) copy, where);
         };
     return difference == null
@@ -253,6 +288,12 @@ public final class Comparison {
             && Fields.extendsContainer(value.getClass())
         ? ofObjects(value, copy, where)
         : difference;
+  }
+
+  /// Only `equals` tells whether order matters to a collection such as a multiset.
+  private static boolean isUnordered(Object items, Object copy) {
+    return items instanceof Set
+        || (!(items instanceof List || items instanceof Queue) && items.equals(copy));
   }
 
   /// A library's own entries expose its hash table, and may be reused while iterating.
@@ -320,10 +361,17 @@ public final class Comparison {
     if (hashable && likely.length > 1) {
       try {
         Map<@Nullable Object, Integer> positions = HashMap.newHashMap(likely.length);
-        for (int i = 0; i < likely.length; i++) {
-          positions.put(keyOf(copy.get(i)), i);
+        int[] nextEqual = new int[likely.length];
+        for (int i = likely.length - 1; i >= 0; i--) {
+          nextEqual[i] = Objects.requireNonNullElse(positions.put(keyOf(copy.get(i)), i), 0);
         }
-        Arrays.setAll(likely, i -> positions.getOrDefault(keyOf(items.get(i)), 0));
+        for (int i = 0; i < likely.length; i++) {
+          Object key = keyOf(items.get(i));
+          likely[i] = positions.getOrDefault(key, 0);
+          if (nextEqual[likely[i]] > 0) {
+            positions.put(key, nextEqual[likely[i]]);
+          }
+        }
       } catch (RuntimeException | StackOverflowError _) {
         hashable = false;
       }
@@ -344,25 +392,14 @@ public final class Comparison {
       return null;
     }
     String difference = ofFields(value, copy, where);
-    if (difference != null) {
-      boolean ofValue = computeLazyFields(value);
-      if (computeLazyFields(copy) || ofValue) {
-        difference = ofFields(value, copy, where);
-      }
+    if (difference != null && Collections.addAll(computed, value, copy)) {
+      Fields.computeLazy(value, copy, field -> !rules.exempts(copy.getClass(), field, value));
+      difference = ofFields(value, copy, where);
     }
     while (difference != null && assumed.size() > before) {
       assumed.removeLast(); // These may have relied on this pair.
     }
     return difference;
-  }
-
-  /// Returns false if that was done before.
-  private boolean computeLazyFields(Object owner) {
-    boolean first = computed.add(owner);
-    if (first) {
-      Fields.computeLazy(owner, field -> !rules.exempts(owner.getClass(), field, owner));
-    }
-    return first;
   }
 
   private @Nullable String ofFields(Object value, Object copy, Place where) {
@@ -382,10 +419,24 @@ public final class Comparison {
         // The getter may replace null with a default.
         difference = difference(state.get(value), other, place);
       }
-      if (difference != null && !state.isDisposable(value, copy)) {
+      if (difference != null && !isDisposable(state, value, copy, one == null || other == null)) {
         return difference;
       }
     }
     return null;
+  }
+
+  /// @param unset whether the field is null in the value or in the copy
+  private boolean isDisposable(Fields.State state, Object value, Object copy, boolean unset) {
+    if (state.isLockOrReference()) {
+      return true;
+    } else if (state.isNamedAsCache()) {
+      return state.isHidden() && value.equals(copy);
+    }
+    int modifiers = state.field().getModifiers();
+    return (unset || state.field().getType().isPrimitive())
+        && (Modifier.isPrivate(modifiers) || Modifier.isProtected(modifiers))
+        && sameOpaqueValue(value, copy)
+        && state.isHidden();
   }
 }

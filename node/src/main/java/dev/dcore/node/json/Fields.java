@@ -7,8 +7,11 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The fields that hold the state of an application's class, and how to tell them from caches.
@@ -34,26 +37,43 @@ final class Fields extends ClassValue<List<Fields.State>> {
       }
     }
 
+    void write(Object owner, @Nullable Object value) {
+      try {
+        field.set(owner, value);
+      } catch (IllegalAccessException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An application's equals may be partial, or never end.
+    boolean holds(Object owner, @Nullable Object value) {
+      Object held = read(owner);
+      return field.getType().isPrimitive() ? Objects.equals(held, value) : held == value;
+    }
+
     /// Returns null if there is no getter, or if it fails.
     @Nullable Object get(Object owner) {
       return getter == null ? null : call(getter, owner);
     }
 
-    /// Whether the field is a lock, or a cache that no getter fills. Such a cache must be hidden,
-    /// named as one, and left out of `equals`.
-    boolean isDisposable(Object value, Object copy) {
-      Class<?> type = field.getType();
-      if (Reference.class.isAssignableFrom(type)
-          || type.getPackageName().equals("java.util.concurrent.locks")) {
-        return true;
-      }
-      boolean named =
-          (type != boolean.class && CACHED_VALUE.matcher(field.getName()).matches())
-              || (Map.class.isAssignableFrom(type) && field.getName().equals("memo"));
-      return named
+    boolean isLockOrReference() {
+      return Reference.class.isAssignableFrom(field.getType())
+          || field.getType().getPackageName().equals("java.util.concurrent.locks");
+    }
+
+    /// Whether the users of the class can neither get nor set the field.
+    boolean isHidden() {
+      String setter = "set" + field.getName();
+      return !Modifier.isPublic(field.getModifiers())
           && (getter == null || !Modifier.isPublic(getter.getModifiers()))
-          && !Modifier.isPublic(field.getModifiers())
-          && value.equals(copy);
+          && Stream.of(field.getDeclaringClass().getMethods())
+              .noneMatch(method -> method.getName().equalsIgnoreCase(setter));
+    }
+
+    boolean isNamedAsCache() {
+      Class<?> type = field.getType();
+      return (type != boolean.class && CACHED_VALUE.matcher(field.getName()).matches())
+          || (Map.class.isAssignableFrom(type) && field.getName().equals("memo"));
     }
   }
 
@@ -117,15 +137,15 @@ final class Fields extends ClassValue<List<Fields.State>> {
   /// the copy computes for itself is not lost. Other methods may have side effects.
   ///
   /// @param compared whether a field counts. The getter of another one might query a database
-  static void computeLazy(Object owner, Predicate<String> compared) {
+  static void computeLazy(Object value, Object copy, Predicate<String> compared) {
     List<@Nullable Method> ofFields = new ArrayList<>();
-    for (State state : of(owner.getClass())) {
+    for (State state : of(copy.getClass())) {
       ofFields.add(state.getter);
-      if (compared.test(state.field.getName())) {
-        var _ = state.get(owner);
+      if (state.getter != null && compared.test(state.field.getName())) {
+        callIfIdempotent(state.getter, value, copy);
       }
     }
-    for (Method method : owner.getClass().getMethods()) {
+    for (Method method : copy.getClass().getMethods()) {
       String name = method.getName();
       if (isQuery(method)
           && !CheckedFormat.isOfJdk(method.getDeclaringClass())
@@ -133,9 +153,35 @@ final class Fields extends ClassValue<List<Fields.State>> {
           && (name.equals("hashCode")
               || name.equals("toString")
               || (GETTER.matcher(name).matches() && !name.startsWith("getAnd")))) {
-        var _ = call(method, owner);
+        callIfIdempotent(method, value, copy);
       }
     }
+  }
+
+  /// A method such as `next()` only looks like a getter, and must not change the caller's object.
+  /// It is tried on the copy, and undone if a second call changes a field again.
+  private static void callIfIdempotent(Method method, Object value, Object copy) {
+    List<State> mutable =
+        of(copy.getClass()).stream()
+            .filter(each -> !Modifier.isFinal(each.field.getModifiers()))
+            .filter(each -> each.field.trySetAccessible())
+            .toList();
+    List<?> before = valuesOf(mutable, copy);
+    Object first = call(method, copy);
+    List<?> once = valuesOf(mutable, copy);
+    Object second = call(method, copy);
+    if ((!(first instanceof Number) || first.equals(second))
+        && IntStream.range(0, once.size()).allMatch(i -> mutable.get(i).holds(copy, once.get(i)))) {
+      var _ = call(method, value);
+    } else {
+      IntStream.range(0, once.size()).forEach(i -> mutable.get(i).write(copy, before.get(i)));
+    }
+  }
+
+  private static List<?> valuesOf(List<State> fields, Object owner) {
+    List<@Nullable Object> values = new ArrayList<>();
+    fields.forEach(each -> values.add(each.read(owner)));
+    return values;
   }
 
   /// Returns null if the method is closed or fails.

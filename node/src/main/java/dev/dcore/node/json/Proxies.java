@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Recognises the objects that frameworks substitute for an application's. Hibernate's are known by
-/// their methods, which avoids a dependency.
+/// Recognises the objects that frameworks substitute for an application's. They are known by their
+/// methods, which avoids a dependency.
 final class Proxies {
   private static final String INITIALIZER = "getHibernateLazyInitializer";
 
@@ -21,6 +21,20 @@ final class Proxies {
   /// Returns the entity behind a proxy, or null for another value.
   static @Nullable Object targetOf(Object value) {
     return call(call(value, INITIALIZER), "getImplementation");
+  }
+
+  /// Returns Guava's multimaps and tables as maps, since their fields are transient or vary with
+  /// the implementation. Other values are unchanged.
+  static @Nullable Object contentsOf(@Nullable Object value) {
+    if (value == null || !value.getClass().getPackageName().equals("com.google.common.collect")) {
+      return value;
+    }
+    String name = value.getClass().getName();
+    Object map =
+        name.endsWith("Multimap")
+            ? call(value, "asMap")
+            : name.endsWith("Table") ? call(value, "rowMap") : null;
+    return map == null ? value : map;
   }
 
   /// Whether the value's class is a generated or empty anonymous subclass that adds no state.
