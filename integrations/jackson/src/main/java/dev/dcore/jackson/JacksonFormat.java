@@ -31,20 +31,25 @@ final class JacksonFormat extends CheckedFormat implements Codec {
   private final Codec defaultCodec;
 
   JacksonFormat(JsonMapper mapper) {
-    this(mapper, null);
-  }
-
-  private JacksonFormat(JsonMapper mapper, @Nullable Type generic) {
-    this.generic = generic == null ? null : mapper.constructType(generic);
-    this.defaultCodec = generic == null ? JSON_RECORDS : JSON_RECORDS.forType(generic);
+    this.generic = null;
+    this.defaultCodec = JSON_RECORDS;
     this.mapper = ReadOnlyProperties.readBy(ExactDates.writtenBy(mapper));
     this.skipping = mapper;
     this.rules = new JacksonRules(mapper);
   }
 
+  /// Shares the mappers, which are slow to build.
+  private JacksonFormat(JacksonFormat raw, Type generic) {
+    this.generic = raw.mapper.constructType(generic);
+    this.defaultCodec = JSON_RECORDS.forType(generic);
+    this.mapper = raw.mapper;
+    this.skipping = raw.skipping;
+    this.rules = raw.rules;
+  }
+
   @Override
   public Codec forType(Type type) {
-    return new JacksonFormat(skipping, type);
+    return new JacksonFormat(this, type);
   }
 
   private boolean isGeneric(Class<?> type) {
@@ -113,7 +118,20 @@ final class JacksonFormat extends CheckedFormat implements Codec {
             .filter(Objects::nonNull)
             .limit(PATH_NAMES_MAX)
             .collect(Collectors.joining("."));
-    String why = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("");
+    String why = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("") + remedy(e);
     return new IOException(path.isEmpty() ? why : path + ": " + why, e);
+  }
+
+  /// Jackson tells these causes from others only by its message.
+  private static String remedy(JacksonException e) {
+    String why = String.valueOf(e.getOriginalMessage());
+    if (why.contains("nesting depth")) {
+      return "; if it contains itself, use @JsonManagedReference and @JsonBackReference";
+    } else if (why.contains("abstract types")) {
+      return "; seal the type, or give it @JsonTypeInfo";
+    }
+    return why.contains("property-based Creator")
+        ? "; add a constructor without arguments, @JsonCreator, or Lombok's @Jacksonized"
+        : "";
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -24,6 +25,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,6 +90,7 @@ class ChangedClassesTest {
     public Payment payment;
     public Float weight;
     public Instant time;
+    public Date created;
 
     public String getLabel() {
       return "order " + count;
@@ -106,6 +109,9 @@ class ChangedClassesTest {
         "'parts':[{'box':null,'count':0,'label':'order 0','status':'REFUNDED'}]",
         "'payment':{'@type':'Cash'}",
         "'payment':{'@type':'Card','number':'1'}",
+        "'added':null",
+        "'parts':[{'box':null,'count':0,'label':'order 0','added':null}]",
+        "'created':'2020-01-01T00:00:00.123456Z'",
         "'weight':0.123456789012"
       })
   void whatTheClassCannotHoldSurvivesAChangeOfAnotherField(String field) throws Exception {
@@ -115,6 +121,43 @@ class ChangedClassesTest {
         JsonMapper.shared().readTree(bytes("{" + field + "}")).properties().iterator().next();
     assertEquals(expected.getValue(), written.get(expected.getKey()));
     assertEquals(2, written.get("count").asInt());
+  }
+
+  @Test
+  void anUnknownNullGetsNoWriteRefused() throws Exception {
+    JsonNode written =
+        update("{'parts':[{'added':null}]}", order -> order.parts.getFirst().count++);
+    assertEquals(1, written.at("/parts/0/count").asInt());
+  }
+
+  static class Built {
+    public final int sum;
+
+    private Built(int one, int other) {
+      sum = one + other;
+    }
+  }
+
+  @Test
+  void jacksonsOwnRefusalsNameARemedy() {
+    interface Open {}
+    record Some(int number) implements Open {}
+    record Holder(Open open) {}
+    Order cycle = new Order();
+    cycle.parts = List.of(cycle);
+
+    Map.of(
+            cycle,
+            "@JsonBackReference",
+            new Built(1, 2),
+            "@JsonCreator",
+            new Holder(new Some(1)),
+            "seal")
+        .forEach(
+            (value, remedy) -> {
+              String said = assertThrows(IOException.class, () -> CODEC.encode(value)).getMessage();
+              assertTrue(said.contains(remedy), said);
+            });
   }
 
   @Test

@@ -36,15 +36,22 @@ final class HandlerMethod {
 
   /// @param subject begins each refusal
   /// @param owner the bean's class, which may resolve type variables
+  /// @param declared the type in the bean's definition, which may resolve those that the class
+  ///   leaves open
   /// @param extras the types of the parameters that it may have besides the body
   /// @throws Misconfigured if the method cannot be a handler
-  HandlerMethod(String subject, Class<?> owner, Method method, List<Class<?>> extras) {
+  HandlerMethod(
+      String subject,
+      Class<?> owner,
+      ResolvableType declared,
+      Method method,
+      List<Class<?>> extras) {
     this.subject = subject;
     this.method = method;
     requireSynchronous(subject, owner, method);
     ResolvableType body = ResolvableType.forClass(byte[].class);
     for (int i = 0; i < method.getParameterCount(); i++) {
-      ResolvableType type = ResolvableType.forMethodParameter(method, i, owner);
+      ResolvableType type = parameter(method, i, owner, declared);
       Class<?> role = EXTRAS.contains(type.toClass()) ? type.toClass() : Object.class;
       if (roles.contains(role) || (role != Object.class && !extras.contains(role))) {
         throw new Misconfigured(
@@ -62,6 +69,16 @@ final class HandlerMethod {
       roles.add(role);
     }
     this.body = Body.of(body);
+  }
+
+  private static ResolvableType parameter(
+      Method method, int index, Class<?> owner, ResolvableType declared) {
+    ResolvableType stated = declared.as(method.getDeclaringClass());
+    return owner.getTypeParameters().length > 0
+            && stated.hasGenerics()
+            && !stated.hasUnresolvableGenerics()
+        ? ResolvableType.forType(method.getGenericParameterTypes()[index], stated)
+        : ResolvableType.forMethodParameter(method, index, owner);
   }
 
   /// @throws Misconfigured if the method may return before its work is done

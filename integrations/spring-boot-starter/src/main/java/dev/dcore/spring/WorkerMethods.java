@@ -29,6 +29,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
@@ -94,17 +95,21 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
       return bean;
     }
     Class<?> type = typeOf(bean);
+    ResolvableType declared =
+        beans.containsBeanDefinition(name)
+            ? beans.getMergedBeanDefinition(name).getResolvableType()
+            : ResolvableType.NONE;
     Supplier<Object> exposed = () -> exposed(bean, name);
     List<Consumer<Dcore>> opens = new ArrayList<>();
     for (Method method : methods.getOrDefault(type, List.of())) {
       String path = name + "." + method.getName();
       var worker = AnnotatedElementUtils.findMergedAnnotation(method, JobWorker.class);
       if (worker != null) {
-        opens.add(worker(worker, path, type, method, targetOf(bean), exposed));
+        opens.add(worker(worker, path, type, declared, method, targetOf(bean), exposed));
       }
       var subscriber = AnnotatedElementUtils.findMergedAnnotation(method, TopicSubscriber.class);
       if (subscriber != null) {
-        opens.add(subscriber(subscriber, path, type, method, exposed));
+        opens.add(subscriber(subscriber, path, type, declared, method, exposed));
       }
     }
     Workers all = beans.getBean(Workers.class);
@@ -156,12 +161,14 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
       JobWorker worker,
       String path,
       Class<?> type,
+      ResolvableType declared,
       Method method,
       Object target,
       Supplier<Object> bean) {
     String subject = "@JobWorker method " + path;
     var handler =
-        new HandlerMethod(subject, type, method, List.of(Job.class, TextTransaction.class));
+        new HandlerMethod(
+            subject, type, declared, method, List.of(Job.class, TextTransaction.class));
     String queue = resolve(subject, worker.queue());
     String concurrencyText = resolve(subject, worker.concurrencyString());
     int concurrency = check(subject, () -> concurrency(worker, concurrencyText));
@@ -217,11 +224,13 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
       TopicSubscriber subscriber,
       String path,
       Class<?> type,
+      ResolvableType declared,
       Method method,
       Supplier<Object> bean) {
     String subject = "@TopicSubscriber method " + path;
     var handler =
-        new HandlerMethod(subject, type, method, List.of(KeptMessage.class, TextTransaction.class));
+        new HandlerMethod(
+            subject, type, declared, method, List.of(KeptMessage.class, TextTransaction.class));
     String topic = resolve(subject, subscriber.topic());
     String name = resolve(subject, subscriber.name());
     Named own = new Named(path, method);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
@@ -345,7 +346,7 @@ class WorkersTest {
 
   record Envelope<T>(T content) {}
 
-  abstract static class Batches<T> {
+  static class Batches<T> {
     final CompletableFuture<Object> job = new CompletableFuture<>();
     final CompletableFuture<Object> message = new CompletableFuture<>();
 
@@ -362,10 +363,20 @@ class WorkersTest {
 
   static class EventBatches extends Batches<Event> {}
 
+  static class DeclaredBatches {
+    @Bean
+    Batches<Event> batches() {
+      return new Batches<>();
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"", "jackson"})
-  void aGenericBodyArrivesWithItsTypeArguments(String codec) throws Exception {
-    var app = start(Beans.of(EventBatches.class), "dcore.codec=" + codec);
+  @CsvSource({"'', true", "jackson, true", "'', false"})
+  void aGenericBodyArrivesWithItsTypeArguments(String codec, boolean subclass) throws Exception {
+    var app =
+        start(
+            Beans.of(subclass ? EventBatches.class : DeclaredBatches.class),
+            "dcore.codec=" + codec);
     Dcore own = app.getBean(Dcore.class);
     var mails = List.of(new Mail("ann"));
     var events = new Envelope<>(List.of(new Paid(5), new Cancelled("late")));
@@ -374,7 +385,7 @@ class WorkersTest {
     var _ = own.queue("batches", List.class).put(mails).get();
     var _ = own.durableTopic("batches", Envelope.class).as(type).publish(events).get();
 
-    EventBatches batches = app.getBean(EventBatches.class);
+    Batches<?> batches = app.getBean(Batches.class);
     assertThat(batches.job).succeedsWithin(PATIENCE).isEqualTo(List.of(mails, mails));
     assertThat(batches.message).succeedsWithin(PATIENCE).isEqualTo(events);
   }

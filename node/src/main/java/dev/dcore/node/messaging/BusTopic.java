@@ -1,5 +1,6 @@
 package dev.dcore.node.messaging;
 
+import dev.dcore.kernel.letters.Letter;
 import dev.dcore.node.Backlog;
 import dev.dcore.node.MessageWatch;
 import dev.dcore.node.Subscription;
@@ -37,7 +38,10 @@ public final class BusTopic<T> extends Topic<T> {
   /// The bus passes bytes on as they are.
   private <A> CompletableFuture<A> encoded(T message, Function<Object, CompletableFuture<A>> post) {
     try {
-      return post.apply(type == byte[].class ? message : bus.payloads().encodeFor(message, type));
+      return post.apply(
+          type == byte[].class
+              ? message
+              : bus.payloads().encodeFor(message, type, Letter.BODY_BYTES_MAX));
     } catch (IOException | IllegalArgumentException e) {
       return CompletableFuture.failedFuture(Payloads.unsendable(name, e));
     }

@@ -7,10 +7,13 @@ import dev.dcore.node.Codec;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.json.CheckedFormat;
 import dev.dcore.node.json.Declared;
+import dev.dcore.node.json.SealedArguments;
 import dev.dcore.node.json.Variants;
 import dev.dcore.node.versions.Reencoding;
 import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes what users send, as messages, jobs or answers. Bytes pass as they are: no
@@ -70,6 +73,27 @@ public final class Payloads {
       }
     }
     return type == Object.class ? encode(value) : encodeAs(value, type);
+  }
+
+  /// Also names the variants inside a generic value, unless the names would exceed the size limit
+  /// or change the format.
+  public byte[] encodeFor(@Nullable Object value, Class<?> type, int bytesMax) throws IOException {
+    byte[] plain = encodeFor(value, type);
+    try {
+      if (value != null
+          && SealedArguments.infer(value, type) instanceof ParameterizedType generic) {
+        byte[] named = forType(generic).encodeAs(value, classOf(generic));
+        if (named.length <= bytesMax
+            && !Arrays.equals(named, plain)
+            && SealedArguments.onlyAddsFields(
+                decode(named, Object.class), decode(plain, Object.class))) {
+          return named;
+        }
+      }
+    } catch (IOException | RuntimeException _) {
+      // The codec cannot use type arguments, or a variant has no room for a name.
+    }
+    return plain;
   }
 
   public <T> T decode(byte[] body, Class<T> type) throws IOException {

@@ -222,7 +222,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
   byte[] encode(T job) throws GroupFailed {
     byte[] body;
     try {
-      body = payloads.encodeFor(job, type);
+      body = payloads.encodeFor(job, type, QueueMachine.BODY_BYTES_MAX);
     } catch (IOException e) {
       throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, "the job cannot be put: " + e.getMessage());
     }

@@ -144,7 +144,7 @@ public final class StoredTopic<T> extends KeptTopic<T> {
     String refused = "the message cannot be published: ";
     byte[] body;
     try {
-      body = payloads.encodeFor(Names.requireMessage(message), type);
+      body = payloads.encodeFor(Names.requireMessage(message), type, TopicMachine.BODIES_BYTES_MAX);
     } catch (IOException e) {
       throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, refused + e.getMessage());
     }

@@ -36,7 +36,11 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
   /// @param owner the stored object that has the field
   /// @param substitute what the class reads instead of the value; null if it writes no such field
   record Unknown(
-      List<Step> path, Fields owner, String name, Tree value, @Nullable Tree substitute) {}
+      List<Step> path, Fields owner, String name, Tree value, @Nullable Tree substitute) {
+    boolean isNull() {
+      return value.equals(Trees.NULL);
+    }
+  }
 
   static StoredValue of(byte[] stored, Reencoding reencoding) {
     byte[] again = reencoding.keepsAllOf(stored) ? null : reencoding.attempt(stored);
@@ -56,6 +60,7 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
     Walk walk = new Walk(new Substitutes(known, () -> roundTrip(holder, packed, reencoding)));
     boolean _ = walk.losesKey(holder, Trees.holder(known).byName(), List.of());
     walk.replaced.addAll(ignored(walk.dropped, tree, packed, reencoding));
+    walk.replaced.addAll(ignored(walk.nulls, tree, packed, reencoding));
     return new StoredValue(known, walk.replaced, false);
   }
 
@@ -90,6 +95,7 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
   /// the nearest field.
   private static final class Walk {
     final List<Unknown> dropped = new ArrayList<>();
+    final List<Unknown> nulls = new ArrayList<>();
     final List<Unknown> replaced = new ArrayList<>();
     private final Substitutes substitutes;
 
@@ -127,7 +133,9 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
           if (loses(value, inner, with(path, new Step(name, 0, inner)), place)) {
             replaced.add(field);
           }
-        } else if (!value.equals(Trees.NULL)) {
+        } else if (field.isNull()) {
+          nulls.add(field);
+        } else {
           if (substitutes.reads(value, place)
               && substitutes.replaceKey(owner, name, List.copyOf(added.keySet()))) {
             return true;

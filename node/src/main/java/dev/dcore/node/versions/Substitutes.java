@@ -6,6 +6,8 @@ import dev.dcore.node.versions.Trees.Literal;
 import dev.dcore.node.versions.Trees.Text;
 import dev.dcore.node.versions.Trees.Tree;
 import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -71,7 +73,7 @@ final class Substitutes {
         && read.stream().anyMatch(each -> spells(each, text))) {
       return false;
     }
-    if (stored instanceof Literal) {
+    if (stored instanceof Literal || read.stream().anyMatch(each -> truncates(each, stored))) {
       return reads(stored, place);
     }
     return (place.mayNameType || reads(stored, place))
@@ -163,6 +165,19 @@ final class Substitutes {
     }
     tree.children().forEach(child -> countLeaves(child, counts));
     return counts;
+  }
+
+  /// A `Date` holds only the milliseconds of a time.
+  private static boolean truncates(Tree read, Tree stored) {
+    if (!(stored instanceof Text(String exact) && read instanceof Text(String rounded))
+        || !rounded.regionMatches(0, exact, 0, "2000-01-01T00:00:00.000".length())) {
+      return false;
+    }
+    try {
+      return !Instant.parse(exact).equals(Instant.parse(rounded));
+    } catch (DateTimeParseException _) {
+      return false;
+    }
   }
 
   /// A number that becomes a text or an object was converted, as a timestamp is to a date.

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A field for which the class read one of its [Substitutes] gets its stored value back, unless the
 /// program has set another.
+///
+/// A null is carried too, because a missing field would take its initial value. It never gets a
+/// write refused: every field that is not in use yet is null.
 public final class UnknownFields {
   /// The write would lose a field, or give it to the wrong object.
   public static final class WouldBeLost extends Exception {
@@ -43,6 +46,8 @@ public final class UnknownFields {
 
   /// Kept apart until the end, because objects are compared by their content.
   private final IdentityHashMap<Fields, Map<String, Tree>> additions = new IdentityHashMap<>();
+
+  private final IdentityHashMap<Fields, List<String>> nulls = new IdentityHashMap<>();
 
   private UnknownFields(Tree written) {
     this.written = Trees.holder(written);
@@ -85,11 +90,17 @@ public final class UnknownFields {
     for (StoredValue value : values) {
       Map<Tree, List<Tree>> inValue = index(value.known(), new HashMap<>());
       for (Unknown field : value.unknown()) {
-        fields.add(field, inValue);
+        if (field.isNull()) {
+          fields.addNull(field, inValue);
+        } else {
+          fields.add(field, inValue);
+        }
       }
     }
     boolean packed = Gzip.isPacked(written) || read.stream().anyMatch(Gzip::isPacked);
-    return fields.additions.isEmpty() ? written : fields.print(written, packed, reencoding);
+    byte[] carried =
+        fields.additions.isEmpty() ? written : fields.print(written, packed, reencoding);
+    return fields.nulls.isEmpty() ? carried : fields.printWithNulls(carried, packed, reencoding);
   }
 
   private static Map<Tree, List<Tree>> index(@Nullable Tree tree, Map<Tree, List<Tree>> index) {
@@ -109,6 +120,16 @@ public final class UnknownFields {
       if (other != null && !other.equals(field.value())) {
         throw lost(field, "its concurrent values differ in");
       }
+    }
+  }
+
+  private void addNull(Unknown field, Map<Tree, List<Tree>> inValue) {
+    try {
+      if (owner(field, inValue) instanceof Fields owner) {
+        nulls.computeIfAbsent(owner, _ -> new ArrayList<>()).add(field.name());
+      }
+    } catch (WouldBeLost _) {
+      // The changed element counts as a new one.
     }
   }
 
@@ -184,6 +205,16 @@ public final class UnknownFields {
     }
     throw new WouldBeLost(
         "it has fields that this program's class lacks, and the new value cannot hold");
+  }
+
+  private byte[] printWithNulls(byte[] carried, boolean packed, Reencoding reencoding) {
+    nulls.forEach(
+        (owner, names) -> names.forEach(it -> owner.byName().putIfAbsent(it, Trees.NULL)));
+    try {
+      return print(carried, packed, reencoding);
+    } catch (WouldBeLost _) {
+      return carried;
+    }
   }
 
   private static WouldBeLost lost(Unknown field, String why) {

@@ -1,0 +1,120 @@
+package dev.dcore.node.json;
+
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Infers from a value the sealed type arguments that a raw type such as `Envelope.class` leaves
+/// out. Without them no variant is named, and a reader would take one variant for another.
+public final class SealedArguments {
+  /// Objects may form cycles, and people nest few type arguments.
+  private static final int DEPTH_MAX = 4;
+
+  private record Generic(Class<?> raw, List<Type> arguments) implements ParameterizedType {
+    @Override
+    public Type[] getActualTypeArguments() {
+      return arguments.toArray(Type[]::new);
+    }
+
+    @Override
+    public Type getRawType() {
+      return raw;
+    }
+
+    @Override
+    public @Nullable Type getOwnerType() {
+      return raw.getDeclaringClass();
+    }
+  }
+
+  private SealedArguments() {}
+
+  /// Returns the type with its sealed arguments, or `Object` if the value shows none.
+  public static Type infer(Object value, Class<?> type) {
+    return type != Object.class && type.getTypeParameters().length == 0
+        ? Object.class
+        : generic(List.of(value), 0);
+  }
+
+  private static Type generic(List<?> values, int depth) {
+    Class<?> raw = rawTypeOf(values.getFirst());
+    if (depth == DEPTH_MAX
+        || raw.getTypeParameters().length == 0
+        || !values.stream().allMatch(raw::isInstance)) {
+      return Object.class;
+    }
+    List<Type> arguments =
+        Stream.of(raw.getTypeParameters())
+            .map(variable -> common(values.stream().flatMap(it -> held(it, raw, variable)), depth))
+            .toList();
+    return arguments.stream().allMatch(Object.class::equals)
+        ? Object.class
+        : new Generic(raw, arguments);
+  }
+
+  private static Class<?> rawTypeOf(Object value) {
+    return value instanceof Collection
+        ? Collection.class
+        : value instanceof Map ? Map.class : value.getClass();
+  }
+
+  private static Type common(Stream<?> held, int depth) {
+    List<?> values = held.filter(Objects::nonNull).toList();
+    if (values.isEmpty()) {
+      return Object.class;
+    }
+    for (Class<?> sealed : Variants.sealedAbove(values.getFirst().getClass())) {
+      if (values.stream().allMatch(sealed::isInstance)) {
+        return sealed;
+      }
+    }
+    return generic(values, depth + 1);
+  }
+
+  /// Returns the owner's contents that are declared as this type variable.
+  private static Stream<?> held(Object owner, Class<?> raw, Type variable) {
+    if (CheckedFormat.isOfJdk(raw)) {
+      return items(owner, raw.getTypeParameters(), variable);
+    }
+    return Fields.of(raw).stream()
+        .flatMap(
+            state ->
+                declaredAs(
+                    variable,
+                    state.field().getGenericType(),
+                    state.field().trySetAccessible() ? state.read(owner) : state.get(owner)));
+  }
+
+  private static Stream<?> declaredAs(Type variable, Type type, @Nullable Object value) {
+    if (type instanceof ParameterizedType generic) {
+      return items(value, generic.getActualTypeArguments(), variable);
+    }
+    return type.equals(variable) ? Stream.ofNullable(value) : Stream.empty();
+  }
+
+  /// A container's last type argument is that of its items.
+  private static Stream<?> items(@Nullable Object container, Type[] arguments, Type variable) {
+    return CheckedFormat.itemsOf(container).stream()
+        .flatMap(item -> declaredAs(variable, Arrays.asList(arguments).getLast(), item));
+  }
+
+  /// Whether a tree of plain JSON differs from another only by further fields, which readers
+  /// ignore.
+  public static boolean onlyAddsFields(@Nullable Object named, @Nullable Object plain) {
+    if (named instanceof Map<?, ?> more && plain instanceof Map<?, ?> fields) {
+      return fields.keySet().stream().allMatch(it -> onlyAddsFields(more.get(it), fields.get(it)));
+    } else if (named instanceof List<?> more && plain instanceof List<?> items) {
+      return more.size() == items.size()
+          && IntStream.range(0, more.size())
+              .allMatch(i -> onlyAddsFields(more.get(i), items.get(i)));
+    }
+    return Objects.equals(named, plain);
+  }
+}
