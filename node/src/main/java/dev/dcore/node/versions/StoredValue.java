@@ -153,7 +153,8 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
       Set<Tree> all = new HashSet<>(items);
       Set<Tree> kept = new HashSet<>(held);
       List<Tree> added = held.stream().filter(each -> !all.contains(each)).distinct().toList();
-      List<Tree> unpaired = new ArrayList<>(held.stream().filter(StoredValue::isNested).toList());
+      Counterparts unpaired =
+          new Counterparts(items, held.stream().filter(StoredValue::isNested).toList());
       if (all.stream().filter(StoredValue::isNested).count()
           > unpaired.size() + added.stream().filter(Text.class::isInstance).count()) {
         return true;
@@ -163,8 +164,8 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
         int index = i;
         Tree item = items.get(i);
         Place place = new Place(field, false, other -> items.set(index, other));
-        if (isNested(item) && !unpaired.isEmpty()) {
-          Tree inner = unpaired.remove(counterpart(item, unpaired));
+        if (isNested(item) && unpaired.size() > 0) {
+          Tree inner = unpaired.take(item);
           int equalsBefore = paired.merge(inner, 1, Integer::sum) - 1;
           if (loses(item, inner, with(path, new Step(null, equalsBefore, inner)), place)) {
             return true;
@@ -184,44 +185,6 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
 
   private static List<Step> with(List<Step> path, Step step) {
     return Stream.concat(path.stream(), Stream.of(step)).toList();
-  }
-
-  /// A set changes its order in a round trip. An element that matches none was normalized or has a
-  /// substitute, and gets the most similar one.
-  private static int counterpart(Tree stored, List<Tree> candidates) {
-    for (int i = 0; i < candidates.size(); i++) {
-      if (agree(stored, candidates.get(i))) {
-        return i;
-      }
-    }
-    int best = 0;
-    for (int i = 1; i < candidates.size(); i++) {
-      if (shared(stored, candidates.get(i)) > shared(stored, candidates.get(best))) {
-        best = i;
-      }
-    }
-    return best;
-  }
-
-  private static long shared(Tree one, Tree other) {
-    return one instanceof Fields(Map<String, Tree> a)
-            && other instanceof Fields(Map<String, Tree> b)
-        ? a.entrySet().stream().filter(b.entrySet()::contains).count()
-        : 0;
-  }
-
-  /// Whether the fields that both have are equal, in any order of elements.
-  private static boolean agree(Tree one, Tree other) {
-    if (one instanceof Fields(Map<String, Tree> a)
-        && other instanceof Fields(Map<String, Tree> b)) {
-      return a.entrySet().stream()
-          .allMatch(each -> agree(each.getValue(), b.getOrDefault(each.getKey(), each.getValue())));
-    } else if (one instanceof Items(List<Tree> a) && other instanceof Items(List<Tree> b)) {
-      return a.equals(b)
-          || (a.size() == b.size()
-              && a.stream().allMatch(each -> b.stream().anyMatch(it -> agree(each, it))));
-    }
-    return one.equals(other);
   }
 
   /// A round trip also drops fields that the class does read: former names, and values that it

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class UnknownFieldsTest {
   record Item(String name) implements Comparable<Item> {
@@ -157,6 +158,18 @@ class UnknownFieldsTest {
     assertEquals(
         "{'weight':0.5000000001,'count':2}",
         write(new Parcel(0.5f, 2), "{'weight':0.5000000001,'count':1}"));
+  }
+
+  /// Comparing all pairs would take minutes.
+  @Test
+  @Timeout(30)
+  void aLongListOfSubstitutesIsPairedInLinearTime() {
+    record Parcel(float weight, int id) {}
+    var items = IntStream.range(0, 20_000).mapToObj(i -> "{'weight':0.5000000001,'id':" + i + "}");
+    Reencoding parcels = new Payloads(Codec.JSON_RECORDS).reencoding(Parcel[].class);
+
+    assertEquals(
+        20_000, StoredValue.of(bytes(items.toList().toString()), parcels).unknown().size());
   }
 
   @Test
