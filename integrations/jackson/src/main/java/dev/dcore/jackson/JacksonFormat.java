@@ -10,7 +10,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The codec behind [JacksonCodec].
@@ -122,16 +125,16 @@ final class JacksonFormat extends CheckedFormat implements Codec {
     return new IOException(path.isEmpty() ? why : path + ": " + why, e);
   }
 
-  /// Jackson tells these causes from others only by its message.
   private static String remedy(JacksonException e) {
-    String why = String.valueOf(e.getOriginalMessage());
-    if (why.contains("nesting depth")) {
+    if (e instanceof StreamConstraintsException && e.getPath().size() > PATH_NAMES_MAX) {
       return "; if it contains itself, use @JsonManagedReference and @JsonBackReference";
-    } else if (why.contains("abstract types")) {
-      return "; seal the type, or give it @JsonTypeInfo";
+    } else if (e instanceof InvalidDefinitionException invalid
+        && invalid.getType() != null
+        && e.processor() instanceof JsonParser) {
+      return invalid.getType().isAbstract()
+          ? "; seal the type, or give it @JsonTypeInfo"
+          : "; a class needs a constructor without arguments, @JsonCreator, or @Jacksonized";
     }
-    return why.contains("property-based Creator")
-        ? "; add a constructor without arguments, @JsonCreator, or Lombok's @Jacksonized"
-        : "";
+    return "";
   }
 }
