@@ -13,6 +13,7 @@ module dev.dcore.sim {
   requires io.netty.transport;
   requires java.instrument;
   requires java.management;
+  requires jdk.management;
   requires static jdk.attach;
   requires static org.junit.jupiter.api;
 
@@ -42,6 +43,8 @@ module dev.dcore.sim {
   exports dev.dcore.sim.service;
   exports dev.dcore.sim.script;
   exports dev.dcore.sim.shrink;
+  exports dev.dcore.sim.campaign to
+      dev.dcore.cli;
   exports dev.dcore.sim.guided to
       dev.dcore.cli;
   exports dev.dcore.sim.aggregation to

@@ -127,7 +127,7 @@ final class SimGuidedTest {
 
   @ParameterizedTest
   @CsvSource({
-    "raft --for 1m, --for works with --guided",
+    "run Safe.java --guided --shard 1/2, use --guided or --shard",
     "raft --guided --forks 1.000:1, leave out --guided",
     "raft --forks 7, a fork looks like 3.211:41",
     "crash --guided, leave out --guided",

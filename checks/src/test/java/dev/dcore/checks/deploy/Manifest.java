@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// One document of the files in `deploy/kubernetes`.
+/// One document of the files in `deploy`.
 record Manifest(String yaml) {
   static final Path DEPLOY = Path.of("").toAbsolutePath().resolveSibling("deploy");
 
@@ -37,6 +37,10 @@ record Manifest(String yaml) {
   static Manifest restore(String agent, String file) throws IOException {
     String template = Files.readString(DEPLOY.resolve("kubernetes/restore/job.yaml"));
     return new Manifest(template.replace("AGENT", agent).replace("FILE", file));
+  }
+
+  static Manifest simulation() throws IOException {
+    return new Manifest(Files.readString(DEPLOY.resolve("simulation/job.yaml")));
   }
 
   /// The value of a field at the top level.

@@ -41,6 +41,7 @@ class ManifestsIT {
         assertEquals("", objections(server, each));
       }
       assertEquals("", objections(server, Manifest.restore("dcore-0", "backup.dcb")));
+      assertEquals("", objections(server, Manifest.simulation()));
 
       String job = Manifest.restore("dcore-1", "backup.dcb").yaml();
       String typo = objections(server, new Manifest(job.replace("fsGroup:", "fsgroup:")));

@@ -118,6 +118,10 @@ class ReleasedAnswersIT {
     dcore.run("sim check Commit.java --nodes=2 --crashes=0");
     Files.writeString(directory.resolve("Fragile.java"), FRAGILE);
     dcore.run(1, "sim run Fragile.java --nodes=2 --seed=3 --shrink");
+    Files.writeString(
+        directory.resolve("shard.json"),
+        dcore.run(1, "sim run Fragile.java --nodes=2 --seed=3 --runs=1 --shard=1/1").text());
+    dcore.run(1, "sim merge shard.json");
     dcore.run("sim script " + dcore.run("sim script list").json().texts("scripts").getFirst());
     dcore.run("sim lessons");
     // As a process, since it writes into the current directory.

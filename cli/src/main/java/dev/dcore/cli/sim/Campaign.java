@@ -1,43 +1,28 @@
 package dev.dcore.cli.sim;
 
-import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/// The runs of many seeds, made on all cores.
+/// The runs of many seeds.
 ///
 /// @param runs in the order of their seeds
 /// @param <R> the result of one run
 record Campaign<R>(List<R> runs, double wallSeconds) {
-  /// Runs all seeds, and shows the progress on stderr.
-  static <R> Campaign<R> run(List<Long> seeds, LongFunction<R> run) {
-    return run(seeds, run, _ -> false);
-  }
-
+  /// Runs the seeds on all cores.
+  ///
   /// @param isLast whether a result ends the campaign: seeds that have not started are skipped
   static <R> Campaign<R> run(List<Long> seeds, LongFunction<R> run, Predicate<R> isLast) {
-    Progress progress = new Progress();
-    AtomicInteger ended = new AtomicInteger();
-    AtomicBoolean stopped = new AtomicBoolean();
-    long began = System.nanoTime();
-    List<Optional<R>> results =
-        ParallelSeeds.run(
-            seeds,
-            seed -> {
-              if (stopped.get()) {
-                return Optional.empty();
-              }
-              R result = run.apply(seed);
-              stopped.compareAndSet(false, isLast.test(result));
-              progress.ended(ended.incrementAndGet(), seeds.size(), "runs");
-              return Optional.of(result);
-            });
-    progress.over();
-    return new Campaign<>(
-        results.stream().flatMap(Optional::stream).toList(), (System.nanoTime() - began) / 1e9);
+    Map<Long, R> results = new ConcurrentSkipListMap<>();
+    SeedRunner runner = new SeedRunner(new SeedRunner.Scope(0, seeds.size()));
+    runner.run(
+        index -> {
+          R result = run.apply(seeds.get((int) index));
+          results.put(index, result);
+          return !isLast.test(result);
+        });
+    return new Campaign<>(List.copyOf(results.values()), runner.wallSeconds());
   }
 }

@@ -1,9 +1,11 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.loading.ClassPath;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The option that gives a source file its libraries.
@@ -16,14 +18,28 @@ final class ClassPathOption {
               + "Processes then see only these and the file.")
   private String typed = "";
 
+  @Option(
+      names = "--origin",
+      paramLabel = "JDK:HASH",
+      description =
+          "Warns if the JDK or the class path differs from this one, which a replay command names.")
+  private @Nullable String origin;
+
   /// Empty without the option.
   String typed() {
     return typed.strip();
   }
 
+  /// Also warns if they are not those of `--origin`.
   List<Path> entries() throws CommandFailed {
     try {
-      return ClassPath.parse(typed);
+      List<Path> entries = ClassPath.parse(typed);
+      if (origin != null) {
+        Origin.parse(origin)
+            .warnings(Origin.here(entries))
+            .forEach(warning -> System.err.println("dcore: warning: " + warning));
+      }
+      return entries;
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     }

@@ -16,15 +16,9 @@ final class GuidedOptions {
   @Option(
       names = "--guided",
       description =
-          "Searches until a run fails: forks new runs from the rare states that earlier runs "
-              + "reached. --seed sets the first seed, and --runs limits the runs.")
+          "Forks new runs from rare states until one fails, by default for 1m. Plain seeds "
+              + "find bugs sooner: prefer --for with --fail-fast.")
   private boolean guided;
-
-  @Option(
-      names = "--for",
-      paramLabel = "TIME",
-      description = "Wall-clock time limit for --guided (default: 1m; none with --runs).")
-  private @Nullable Duration time;
 
   boolean wanted() {
     return guided;
@@ -32,14 +26,18 @@ final class GuidedOptions {
 
   /// @param replays whether other options select the draws of one run
   void check(boolean replays) throws CommandFailed {
-    require(guided || time == null, "--for works with --guided: add it");
     require(!guided || !replays, "--only and --forks replay one run: leave out --guided");
   }
 
-  /// Searches on all cores, and shows progress.
+  /// Searches, and shows progress.
   ///
   /// @param runs the most runs, or null for as many as fit into the time
-  GuidedReport search(long firstSeed, @Nullable Integer runs, GuidedSearch.Run run) {
+  GuidedReport search(
+      long firstSeed,
+      @Nullable Integer runs,
+      @Nullable Duration time,
+      int jobs,
+      GuidedSearch.Run run) {
     Duration limit = time == null && runs == null ? USUAL : time;
     Progress progress = new Progress();
     long began = System.nanoTime();
@@ -47,7 +45,7 @@ final class GuidedOptions {
         GuidedSearch.run(
             firstSeed,
             runs == null ? Long.MAX_VALUE : runs,
-            Runtime.getRuntime().availableProcessors(),
+            jobs,
             run,
             status -> {
               progress.at(

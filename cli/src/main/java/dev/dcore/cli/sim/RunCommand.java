@@ -6,9 +6,10 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.campaign.Origin;
+import dev.dcore.sim.campaign.Shard;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.guided.Variant;
-import dev.dcore.sim.runtime.ParallelSeeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,15 +56,16 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--runs",
       paramLabel = "R",
-      description = "Number of seeds to run, using all cores (default: 100).")
+      description =
+          "Number of seeds to run, in all shards together (default: 100, unless --for is given).")
   private @Nullable Integer runs;
 
   @Option(
       names = "--seed",
       paramLabel = "S",
       description =
-          "Runs only this seed, and prints its timeline with messages. With --runs, sets "
-              + "the first seed.")
+          "Runs only this seed, and prints its timeline with messages. With --runs, --for "
+              + "or --shard, sets the first seed.")
   private @Nullable Long seed;
 
   @Mixin private ClassPathOption classPath = new ClassPathOption();
@@ -86,8 +88,8 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = {"--timeout", "--limit"},
       paramLabel = "TIME",
-      description = "Wall-clock time limit for each run (default: 2m).")
-  private Duration limit = Duration.ofMinutes(2);
+      description = "Wall-clock time limit for each run (default: 2m; with --class-path: 10m).")
+  private @Nullable Duration timeout;
 
   @Option(names = "--watch", description = "Reruns whenever the file changes.")
   private boolean watch;
@@ -99,6 +101,15 @@ final class RunCommand implements Callable<Integer> {
               + "program, reports the first difference.")
   private boolean verify;
 
+  @Option(
+      names = "--shard",
+      paramLabel = "I/N",
+      description =
+          "Runs only every Nth seed: 3/20 runs 3, 23, 43 and so on. Number the shards from 0 "
+              + "or from 1, and pass their --json results to `dcore sim merge`.")
+  private @Nullable String shard;
+
+  @Mixin private CampaignOptions limits = new CampaignOptions();
   @Mixin private GuidedOptions guided = new GuidedOptions();
   @Mixin private Surprises surprises = new Surprises();
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
@@ -134,6 +145,9 @@ final class RunCommand implements Callable<Integer> {
     require(messages == null || messages >= 0, "--messages takes 0 or more");
     ShowCommand.requireDirectory(report);
     shrinking.check(surprises.only());
+    limits.check();
+    Shard _ = shard();
+    require(!guided.wanted() || shard == null, "use --guided or --shard, not both");
     guided.check(surprises.given());
     require(!guided.wanted() || !verify, "use --guided or --verify, not both");
     require(!watch || !shrinking.writes(), "use --watch or --junit, not both");
@@ -159,7 +173,8 @@ final class RunCommand implements Callable<Integer> {
   }
 
   private int run(Path source, FaultChoice choice) throws CommandFailed {
-    SourceFile loaded = SourceFile.load(source, classPath.entries());
+    List<Path> libraries = classPath.entries();
+    SourceFile loaded = SourceFile.load(source, libraries);
     require(
         loaded instanceof ProgramFile || !faults.namesPreemption(),
         "--preempt does not apply to a protocol, which has no threads");
@@ -172,16 +187,22 @@ final class RunCommand implements Callable<Integer> {
             choice,
             faults.preemption(),
             surprises.draws());
-    return guided.wanted() ? search(loaded, plan) : sample(plan);
+    return guided.wanted() ? search(loaded, plan) : sample(plan, libraries);
   }
 
   private int search(SourceFile loaded, FilePlan plan) throws CommandFailed {
     GuidedReport search;
     List<String> unreached;
     SourceFile probed = SourceFile.of(loaded.source().probed());
-    try (RunLimit limited = new RunLimit(probed, plan.preemption(), limit)) {
+    try (RunLimit limited = new RunLimit(probed, plan.preemption(), limit())) {
       GuidedFile each = new GuidedFile(plan, limited);
-      search = guided.search(seed == null ? 1 : seed, runs, each);
+      search =
+          guided.search(
+              seed == null ? 1 : seed,
+              runs,
+              limits.time(),
+              limits.jobs(loaded instanceof ProgramFile),
+              each);
       unreached = each.unreached();
     }
     String name = loaded.source().name();
@@ -198,48 +219,95 @@ final class RunCommand implements Callable<Integer> {
     }
     FilePlan forked = plan.withForks(found.forks());
     int shown = messages == null ? 0 : messages;
-    FileSummary again = FileSummary.run(forked, List.of(found.seed()), limit, shown, false);
+    FileSummary again =
+        new FileCampaign(forked, new SeedRunner.Scope(found.seed(), 1), null)
+            .run(limit(), shown, false);
     text.append('\n').append(again.text());
     if (again.passed()) {
       text.append("\nThe run that failed does not fail again. ");
       text.append(loaded.difference(forked, found.seed())).append('\n');
     }
     text.append("  again: ").append(forked.replay(found.seed())).append('\n');
-    print(again, search.json(again.json()), text.toString());
+    Shrunk<FilePlan> shrunk = shrink(again);
+    shrinking.print(output, search.json(again.json()), text.toString(), shrunk, whyNoRun(again));
+    writeReport(again, shrunk);
     return 1;
   }
 
-  private int sample(FilePlan plan) throws CommandFailed {
-    boolean one = seed != null && runs == null;
-    int count = one ? 1 : runs == null ? RUNS : runs;
-    int shown = messages != null ? messages : one ? MESSAGES : 0;
-    List<Long> seeds = ParallelSeeds.range(seed == null ? 1 : seed, count);
-    FileSummary summary = FileSummary.run(plan, seeds, limit, shown, verify);
-    summary.warnings().stream()
-        .filter(warning -> !warning.fatal()) // The summary has the others.
-        .forEach(warning -> System.err.println("dcore: warning: " + warning.text()));
-    print(summary, summary.json(), summary.text());
-    return summary.passed() ? 0 : 1;
+  /// A framework's first runs can take minutes on a busy machine.
+  private Duration limit() {
+    return timeout != null ? timeout : Duration.ofMinutes(classPath.typed().isEmpty() ? 2 : 10);
   }
 
-  /// Prints the result, with the shrunk run and the report if they are asked for.
-  private void print(FileSummary summary, JsonObject json, String text) throws CommandFailed {
-    Shrunk<FilePlan> shrunk = shrinking.wanted() ? summary.shrink(limit) : null;
-    String none =
-        summary.passed()
-            ? "no run failed"
-            : "the run that failed does not end, or not the same way again";
-    shrinking.print(output, json, text, shrunk, none);
+  private Shard shard() throws CommandFailed {
+    try {
+      return shard == null ? Shard.ALL : Shard.parse(shard);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private int sample(FilePlan plan, List<Path> libraries) throws CommandFailed {
+    boolean one = seed != null && runs == null && limits.time() == null && shard == null;
+    long usual = limits.time() == null ? RUNS : (long) RUNS_MAX * shard().count();
+    long count = one ? 1 : runs == null ? usual : runs;
+    int shown = messages != null ? messages : one ? MESSAGES : 0;
+    boolean program = plan.file() instanceof ProgramFile;
+    // A protocol has no threads, so its schedule does not depend on the JDK's code.
+    boolean hasOrigin = shard != null || (count > 1 && (program || !libraries.isEmpty()));
+    Origin origin = hasOrigin ? Origin.here(libraries) : null;
+    FileCampaign campaign =
+        new FileCampaign(
+            plan, limits.scope(seed == null ? 1 : seed, count, shard(), program), origin);
+    try (FinalReport last =
+        new FinalReport(() -> printInterrupted(campaign.interrupted(), origin))) {
+      FileSummary summary = campaign.run(limit(), shown, verify);
+      Shrunk<FilePlan> shrunk = shrink(summary);
+      last.print(
+          () -> {
+            summary.findings().warn();
+            shrinking.print(
+                output, json(summary, origin), summary.text(), shrunk, whyNoRun(summary));
+          });
+      writeReport(summary, shrunk);
+      return summary.passed() ? 0 : 1;
+    }
+  }
+
+  private void printInterrupted(FileSummary summary, @Nullable Origin origin) {
+    summary.findings().warn();
+    output.lines(json(summary, origin), _ -> ShownText.lines(summary.text()));
+  }
+
+  private JsonObject json(FileSummary summary, @Nullable Origin origin) {
+    return shard == null || origin == null
+        ? summary.json()
+        : summary.json().with("shard", ShardReport.of(summary, origin).json());
+  }
+
+  private @Nullable Shrunk<FilePlan> shrink(FileSummary summary) {
+    return shrinking.wanted() ? summary.shrink(limit()) : null;
+  }
+
+  /// Why there may be no run to shrink or to draw.
+  private static String whyNoRun(FileSummary summary) {
+    return summary.passed()
+        ? "no run failed"
+        : "the run that failed does not end, or not the same way again";
+  }
+
+  private void writeReport(FileSummary summary, @Nullable Shrunk<FilePlan> shrunk)
+      throws CommandFailed {
     if (report != null) {
       String page =
-          shrunk == null ? summary.page() : shrunk.plan().shrunkPage(shrunk.seed(), limit);
+          shrunk == null ? summary.page() : shrunk.plan().shrunkPage(shrunk.seed(), limit());
       if (page != null) {
         ShowCommand.write(report, page);
         System.err.println(
             "dcore: the " + (shrunk == null ? "" : "shrunk ") + "run is in " + report);
       } else {
         String hint = summary.passed() ? "; --seed S writes the one of a seed" : "";
-        System.err.println("dcore: " + report + " is not written: " + none + hint);
+        System.err.println("dcore: " + report + " is not written: " + whyNoRun(summary) + hint);
       }
     }
   }

@@ -6,8 +6,8 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.campaign.Shard;
 import dev.dcore.sim.guided.Variant;
-import dev.dcore.sim.runtime.ParallelSeeds;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.io.IOException;
@@ -19,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +38,7 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {
       RunCommand.class,
+      MergeCommand.class,
       CheckCommand.class,
       MeasureCommand.class,
       NewProtocolCommand.class,
@@ -46,6 +49,9 @@ import picocli.CommandLine.Parameters;
 public final class SimCommand implements Callable<Integer> {
   /// Random runs of `crash` unless told otherwise: enough that every fault happens.
   private static final int CRASH_RUNS = 1_000;
+
+  /// Bounds the memory of `--for`, since the summary needs every result.
+  private static final int TIMED_RUNS_MAX = 100_000;
 
   @Mixin private Output output = new Output();
   @Mixin private PlanOptions options = new PlanOptions();
@@ -65,10 +71,7 @@ public final class SimCommand implements Callable<Integer> {
               + "run exactly.")
   private long seed = 1;
 
-  @Option(
-      names = "--runs",
-      paramLabel = "R",
-      description = "Number of seeds to run, using all cores.")
+  @Option(names = "--runs", paramLabel = "R", description = "Number of seeds to run.")
   private @Nullable Integer runs;
 
   @Option(
@@ -87,6 +90,7 @@ public final class SimCommand implements Callable<Integer> {
               + "linearizable.")
   private @Nullable Path picture;
 
+  @Mixin private CampaignOptions limits = new CampaignOptions();
   @Mixin private GuidedOptions guided = new GuidedOptions();
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
 
@@ -114,28 +118,37 @@ public final class SimCommand implements Callable<Integer> {
           !shrinking.wanted() && !shrinking.writes(),
           "crash has no run to shrink: each failure is a single crash");
       require(!guided.wanted(), "crash tries every crash point already: leave out --guided");
-      guided.check(false);
+      require(!limits.given(), "--for, --jobs and --fail-fast do not apply to crash: use --runs");
       return crash();
     }
     ScenarioPlan plan = plan(scenario);
     if (guided.wanted()) {
       return search(plan);
     }
-    if (runs != null) {
-      return campaign(plan, runs);
+    if (isCampaign()) {
+      return campaign(plan, runs == null ? TIMED_RUNS_MAX : runs);
     }
     return shrinking.wanted() ? shrink(plan) : once(plan);
   }
 
+  private boolean isCampaign() {
+    return runs != null || limits.time() != null;
+  }
+
   private ScenarioPlan plan(String word) throws CommandFailed {
-    ScenarioPlan plan = options.plan(word, runs != null || guided.wanted());
+    limits.check();
+    ScenarioPlan plan = options.plan(word, isCampaign() || guided.wanted());
     guided.check(plan.draws().only() != null || !plan.draws().forks().isEmpty());
     require(
         !guided.wanted() || (choices == null && picture == null),
         "--choices and --picture work with a single run: leave out --guided");
     require(runs == null || runs > 0, "--runs takes a positive number");
-    require(runs == null || choices == null, "--choices works with a single run: leave out --runs");
-    require(runs == null || picture == null, "--picture works with a single run: leave out --runs");
+    require(
+        !isCampaign() || choices == null,
+        "--choices works with a single run: leave out --runs and --for");
+    require(
+        !isCampaign() || picture == null,
+        "--picture works with a single run: leave out --runs and --for");
     require(
         picture == null || plan.scenario() == SimScenario.RAFT, "--picture works with raft only");
     require(choices == null || !shrinking.wanted(), "use --choices or --shrink, not both");
@@ -199,17 +212,46 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private int campaign(ScenarioPlan plan, int count) throws CommandFailed {
-    ScenarioSummary summary =
-        new ScenarioSummary(plan, Campaign.run(ParallelSeeds.range(seed, count), plan::run));
-    List<ScenarioResult> failed = summary.failed();
-    Shrunk<?> shrunk =
-        shrinking.wanted() && !failed.isEmpty() ? plan.shrink(failed.getFirst().seed()) : null;
-    shrinking.print(output, summary.json(), summary.text(), shrunk, "no run failed");
-    return summary.passed() ? 0 : 1;
+    SeedRunner runner = new SeedRunner(limits.scope(seed, count, Shard.ALL, false));
+    Map<Long, ScenarioResult> results = new ConcurrentSkipListMap<>();
+    Supplier<ScenarioSummary> soFar =
+        () ->
+            new ScenarioSummary(
+                plan, new Campaign<>(List.copyOf(results.values()), runner.wallSeconds()));
+    try (FinalReport last = new FinalReport(() -> printInterrupted(soFar.get()))) {
+      runner.run(
+          each -> {
+            ScenarioResult result = plan.run(each);
+            if (FinalReport.isInterrupted()) {
+              return false;
+            }
+            results.put(each, result);
+            if (!result.passed()) {
+              runner.onFailure(each, String.join("\n", result.violations()), plan.replay(each));
+            }
+            return true;
+          });
+      ScenarioSummary summary = soFar.get();
+      List<ScenarioResult> failed = summary.failed();
+      Shrunk<?> shrunk =
+          shrinking.wanted() && !failed.isEmpty() ? plan.shrink(failed.getFirst().seed()) : null;
+      last.print(
+          () -> shrinking.print(output, summary.json(), summary.text(), shrunk, "no run failed"));
+      return summary.passed() ? 0 : 1;
+    }
+  }
+
+  private void printInterrupted(ScenarioSummary summary) {
+    boolean none = summary.campaign().runs().isEmpty();
+    JsonObject json = none ? new JsonObject().with("runs", 0) : summary.json();
+    output.lines(
+        json.with("verdict", SimReport.verdict(false)).with("incomplete", true),
+        _ -> (none ? "" : ShownText.lines(summary.text())) + FinalReport.INTERRUPTED);
   }
 
   private int search(ScenarioPlan plan) throws CommandFailed {
-    GuidedReport search = guided.search(seed, runs, plan::passes);
+    GuidedReport search =
+        guided.search(seed, runs, limits.time(), limits.jobs(false), plan::passes);
     String word = plan.scenario().word();
     String text = search.text(plan.subject());
     Variant found = search.status().failure().orElse(null);

@@ -36,7 +36,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 ///
 /// `-Ddcore.seed=N` runs only seed N, and `-Ddcore.seeds.times=N` runs N times as many seeds.
 /// `-Ddcore.seeds.fresh=N` replaces half of the seeds with seeds derived from N: pass the build
-/// number, and each build tries new seeds. The tag `soak` selects all tests of this kind.
+/// number, and each build tries new seeds. `-Ddcore.seeds.shard=3/20` runs every twentieth of these
+/// seeds, so that twenty machines can share them. The tag `soak` selects all tests of this kind.
 // Modules that use it require JUnit already; the simulator's other users need not.
 @Api
 @SuppressWarnings("exports")

@@ -1,12 +1,17 @@
 package dev.dcore.sim.junit;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
@@ -21,6 +26,13 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 @Internal
 @SuppressWarnings("exports")
 public final class SeedsExtension implements TestTemplateInvocationContextProvider {
+  private static final String ORIGIN_PROPERTY = "dcore.seeds.origin";
+
+  /// Reads the class path only once a failure or a replay needs it.
+  private static final class ThisJvm {
+    static final Origin ORIGIN = Origin.here(List.of());
+  }
+
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
     return true;
@@ -37,6 +49,12 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
         parameters.length == 1 && (parameters[0] == long.class || parameters[0] == Run.class);
     require(fits, method, "one parameter, a long or a Run");
     List<Long> seeds = ParallelSeeds.chosen(settings.first(), settings.value());
+    String origin = System.getProperty(ORIGIN_PROPERTY);
+    if (origin != null) {
+      Origin.parse(origin)
+          .warnings(ThisJvm.ORIGIN)
+          .forEach(warning -> System.err.println("dcore: warning: " + warning));
+    }
     return Stream.of(new AllSeeds(seeds, settings.replay()));
   }
 
@@ -48,9 +66,26 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
 
   /// The one invocation that JUnit sees.
   private record AllSeeds(List<Long> seeds, String replay)
-      implements TestTemplateInvocationContext, ParameterResolver, InvocationInterceptor {
+      implements TestTemplateInvocationContext,
+          ParameterResolver,
+          InvocationInterceptor,
+          ExecutionCondition {
+    @Override
+    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+      return seeds.isEmpty()
+          ? ConditionEvaluationResult.disabled("other shards run all seeds of this test")
+          : ConditionEvaluationResult.enabled("it has seeds");
+    }
+
     @Override
     public String getDisplayName(int index) {
+      long gaps =
+          IntStream.range(1, seeds.size())
+              .filter(i -> seeds.get(i) != seeds.get(i - 1) + 1)
+              .count();
+      if (seeds.isEmpty() || gaps > 1) {
+        return seeds.size() + " seeds of this shard";
+      }
       int gap = 1;
       while (gap < seeds.size() && seeds.get(gap) == seeds.get(gap - 1) + 1) {
         gap++;
@@ -90,8 +125,12 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       Method property = method.getExecutable();
       property.setAccessible(true);
       Object test = context.getRequiredTestInstance();
-      String command = replay.isEmpty() ? command(property) : replay + " ";
-      ParallelSeeds.check(seeds, seed -> command + seed, seed -> run(property, test, seed));
+      LongFunction<String> command =
+          seed ->
+              replay.isEmpty()
+                  ? command(property) + seed + " -D" + ORIGIN_PROPERTY + "=" + ThisJvm.ORIGIN
+                  : replay + " " + seed;
+      ParallelSeeds.check(seeds, command, seed -> run(property, test, seed));
     }
 
     private static void run(Method property, Object test, long seed) throws Throwable {

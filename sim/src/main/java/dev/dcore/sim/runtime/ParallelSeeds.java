@@ -2,13 +2,12 @@ package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.campaign.Shard;
+import dev.dcore.sim.campaign.Workers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,6 +25,11 @@ public final class ParallelSeeds {
 
   /// The system property that replaces half of the seeds with fresh ones, derived from its value.
   public static final String FRESH_PROPERTY = "dcore.seeds.fresh";
+
+  private static final String SHARD_PROPERTY = "dcore.seeds.shard";
+
+  /// This many failures are printed when they are found, in case the build is stopped.
+  private static final int FAILURES_ANNOUNCED = 10;
 
   /// The first fresh seed lies between these: far from the fixed seeds, and short enough to type.
   private static final long FRESH_MIN = 100_000_000;
@@ -56,14 +60,26 @@ public final class ParallelSeeds {
   /// @param replay the command that runs one seed alone
   public static void check(List<Long> seeds, LongFunction<String> replay, Property property) {
     record Failure(long seed, Throwable cause) {}
+    AtomicInteger found = new AtomicInteger();
     List<Optional<Failure>> ends =
-        run(
+        Workers.run(
+            Workers.fitting(),
             seeds,
             seed -> {
               try {
                 property.check(seed);
                 return Optional.empty();
               } catch (Throwable e) {
+                if (seeds.size() > 1 && found.incrementAndGet() <= FAILURES_ANNOUNCED) {
+                  String why = e.toString().lines().findFirst().orElse("");
+                  System.err.println(
+                      "dcore: seed "
+                          + seed
+                          + " fails: "
+                          + why
+                          + "\n  again: "
+                          + replay.apply(seed));
+                }
                 return Optional.of(new Failure(seed, e));
               }
             });
@@ -87,13 +103,20 @@ public final class ParallelSeeds {
 
   /// This many seeds from the first on, unless `-Ddcore.seed=N` names one, or
   /// `-Ddcore.seeds.times=N` wants N times as many. With `-Ddcore.seeds.fresh=N`, the second half
-  /// of them are consecutive seeds from a start that depends only on N.
+  /// of them are consecutive seeds from a start that depends only on N. `-Ddcore.seeds.shard=I/N`
+  /// keeps only those of one shard, which may be none.
   public static List<Long> chosen(long first, int count) {
     Long only = Long.getLong(SEED_PROPERTY);
     if (only != null) {
       return List.of(only);
     }
-    int all = count * Integer.getInteger(TIMES_PROPERTY, 1);
+    Shard shard = Shard.parse(System.getProperty(SHARD_PROPERTY, Shard.ALL.toString()));
+    List<Long> seeds = ofAllShards(first, count * Integer.getInteger(TIMES_PROPERTY, 1));
+    seeds.removeIf(seed -> !shard.contains(seed));
+    return seeds;
+  }
+
+  private static List<Long> ofAllShards(long first, int all) {
     Long fresh = Long.getLong(FRESH_PROPERTY);
     if (fresh == null) {
       return range(first, all);
@@ -125,18 +148,7 @@ public final class ParallelSeeds {
   /// @param run what to do with one seed; what it throws is thrown here, once all have ended
   /// @return the results in the order of the seeds
   public static <T> List<T> run(List<Long> seeds, LongFunction<T> run) {
-    int cores = Runtime.getRuntime().availableProcessors();
-    List<Future<T>> futures = new ArrayList<>();
-    try (ExecutorService executor = Executors.newFixedThreadPool(cores)) {
-      for (long seed : seeds) {
-        futures.add(executor.submit(() -> run.apply(seed)));
-      }
-    }
-    List<T> results = new ArrayList<>();
-    for (Future<T> future : futures) {
-      results.add(join(future));
-    }
-    return results;
+    return Workers.run(Runtime.getRuntime().availableProcessors(), seeds, run);
   }
 
   /// `first`, `first + 1`, and so on.
@@ -146,22 +158,5 @@ public final class ParallelSeeds {
       seeds.add(first + i);
     }
     return seeds;
-  }
-
-  private static <T> T join(Future<T> future) {
-    try {
-      return future.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof RuntimeException failure) {
-        throw failure;
-      }
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw new IllegalStateException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while seeds ran", e);
-    }
   }
 }

@@ -31,8 +31,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 // It sets system properties that all other property tests read.
 @Isolated
 final class SeedsTest {
+  private static final String SHARD = "dcore.seeds.shard";
   private static final List<String> OPTIONS =
-      List.of(Seeds.SEED_PROPERTY, Seeds.TIMES_PROPERTY, ParallelSeeds.FRESH_PROPERTY);
+      List.of(Seeds.SEED_PROPERTY, Seeds.TIMES_PROPERTY, ParallelSeeds.FRESH_PROPERTY, SHARD);
   private static final Set<Long> RUN = new ConcurrentSkipListSet<>();
   private static final Map<Long, Long> DRAWN = new ConcurrentSkipListMap<>();
 
@@ -122,7 +123,8 @@ final class SeedsTest {
     assertTrue(message.contains("seed 7: "), message);
     assertTrue(message.contains("not this one"), message);
     assertTrue(
-        message.contains("again with: ./dcore test -Dtest=Properties#failsForTwo -Ddcore.seed=11"),
+        message.contains(
+            "again with: ./dcore test -Dtest=Properties#failsForTwo -Ddcore.seed=11 -Ddcore.seeds.origin="),
         message);
   }
 
@@ -167,6 +169,29 @@ final class SeedsTest {
     assertEquals(ParallelSeeds.range(100, 5), seeds.subList(0, 5));
     assertEquals(ParallelSeeds.range(fresh, 4), seeds.subList(5, seeds.size()));
     assertEquals(List.of("seeds 100 to 104 and " + fresh + " to " + (fresh + 3)), NAMES);
+  }
+
+  @Test
+  void shardsDivideFixedAndFreshSeeds() {
+    System.setProperty(ParallelSeeds.FRESH_PROPERTY, "1");
+    List<Long> all = ParallelSeeds.chosen(1, 20);
+    List<Long> ran = new ArrayList<>();
+    for (String shard : List.of("1/3", "2/3", "3/3")) {
+      System.setProperty(SHARD, shard);
+      RUN.clear();
+      assertEquals(List.of(), run("holds", long.class));
+      ran.addAll(RUN);
+    }
+
+    assertEquals(all, ran.stream().sorted().toList());
+  }
+
+  @Test
+  void aTestWithoutASeedInTheShardIsSkipped() {
+    System.setProperty(SHARD, "5/10");
+
+    assertEquals(List.of(), run("startsLater", long.class));
+    assertEquals(List.of(), NAMES);
   }
 
   @Test

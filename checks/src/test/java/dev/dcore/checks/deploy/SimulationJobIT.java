@@ -1,0 +1,141 @@
+package dev.dcore.checks.deploy;
+
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.cli.Dcore;
+import dev.dcore.kernel.testing.Needs;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.testbed.process.Child;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Runs the pods of the simulation's Job as processes, with its command and variables.
+@Tag("real-time")
+@Needs("kubectl")
+class SimulationJobIT {
+  private static final Path ROOT = Manifest.DEPLOY.resolve("..").normalize();
+  private static final String FILE = "src/test/java/shop/ShopTest.java";
+  private static final String SOURCE =
+      """
+      package shop;
+
+      import dev.dcore.kernel.service.*;
+      import dev.dcore.sim.service.*;
+      import java.time.Duration;
+
+      class ShopTest implements Service {
+        static void simulate(Trial trial) {
+          SimulatedCluster cluster = trial.start(_ -> new ShopTest());
+          cluster.always("it is open", () -> true);
+          cluster.runWithFaults(Duration.ofSeconds(5 + trial.seed() % 5));
+          if (trial.seed() % 4 == 0) throw new IllegalStateException("sold twice");
+          if (trial.seed() % 5 == 0) throw new IllegalStateException("lost an order");
+        }
+      }
+      """;
+
+  @TempDir private Path project;
+  private final List<Dcore.Running> pods = new ArrayList<>();
+
+  @AfterEach
+  void stopPods() throws InterruptedException {
+    for (Dcore.Running pod : pods) {
+      pod.process().destroyForcibly().waitFor();
+    }
+  }
+
+  /// @param options added to those of the Job
+  private void startPods(int shards, String options) throws Exception {
+    for (String each :
+        List.of("src/test/java/shop", "target/classes", "target/dependency", "results")) {
+      Files.createDirectories(project.resolve(each));
+    }
+    Files.writeString(project.resolve(FILE), SOURCE);
+    Spec job = Spec.of(Manifest.simulation());
+    Spec container = job.named("spec.template.spec.containers", "shard");
+    assertEquals(job.text("spec.completions"), container.named("env", "SHARDS").text("value"));
+    for (int index = 0; index < shards; index++) {
+      ProcessBuilder pod = new Dcore(project).process(container.texts("command"));
+      Map<String, String> variables = pod.environment();
+      container.list("env").forEach(each -> variables.put(each.text("name"), each.text("value")));
+      variables.put("PATH", ROOT + ":" + variables.get("PATH"));
+      variables.put("OPTIONS", variables.get("OPTIONS") + " " + options);
+      variables.put("SHARDS", String.valueOf(shards));
+      variables.put("JOB_COMPLETION_INDEX", String.valueOf(index));
+      Path out = project.resolve(index + ".out");
+      Path err = project.resolve(index + ".err");
+      pod.redirectOutput(out.toFile()).redirectError(err.toFile());
+      pods.add(new Dcore.Running(pod.start(), out, err));
+    }
+  }
+
+  /// Runs a command that fails. Leaves out the paths of replay commands, which are absolute here.
+  private JsonObject failing(String command) throws Exception {
+    Dcore.Ended ended = new Dcore(project).runHere((command + " --json").split(" ", -1));
+    assertEquals(1, ended.exitCode(), ended.err());
+    return JsonObject.parse(ended.out().replaceAll("sim run .* --seed", "sim run --seed"));
+  }
+
+  @Test
+  void threeMergedShardsReportWhatOneCampaignDoes() throws Exception {
+    startPods(3, "--runs 20");
+    for (Dcore.Running pod : pods) {
+      pod.await().says(1, "sold twice");
+    }
+
+    JsonObject merged =
+        failing("sim merge results/shard-0.json results/shard-1.json results/shard-2.json");
+    JsonObject whole = failing("sim run " + FILE + " --runs 20");
+
+    assertEquals(2, whole.list("failed").size());
+    assertEquals(List.of(), merged.texts("problems"));
+    List.of("wallSeconds", "events").forEach(whole::remove);
+    List.of("wallSeconds", "shortest", "shards", "problems").forEach(merged::remove);
+    assertEquals(whole, merged);
+  }
+
+  @Test
+  void aTerminatedPodHasReportedItsFailures() throws Exception {
+    startPods(1, "--jobs 1");
+    Dcore.Running pod = pods.getFirst();
+    pod.awaitOutput("seed 4 fails");
+
+    pod.process().destroy();
+
+    pod.await().says(143, "--seed 4 --origin ");
+    JsonObject merged = failing("sim merge results/shard-0.json");
+    assertFalse(merged.list("failed").isEmpty());
+    assertTrue(merged.flag("incomplete"));
+    assertEquals(List.of("a signal stopped shard 0/1"), merged.texts("problems"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1073741824, -Xmx512m -Xms512m -Xmn170m",
+    "6442450944, -Xmx3072m -Xms1024m -Xmn600m",
+    "68719476736, ''",
+    "9223372036854771712, ''",
+    "max, ''"
+  })
+  void theHeapFitsTheContainer(String limit, String flags) throws Exception {
+    Path file = Files.writeString(project.resolve("memory.max"), limit + "\n");
+    String script =
+        "source \"$1\"; flags=(); add_container_flags absent \"$2\"; echo \"${flags[*]}\"";
+    List<String> command =
+        List.of("bash", "-c", script, "test", ROOT + "/cli/src/dist/bin/dcore", file.toString());
+
+    assertEquals(flags, Child.run(PATIENCE, command, 0, "").out().strip());
+  }
+}

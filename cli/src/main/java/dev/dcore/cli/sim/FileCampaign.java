@@ -1,0 +1,133 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.sim.campaign.Origin;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the seeds of a user's file, and then repeats the runs that the report shows. Runs once.
+final class FileCampaign {
+  /// The number of reasons for which a run is shown. The others are mostly their consequences.
+  static final int REASONS_SHOWN = 3;
+
+  /// How often a run is repeated if its file uses a clock or the like, since two runs may agree by
+  /// chance.
+  private static final int REPETITIONS = 5;
+
+  private final FilePlan plan;
+  private final SeedRunner.Scope scope;
+  private final @Nullable Origin origin;
+  private final SeedRunner runner;
+  private final SortedSet<Long> differing = new ConcurrentSkipListSet<>();
+
+  // Written under this object's lock, and by no worker once the JVM is shutting down.
+  private final Findings findings;
+  private @Nullable FileRun first;
+
+  /// @param origin for the replay commands; null to leave it out
+  FileCampaign(FilePlan plan, SeedRunner.Scope scope, @Nullable Origin origin) {
+    this.plan = plan;
+    this.scope = scope;
+    this.origin = origin;
+    this.runner = new SeedRunner(scope);
+    this.findings = new Findings(Findings.Subject.of(plan));
+  }
+
+  /// Runs the campaign, which ends early at a run that has to be stopped.
+  ///
+  /// @param limit the real time that one run may take
+  /// @param messages how many of its last messages a shown run includes
+  /// @param verify whether each seed runs twice
+  FileSummary run(Duration limit, int messages, boolean verify) {
+    try (RunLimit limited = new RunLimit(plan.file(), plan.preemption(), limit)) {
+      runner.run(seed -> record(runSeed(seed, limited, verify)));
+      List<ShownRun> shown = FinalReport.isInterrupted() ? List.of() : repeat(limited);
+      if (!differing.isEmpty()) {
+        recordDifference(plan.file().difference(plan, differing.first()));
+      }
+      return new FileSummary(plan, scope, findings, runner.wallSeconds(), shown, messages);
+    }
+  }
+
+  /// Every seed of the campaign runs here, on its worker's thread.
+  private FileRun runSeed(long seed, RunLimit limited, boolean verify) {
+    FileRun run = limited.run(plan.trial(seed));
+    if (verify && !run.endless()) {
+      boolean _ = agree(run, limited.run(plan.trial(seed)));
+    }
+    return run;
+  }
+
+  private boolean agree(FileRun run, FileRun again) {
+    boolean same = run.equalTo(again);
+    if (!same && !FinalReport.isInterrupted()) {
+      differing.add(run.seed());
+    }
+    return same;
+  }
+
+  /// @return whether the campaign can continue
+  private synchronized boolean record(FileRun run) {
+    if (FinalReport.isInterrupted()) {
+      return false;
+    }
+    findings.add(run);
+    first = run.seed() == findings.firstSeed ? run : first;
+    if (!run.passed()) {
+      // The first run's command is in the released JSON, which has no origin.
+      String plain = plan.replay(run.seed());
+      String replay = origin == null ? plain : plain + " --origin " + origin;
+      findings.add(
+          new Findings.Failure(
+              new Findings.Example(run, plain),
+              new Findings.Example(run, replay),
+              new TreeSet<>(List.of(run.seed()))));
+      runner.onFailure(run.seed(), run.failure(), replay);
+    }
+    return !run.endless() && !(scope.failFast() && !differing.isEmpty());
+  }
+
+  private synchronized void recordDifference(String how) {
+    if (findings.differs == null) {
+      findings.differs = "Seed " + differing.first() + " gave two different runs. " + how;
+    }
+  }
+
+  /// Repeats the shortest run for each of the commonest reasons. If none failed, checks that the
+  /// first run repeats.
+  private List<ShownRun> repeat(RunLimit limited) {
+    List<FileRun> runs = shortest().stream().limit(REASONS_SHOWN).toList();
+    List<ShownRun> shown = new ArrayList<>();
+    int repetitions = plan.file().isSuspect() ? REPETITIONS : 0;
+    for (FileRun run : runs.isEmpty() && first != null ? List.of(first) : runs) {
+      ShownRun again = ShownRun.again(run, plan, limited);
+      boolean same = agree(run, again.run());
+      for (int i = 0; same && i < repetitions; i++) {
+        same = agree(run, limited.run(plan.trial(run.seed())));
+      }
+      if (!again.run().passed() || scope.seeds() == 1) {
+        shown.add(again);
+      }
+    }
+    return shown;
+  }
+
+  private List<FileRun> shortest() {
+    return findings.failures().stream().map(each -> each.shortest().run()).toList();
+  }
+
+  /// Summarizes the finished runs while the JVM shuts down. It has no time to repeat any.
+  synchronized FileSummary interrupted() {
+    findings.incomplete = true;
+    if (!differing.isEmpty()) {
+      recordDifference("Run it with --verify to see how.");
+    }
+    List<ShownRun> shown =
+        shortest().stream().limit(REASONS_SHOWN).map(run -> new ShownRun(run, null)).toList();
+    return new FileSummary(plan, scope, findings, runner.wallSeconds(), shown, 0);
+  }
+}

@@ -1,0 +1,312 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.shrink.Attempt;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The sum of a file's runs, which may be added in any order, one by one or shard by shard. It
+/// keeps only a few whole runs, since a campaign can have millions. Not thread-safe.
+final class Findings {
+  private static final int SEEDS_LISTED = 8;
+
+  /// Among this many runs, a named fault occurs unless it is impossible.
+  private static final int RUNS_WITH_A_FAULT = 20;
+
+  /// What was run.
+  ///
+  /// @param nodes as in [FilePlan]
+  record Subject(String file, int nodes, boolean faultsWanted, boolean faultsNamed) {
+    static Subject of(FilePlan plan) {
+      boolean wanted =
+          plan.draws().only() == null && plan.faults().strength() != FaultChoice.Strength.NONE;
+      return new Subject(plan.name(), plan.nodes(), wanted, !plan.faults().kinds().isEmpty());
+    }
+  }
+
+  /// Something that may have hidden a bug.
+  ///
+  /// @param fatal whether it fails the campaign
+  record Warning(String text, boolean fatal) {}
+
+  /// A failed run, and the command that replays it.
+  record Example(FileRun run, String replay) {}
+
+  /// The runs that failed for one reason. Reasons that differ in numbers are the same.
+  ///
+  /// @param first has the lowest seed
+  /// @param shortest failed earliest in virtual time
+  record Failure(Example first, Example shortest, SortedSet<Long> seeds) {
+    private static final Comparator<FileRun> LENGTH =
+        Comparator.comparingLong(FileRun::nanos).thenComparingLong(FileRun::seed);
+
+    private Failure absorb(Failure other) {
+      seeds.addAll(other.seeds);
+      return new Failure(
+          first.run.seed() < other.first.run.seed() ? first : other.first,
+          LENGTH.compare(shortest.run, other.shortest.run) < 0 ? shortest : other.shortest,
+          seeds);
+    }
+
+    /// A line with the seeds other than the shortest run's; empty if there are none.
+    String otherSeeds() {
+      String end = seeds.size() > SEEDS_LISTED + 1 ? ", …\n" : "\n";
+      return seeds.size() == 1
+          ? ""
+          : seeds.stream()
+              .filter(seed -> seed != shortest.run.seed())
+              .limit(SEEDS_LISTED)
+              .map(String::valueOf)
+              .collect(Collectors.joining(", ", "  also with the seeds ", end));
+    }
+
+    private JsonObject json() {
+      JsonObject json = new JsonObject().with("why", first.run.failure());
+      if (!first.run.details().isEmpty()) {
+        json.put("details", first.run.details());
+      }
+      return json.with("seeds", List.copyOf(seeds))
+          .with("virtualSeconds", SimReport.rounded(first.run.seconds()))
+          .with("replay", first.replay);
+    }
+  }
+
+  final Subject subject;
+  final Map<FaultKind, Integer> faults = new TreeMap<>();
+
+  /// Each situation of `sometimes`, and whether any run reached it.
+  final Map<String, Boolean> reached = new LinkedHashMap<>();
+
+  final SortedSet<String> warningsOfRuns = new TreeSet<>();
+  private final Map<String, Failure> failures = new TreeMap<>();
+  private final Map<String, Restarts> restarts = new LinkedHashMap<>();
+
+  long runs;
+  long firstSeed;
+  long lastSeed;
+
+  /// Of the first seed.
+  @Nullable String traceHash;
+
+  /// How two runs of one seed differed; null if none did.
+  @Nullable String differs;
+
+  /// Whether runs are missing because a signal stopped them or their shard is absent.
+  boolean incomplete;
+
+  Findings(Subject subject) {
+    this.subject = subject;
+  }
+
+  /// Counts a run. The caller adds its [Failure], which needs a replay command.
+  void add(FileRun run) {
+    addSeeds(1, run.seed(), run.seed(), run.traceHash());
+    addEvents(run.faults(), run.reached());
+    warningsOfRuns.addAll(run.warnings());
+    run.applicationFailures()
+        .forEach(why -> add(new Restarts(why, 1, new TreeSet<>(List.of(run.seed())))));
+  }
+
+  void add(Failure failure) {
+    failures.merge(Attempt.reason(failure.first.run.failure()), failure, Failure::absorb);
+  }
+
+  void add(Restarts more) {
+    restarts.merge(Attempt.reason(more.why()), more, Restarts::absorb);
+  }
+
+  /// Adds the runs of another shard, whose findings must not be used afterwards.
+  void add(Findings other) {
+    if (other.runs > 0) {
+      addSeeds(other.runs, other.firstSeed, other.lastSeed, other.traceHash);
+    }
+    addEvents(other.faults, other.reached);
+    warningsOfRuns.addAll(other.warningsOfRuns);
+    other.failures.values().forEach(this::add);
+    other.restarts.values().forEach(this::add);
+    differs = differs == null ? other.differs : differs;
+    incomplete |= other.incomplete;
+  }
+
+  private void addSeeds(long count, long first, long last, @Nullable String hash) {
+    if (runs == 0 || first < firstSeed) {
+      firstSeed = first;
+      traceHash = hash;
+    }
+    lastSeed = runs == 0 ? last : Math.max(lastSeed, last);
+    runs += count;
+  }
+
+  private void addEvents(Map<FaultKind, Integer> struck, Map<String, Boolean> situations) {
+    struck.forEach((kind, times) -> faults.merge(kind, times, Integer::sum));
+    situations.forEach((name, was) -> reached.merge(name, was, Boolean::logicalOr));
+  }
+
+  /// Most frequent reasons first.
+  List<Failure> failures() {
+    return failures.values().stream()
+        .sorted(
+            Comparator.<Failure>comparingInt(each -> -each.seeds.size())
+                .thenComparing(each -> each.seeds.first()))
+        .toList();
+  }
+
+  private List<Restarts> restarts() {
+    return restarts.values().stream()
+        .sorted(
+            Comparator.<Restarts>comparingLong(each -> -each.times())
+                .thenComparing(each -> each.seeds().first()))
+        .toList();
+  }
+
+  long failed() {
+    return failures.values().stream().mapToLong(each -> each.seeds.size()).sum();
+  }
+
+  /// A campaign also fails if it is incomplete, if a seed does not repeat its run, or if the user
+  /// named faults and none occurred.
+  boolean passed() {
+    return failed() == 0
+        && !incomplete
+        && differs == null
+        && warnings().stream().noneMatch(Warning::fatal);
+  }
+
+  private List<Warning> warnings() {
+    return Stream.concat(
+            noFaults().stream(), warningsOfRuns.stream().map(text -> new Warning(text, false)))
+        .toList();
+  }
+
+  /// Prints the warnings that are not among the [#objections].
+  void warn() {
+    warnings().stream()
+        .filter(warning -> !warning.fatal)
+        .forEach(warning -> System.err.println("dcore: warning: " + ShownText.lines(warning.text)));
+  }
+
+  /// Warns if faults were wanted and the runs passed without any. A few seeds may have none by
+  /// chance.
+  private Optional<Warning> noFaults() {
+    if (runs == 0
+        || failed() > 0
+        || !subject.faultsWanted
+        || faults.values().stream().anyMatch(times -> times > 0)) {
+      return Optional.empty();
+    }
+    if (faults.isEmpty()) {
+      String advice =
+          subject.nodes == FilePlan.NODES_OWN
+              ? "start processes with Simulated.machine or nodes with LocalCluster.start, and let time pass before the faults are healed"
+              : "call runWithFaults";
+      return Optional.of(new Warning("no fault could strike: " + advice, subject.faultsNamed));
+    }
+    String text =
+        "no fault had an effect: let the run last longer, run more seeds, or choose other faults";
+    return runs == 1
+        ? Optional.empty()
+        : Optional.of(new Warning(text, subject.faultsNamed && runs >= RUNS_WITH_A_FAULT));
+  }
+
+  private List<String> unreached() {
+    return reached.keySet().stream().filter(each -> !reached.getOrDefault(each, false)).toList();
+  }
+
+  JsonObject json(double wallSeconds) {
+    Map<String, Integer> words = new LinkedHashMap<>();
+    faults.forEach((kind, times) -> words.put(FilePlan.word(kind), times));
+    JsonObject json =
+        new JsonObject().with("file", subject.file).with("seed", firstSeed).with("runs", runs);
+    if (incomplete) {
+      json.put("incomplete", true);
+    }
+    return (subject.nodes == FilePlan.NODES_OWN ? json : json.with("nodes", subject.nodes))
+        .with("verdict", SimReport.verdict(passed()))
+        .with("traceHash", traceHash)
+        .with("wallSeconds", SimReport.rounded(wallSeconds))
+        .with("faults", words)
+        .with("restarts", restarts().stream().map(Restarts::json).toList())
+        .with("differs", differs == null ? "" : differs)
+        .with("warnings", warnings().stream().map(Warning::text).toList())
+        .with("unreached", unreached())
+        .with("failed", failures().stream().map(Failure::json).toList());
+  }
+
+  /// The lines before the failures.
+  String head(String title, double wallSeconds) {
+    if (runs == 0) {
+      return title + ": no runs\n";
+    }
+    StringBuilder text = new StringBuilder(title);
+    if (runs == 1) {
+      text.append(", seed ")
+          .append(firstSeed)
+          .append(": ")
+          .append(SimReport.verdict(failed() == 0));
+    } else {
+      text.append(", seeds ").append(firstSeed).append(" to ").append(lastSeed).append(": ");
+      text.append(
+          failed() == 0
+              ? String.format(Locale.ROOT, "all %,d runs pass", runs)
+              : String.format(Locale.ROOT, "%,d of %,d runs fail", failed(), runs));
+    }
+    text.append(String.format(Locale.ROOT, ", in %.1f s\n", wallSeconds));
+    text.append("  faults: ").append(counts(faults)).append('\n');
+    text.append(Restarts.text(restarts(), runs));
+    if (failed() == 0) { // a run that fails ends early
+      unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
+    }
+    return text.toString();
+  }
+
+  /// Why no verdict counts; empty if it does.
+  String objections() {
+    StringBuilder text = new StringBuilder();
+    for (Warning warning : warnings()) {
+      if (warning.fatal) {
+        text.append("\nFaults were named, so no verdict counts: ")
+            .append(warning.text)
+            .append('\n');
+      }
+    }
+    if (differs != null) {
+      text.append("\nThe same seed does not repeat its run, so no verdict counts. ")
+          .append(differs)
+          .append('\n');
+    }
+    return text.toString();
+  }
+
+  /// How a run ended, and the events that led there.
+  static String story(FileRun run, List<String> events) {
+    StringBuilder text = new StringBuilder("\n");
+    text.append(run.passed() ? "" : run.failure() + "\n").append(run.details().indent(2));
+    String lately = events.isEmpty() ? "" : ", and before that:";
+    text.append(
+        String.format(Locale.ROOT, "  seed %d, at %.3f s%s\n", run.seed(), run.seconds(), lately));
+    events.forEach(line -> text.append("  ").append(line).append('\n'));
+    return text.toString();
+  }
+
+  static String counts(Map<FaultKind, Integer> faults) {
+    String counts =
+        faults.entrySet().stream()
+            .filter(each -> each.getValue() > 0)
+            .map(each -> FilePlan.word(each.getKey()) + " " + each.getValue())
+            .collect(Collectors.joining(", "));
+    return counts.isEmpty() ? "none" : counts;
+  }
+}

@@ -1,0 +1,151 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.base.TypedText;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `dcore sim merge`. A bad file fails the campaign, but does not hide what the other shards found.
+@Command(
+    name = "merge",
+    description = {
+      "Merges the results of `dcore sim run --shard I/N --json`.",
+      "Prints each distinct failure once, with its shortest run and the command that replays it.",
+      "Exits 0 if all shards are complete and all runs pass, and 1 otherwise."
+    })
+final class MergeCommand implements Callable<Integer> {
+  /// Enough for ten million failing seeds.
+  private static final long FILE_BYTES_MAX = 256L << 20;
+
+  /// Of two attempts at one shard, the greater counts.
+  private static final Comparator<Findings> ATTEMPTS =
+      Comparator.comparingLong(Findings::failed)
+          .thenComparing(each -> each.differs != null)
+          .thenComparing(each -> !each.incomplete)
+          .thenComparingLong(each -> each.runs);
+
+  @Mixin private Output output = new Output();
+
+  @Parameters(arity = "1..*", paramLabel = "FILE", description = "The result of each shard.")
+  private List<Path> files = List.of();
+
+  private final List<String> problems = new ArrayList<>();
+
+  @Override
+  public Integer call() throws CommandFailed {
+    List<ShardReport> shards = select(read());
+    Findings all = new Findings(shards.getFirst().findings().subject);
+    shards.forEach(each -> all.add(each.findings()));
+    all.incomplete |= !problems.isEmpty();
+    List<String> jdks = shards.stream().map(ShardReport::jdk).distinct().toList();
+    if (jdks.size() > 1) {
+      all.warningsOfRuns.add("the shards ran on different JDKs: " + String.join(", ", jdks));
+    }
+    all.warn();
+    double seconds = shards.stream().mapToDouble(ShardReport::wallSeconds).max().orElseThrow();
+    JsonObject json =
+        all.json(seconds)
+            .with("shortest", ShardReport.shortest(all))
+            .with("shards", shards.size())
+            .with("problems", problems);
+    output.lines(json, _ -> ShownText.lines(text(all, shards.size(), seconds)));
+    return all.passed() ? 0 : 1;
+  }
+
+  private Map<Path, ShardReport> read() throws CommandFailed {
+    Map<Path, ShardReport> reports = new LinkedHashMap<>();
+    for (Path file : files) {
+      try {
+        reports.put(file, ShardReport.parse(contents(file)));
+      } catch (IOException e) {
+        problems.add(file + " cannot be merged: " + e.getMessage());
+      }
+    }
+    if (reports.isEmpty()) {
+      throw new CommandFailed(problems.getFirst());
+    }
+    return reports;
+  }
+
+  private static String contents(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException("it is a directory, so name the files in it");
+    } else if (!Files.isReadable(file)) {
+      throw new IOException(Files.exists(file) ? "it is not readable" : "there is no such file");
+    } else if (Files.size(file) > FILE_BYTES_MAX) {
+      throw new IOException("it is too large to be a shard's result");
+    }
+    return TypedText.decode(Files.readAllBytes(file));
+  }
+
+  /// Returns one report for each shard of the campaign to which most files belong.
+  private List<ShardReport> select(Map<Path, ShardReport> reports) {
+    Map<String, Integer> votes = new LinkedHashMap<>();
+    reports.values().forEach(each -> votes.merge(each.campaign(), 1, Integer::sum));
+    String campaign = Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
+    Map<Integer, ShardReport> selected = new TreeMap<>();
+    reports.forEach(
+        (file, report) -> {
+          if (report.campaign().equals(campaign)) {
+            selected.merge(report.shard().remainder(), report, MergeCommand::either);
+          } else {
+            problems.add(
+                file
+                    + " is from another campaign: its source, class path, options or seeds differ");
+          }
+        });
+    List<ShardReport> shards = List.copyOf(selected.values());
+    shards.stream()
+        .filter(each -> each.findings().incomplete)
+        .forEach(each -> problems.add("a signal stopped shard " + each.shard()));
+    int count = shards.getFirst().shard().count();
+    List<String> missing =
+        IntStream.range(0, count)
+            .filter(index -> !selected.containsKey(index))
+            .mapToObj(index -> index == 0 ? "0 (or " + count + ")" : String.valueOf(index))
+            .toList();
+    if (!missing.isEmpty()) {
+      problems.add("of " + count + " shards, these are missing: " + String.join(", ", missing));
+    }
+    return shards;
+  }
+
+  private static ShardReport either(ShardReport one, ShardReport other) {
+    System.err.println("dcore: warning: shard " + one.shard() + " is given twice, and counts once");
+    return ATTEMPTS.compare(one.findings(), other.findings()) < 0 ? other : one;
+  }
+
+  private String text(Findings all, int shards, double seconds) {
+    StringBuilder text =
+        new StringBuilder(
+            all.head(all.subject.file() + ", " + Output.count(shards, "shard"), seconds));
+    for (Findings.Failure failure : all.failures()) {
+      FileRun run = failure.shortest().run();
+      text.append(Findings.story(run, run.lately()));
+      text.append("  again: ").append(failure.shortest().replay()).append('\n');
+      text.append(failure.otherSeeds());
+    }
+    text.append(all.objections());
+    if (!problems.isEmpty()) {
+      text.append("\nThe campaign is incomplete, so it fails:\n")
+          .append(String.join("\n", problems).indent(2));
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,115 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.cli.command.SpanConverter;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.campaign.Shard;
+import dev.dcore.sim.campaign.Workers;
+import dev.dcore.sim.runtime.ParallelSeeds;
+import dev.dcore.sim.shrink.Attempt;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Hands seeds to workers in order, and reports progress and failures on stderr. A seed that has
+/// started always finishes. Runs once. Thread-safe.
+final class SeedRunner {
+  /// Bounds the log if each failure has a reason of its own.
+  private static final int REASONS_ANNOUNCED = 100;
+
+  /// @param seeds the number of consecutive seeds that all shards share
+  /// @param time after which no seed starts; null for no limit
+  /// @param jobs the number of concurrent runs
+  record Scope(
+      long first, long seeds, Shard shard, @Nullable Duration time, int jobs, boolean failFast) {
+    /// All these seeds, on all cores.
+    Scope(long first, long seeds) {
+      this(first, seeds, Shard.ALL, null, Runtime.getRuntime().availableProcessors(), false);
+    }
+
+    /// The number of seeds in the shard.
+    int size() {
+      return Math.toIntExact(Math.ceilDiv(seeds - shard.offset(first), shard.count()));
+    }
+
+    long seed(int index) {
+      return first + shard.offset(first) + (long) index * shard.count();
+    }
+  }
+
+  private final Scope scope;
+  private final Progress progress = new Progress();
+  private final long beganNanos = System.nanoTime();
+  private final Set<String> announced = new TreeSet<>();
+  private int started;
+  private int ended;
+  private boolean stopped;
+  private @Nullable Duration took;
+
+  SeedRunner(Scope scope) {
+    this.scope = scope;
+  }
+
+  /// @param run runs one seed, and returns whether the campaign can continue. What it throws ends
+  ///   the campaign, and is thrown here
+  void run(LongPredicate run) {
+    var _ = Workers.run(scope.jobs, ParallelSeeds.range(0, scope.jobs), _ -> work(run));
+    progress.over();
+    synchronized (this) {
+      took = elapsed();
+    }
+  }
+
+  private boolean work(LongPredicate run) {
+    for (Long seed = next(); seed != null; seed = next()) {
+      boolean continues = false;
+      try {
+        continues = run.test(seed);
+      } finally {
+        onEnded(continues);
+      }
+    }
+    return true;
+  }
+
+  private synchronized @Nullable Long next() {
+    boolean late = started > 0 && scope.time != null && elapsed().compareTo(scope.time) >= 0;
+    return stopped || late || started == scope.size() ? null : scope.seed(started++);
+  }
+
+  private synchronized void onEnded(boolean continues) {
+    stopped |= !continues;
+    ended++;
+    if (scope.time == null) {
+      progress.ended(ended, scope.size(), "runs");
+    } else {
+      Duration left = Duration.ofSeconds(Math.max(1, scope.time.minus(elapsed()).toSeconds()));
+      progress.at(
+          String.format(
+              Locale.ROOT, "%,d runs, %s left", ended, SpanConverter.text(left.toMillis())));
+    }
+  }
+
+  /// Prints the first failure for each reason at once, so that even a killed campaign has named it.
+  synchronized void onFailure(long seed, String why, String replay) {
+    stopped |= scope.failFast;
+    if (scope.seeds > 1
+        && announced.size() < REASONS_ANNOUNCED
+        && announced.add(Attempt.reason(why))) {
+      progress.over();
+      String line = why.lines().findFirst().orElse("");
+      System.err.println(
+          ShownText.lines("dcore: seed " + seed + " fails: " + line + "\n  again: " + replay));
+    }
+  }
+
+  synchronized double wallSeconds() {
+    return (took == null ? elapsed() : took).toNanos() / 1e9;
+  }
+
+  private Duration elapsed() {
+    return Duration.ofNanos(System.nanoTime() - beganNanos);
+  }
+}

@@ -1,0 +1,182 @@
+package dev.dcore.cli.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.campaign.Origin;
+import dev.dcore.sim.campaign.Shard;
+import dev.dcore.sim.chaos.FaultKind;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.zip.CRC32;
+
+/// What `sim run --shard --json` prints and `sim merge` reads: a campaign's JSON with one more
+/// field.
+///
+/// ```text
+/// shard: format, name ("3/20"), campaign, jdk, lastSeed, faultsWanted, faultsNamed, reached,
+///        warnings (of single runs), shortest (a run for each element of "failed")
+/// ```
+///
+/// @param campaign a checksum of all that the shards of one campaign have in common
+record ShardReport(
+    Shard shard, String campaign, String jdk, double wallSeconds, Findings findings) {
+  private static final int FORMAT = 1;
+
+  static ShardReport of(FileSummary summary, Origin origin) {
+    FilePlan plan = summary.plan();
+    SeedRunner.Scope scope = summary.scope();
+    List<Object> settings =
+        List.of(
+            plan.nodes(),
+            plan.faults(),
+            plan.preemption(),
+            Surprises.options(plan.draws()),
+            origin.classPath(),
+            scope.first(),
+            scope.seeds(),
+            scope.shard().count());
+    CRC32 checksum = new CRC32();
+    checksum.update(settings.toString().getBytes(UTF_8));
+    plan.file().source().classes().forEach(checksum::update);
+    String campaign = HexFormat.of().toHexDigits((int) checksum.getValue());
+    return new ShardReport(
+        scope.shard(), campaign, origin.jdk(), summary.wallSeconds(), summary.findings());
+  }
+
+  /// The field `shard`.
+  JsonObject json() {
+    return new JsonObject()
+        .with("format", FORMAT)
+        .with("name", shard.toString())
+        .with("campaign", campaign)
+        .with("jdk", jdk)
+        .with("lastSeed", findings.lastSeed)
+        .with("faultsWanted", findings.subject.faultsWanted())
+        .with("faultsNamed", findings.subject.faultsNamed())
+        .with("reached", findings.reached)
+        .with("warnings", List.copyOf(findings.warningsOfRuns))
+        .with("shortest", shortest(findings));
+  }
+
+  static List<JsonObject> shortest(Findings findings) {
+    return findings.failures().stream().map(each -> example(each.shortest())).toList();
+  }
+
+  private static JsonObject example(Findings.Example example) {
+    FileRun run = example.run();
+    return new JsonObject()
+        .with("why", run.failure())
+        .with("details", run.details())
+        .with("seed", run.seed())
+        .with("virtualSeconds", run.seconds())
+        .with("events", run.lately())
+        .with("replay", example.replay());
+  }
+
+  /// @throws IOException with the reason why the text is no shard's report
+  static ShardReport parse(String text) throws IOException {
+    if (text.isBlank()) {
+      throw new IOException("it is empty, so its shard was killed or is still running");
+    }
+    // As a list, because the parser would ignore whatever follows the first object.
+    List<JsonObject> all = JsonObject.parseList("[" + text + "]");
+    if (all.size() != 1 || !all.getFirst().containsKey("shard")) {
+      throw new IOException("it is not a result of `sim run --shard I/N --json`");
+    }
+    JsonObject json = all.getFirst();
+    JsonObject shard = json.object("shard");
+    if (shard.number("format") != FORMAT) {
+      throw new IOException("another release of dcore wrote it");
+    }
+    try {
+      return new ShardReport(
+          Shard.parse(shard.text("name")),
+          shard.text("campaign"),
+          shard.text("jdk"),
+          seconds(json, "wallSeconds"),
+          readFindings(json, shard));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static Findings readFindings(JsonObject json, JsonObject shard) throws IOException {
+    int nodes = json.containsKey("nodes") ? (int) json.number("nodes") : FilePlan.NODES_OWN;
+    Findings findings =
+        new Findings(
+            new Findings.Subject(
+                json.exact("file"), nodes, shard.flag("faultsWanted"), shard.flag("faultsNamed")));
+    findings.runs = json.number("runs");
+    findings.firstSeed = json.number("seed");
+    findings.lastSeed = shard.number("lastSeed");
+    findings.traceHash = json.textOrNull("traceHash");
+    findings.differs = json.exact("differs").isEmpty() ? null : json.exact("differs");
+    findings.incomplete = json.flagOrFalse("incomplete");
+    findings.warningsOfRuns.addAll(shard.texts("warnings"));
+    JsonObject faults = json.object("faults");
+    for (FaultKind kind : FaultKind.values()) {
+      if (faults.containsKey(FilePlan.word(kind))) {
+        findings.faults.put(kind, (int) faults.number(FilePlan.word(kind)));
+      }
+    }
+    JsonObject reached = shard.object("reached");
+    for (String situation : reached.keySet()) {
+      findings.reached.put(situation, reached.flag(situation));
+    }
+    for (JsonObject each : json.list("restarts")) {
+      findings.add(new Restarts(each.exact("why"), each.number("times"), readSeeds(each)));
+    }
+    List<JsonObject> failed = json.list("failed");
+    List<JsonObject> shortest = shard.list("shortest");
+    if (failed.size() != shortest.size()) {
+      throw new IOException("the fields failed and shortest differ in length");
+    }
+    for (int i = 0; i < failed.size(); i++) {
+      SortedSet<Long> seeds = readSeeds(failed.get(i));
+      findings.add(
+          new Findings.Failure(
+              readExample(failed.get(i), seeds.first()),
+              readExample(shortest.get(i), shortest.get(i).number("seed")),
+              seeds));
+    }
+    return findings;
+  }
+
+  private static Findings.Example readExample(JsonObject json, long seed) throws IOException {
+    String details = json.get("details") == null ? "" : json.exact("details");
+    long nanos = Math.round(seconds(json, "virtualSeconds") * 1e9);
+    return new Findings.Example(
+        new FileRun(
+            seed,
+            json.exact("why"),
+            details,
+            false,
+            "",
+            nanos,
+            Map.of(),
+            List.of(),
+            List.of(),
+            json.textsOrNone("events"),
+            Map.of()),
+        json.exact("replay"));
+  }
+
+  private static SortedSet<Long> readSeeds(JsonObject json) throws IOException {
+    if (json.get("seeds") instanceof List<?> seeds
+        && !seeds.isEmpty()
+        && seeds.stream().allMatch(Number.class::isInstance)) {
+      return new TreeSet<>(seeds.stream().map(seed -> ((Number) seed).longValue()).toList());
+    }
+    throw new IOException("the field seeds is missing or not a list of numbers");
+  }
+
+  private static double seconds(JsonObject json, String field) throws IOException {
+    return Objects.requireNonNullElse(json.decimalOrNull(field), (double) json.number(field));
+  }
+}

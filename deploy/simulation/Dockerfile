@@ -1,0 +1,11 @@
+# The image of job.yaml. Build it in your project, with the archive of `./dcore dist` unpacked to
+# `dcore`, after `mvn package dependency:copy-dependencies`.
+FROM eclipse-temurin:25-jdk
+COPY dcore /opt/dcore
+ENV PATH=/opt/dcore/bin:$PATH
+# The same relative paths as in the project, so that replay commands work there.
+WORKDIR /project
+COPY target/dependency target/dependency
+COPY target/classes target/classes
+COPY src/test/java src/test/java
+USER 10001:10001

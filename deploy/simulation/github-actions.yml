@@ -1,0 +1,54 @@
+# Runs a simulation campaign in 8 shards every night. Copy it to .github/workflows, set FILE, and
+# set the repository variable DCORE_ARCHIVE to the URL of your archive: see docs/campaigns.md.
+name: simulation
+on:
+  workflow_dispatch:
+  schedule:
+    - cron: '17 2 * * *'
+
+permissions:
+  contents: read
+
+env:
+  FILE: src/test/java/shop/ShopTest.java
+  CLASS_PATH: target/classes:target/dependency/*
+  ARCHIVE: ${{ vars.DCORE_ARCHIVE }}
+
+jobs:
+  shard:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      - run: mkdir dcore && curl -fsSL "$ARCHIVE" | tar -xz -C dcore --strip-components 1
+      - run: mvn -B package dependency:copy-dependencies -DskipTests
+      # Each night starts at another seed. With exec, the command gets the signal of a cancellation.
+      - run: >-
+          exec dcore/bin/dcore sim run "$FILE" --class-path "$CLASS_PATH"
+          --for 30m --seed ${{ github.run_number }}00000000
+          --shard ${{ matrix.shard }}/${{ strategy.job-total }} --json
+          > shard-${{ matrix.shard }}.json
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: shard-${{ matrix.shard }}
+          path: shard-*.json
+          overwrite: true
+
+  merge:
+    needs: shard
+    if: always()
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: 25}
+      - run: mkdir dcore && curl -fsSL "$ARCHIVE" | tar -xz -C dcore --strip-components 1
+      - uses: actions/download-artifact@v4
+        with: {pattern: shard-*, merge-multiple: true}
+      - run: dcore/bin/dcore sim merge shard-*.json

@@ -1,0 +1,120 @@
+package dev.dcore.sim.campaign;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.ZipFile;
+
+/// The JDK and the class path with which a failure was found. With others, its seed may give
+/// another run. Written as `25.0.3+9:1a2b3c4d`.
+///
+/// @param classPath a checksum of the classes and configuration files. It ignores where they are
+///   and when they were built, so two builds of one commit agree
+public record Origin(String jdk, String classPath) {
+  private static final Pattern FORM = Pattern.compile("([\\d.+]+):([0-9a-f]{8})");
+
+  /// Builds write their time into the properties that this leaves out.
+  private static final Predicate<String> CONFIGURATION =
+      Pattern.compile("(?!(.*/)?(pom|git|build-info)\\.properties).*\\.(properties|ya?ml)")
+          .asMatchPredicate();
+
+  /// Of this JVM's class path, which has the simulator, and of the libraries before it.
+  public static Origin here(List<Path> libraries) {
+    Stream<Path> own =
+        Stream.of("jdk.module.path", "java.class.path")
+            .flatMap(name -> Stream.of(System.getProperty(name, "").split(File.pathSeparator)))
+            .filter(entry -> !entry.isEmpty())
+            .map(Path::of);
+    return of(Stream.concat(libraries.stream(), own).toList());
+  }
+
+  static Origin of(List<Path> entries) {
+    Map<String, Long> files = new TreeMap<>();
+    for (Path entry : entries) {
+      try {
+        read(entry, files);
+      } catch (IOException | UncheckedIOException _) {
+        // A class loader also skips what it cannot read.
+      }
+    }
+    CRC32 all = new CRC32();
+    files.forEach((name, checksum) -> all.update((name + checksum).getBytes(UTF_8)));
+    Runtime.Version jdk = Runtime.version();
+    return new Origin(
+        jdk.feature() + "." + jdk.interim() + "." + jdk.update() + "+" + jdk.build().orElse(0),
+        HexFormat.of().toHexDigits((int) all.getValue()));
+  }
+
+  /// Adds the checksums of the files that no earlier entry hides.
+  private static void read(Path entry, Map<String, Long> files) throws IOException {
+    if (!Files.isDirectory(entry)) {
+      try (ZipFile jar = new ZipFile(entry.toFile())) {
+        jar.stream()
+            .filter(file -> counts(file.getName()))
+            .forEach(file -> files.putIfAbsent(file.getName(), file.getCrc()));
+      }
+      return;
+    }
+    Path root = entry.toRealPath();
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        String name = root.relativize(file).toString().replace(File.separatorChar, '/');
+        if (counts(name)) {
+          CRC32 checksum = new CRC32();
+          checksum.update(Files.readAllBytes(file));
+          files.putIfAbsent(name, checksum.getValue());
+        }
+      }
+    }
+  }
+
+  /// A class path ignores the descriptors of modules.
+  private static boolean counts(String name) {
+    return name.endsWith(".class") ? !name.endsWith("module-info.class") : CONFIGURATION.test(name);
+  }
+
+  /// @throws IllegalArgumentException unless the text is one of [#toString]
+  public static Origin parse(String text) {
+    Matcher parts = FORM.matcher(text.strip());
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          "an origin looks like 25.0.3+9:1a2b3c4d, not \""
+              + text
+              + "\": copy it from the replay command");
+    }
+    return new Origin(parts.group(1), parts.group(2));
+  }
+
+  /// Returns a warning for each way in which a replay differs from this origin.
+  public List<String> warnings(Origin replay) {
+    List<String> others = new ArrayList<>();
+    if (!jdk.equals(replay.jdk)) {
+      others.add("JDK " + jdk + ", not " + replay.jdk);
+    }
+    if (!classPath.equals(replay.classPath)) {
+      others.add("another class path or build of dcore");
+    }
+    return others.stream()
+        .map(other -> "this seed was found with " + other + ", so its run may differ")
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return jdk + ":" + classPath;
+  }
+}

@@ -1,0 +1,50 @@
+package dev.dcore.sim.campaign;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The seeds that are congruent to `index` modulo `count`. Shard 0 is the same as shard `count`, so
+/// shards can be numbered from 0, as Kubernetes does, or from 1.
+public record Shard(int index, int count) {
+  public static final Shard ALL = new Shard(1, 1);
+
+  private static final Pattern FORM = Pattern.compile("(\\d{1,5})\\s*/\\s*(\\d{1,5})");
+
+  public Shard {
+    if (count < 1 || index < 0 || index > count) {
+      throw refusal(index + "/" + count);
+    }
+  }
+
+  /// @throws IllegalArgumentException unless the text is like `3/20`
+  public static Shard parse(String text) {
+    Matcher parts = FORM.matcher(text.strip());
+    if (!parts.matches()) {
+      throw refusal(text);
+    }
+    return new Shard(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
+  }
+
+  private static IllegalArgumentException refusal(String text) {
+    return new IllegalArgumentException(
+        "a shard is its index and the number of shards, such as 3/20, not \"" + text + '"');
+  }
+
+  public int remainder() {
+    return index % count;
+  }
+
+  public boolean contains(long seed) {
+    return Math.floorMod(seed, count) == remainder();
+  }
+
+  /// Returns how many seeds from this one on precede the first that the shard contains.
+  public int offset(long seed) {
+    return Math.floorMod(index - Math.floorMod(seed, count), count);
+  }
+
+  @Override
+  public String toString() {
+    return index + "/" + count;
+  }
+}

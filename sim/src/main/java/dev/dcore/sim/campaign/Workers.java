@@ -1,0 +1,63 @@
+package dev.dcore.sim.campaign;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+
+/// The threads that run seeds.
+public final class Workers {
+  /// A worker that runs a large framework keeps about 400 MB of classes and compiled code. In a
+  /// container, half of the memory is heap.
+  private static final long BYTES_EACH = 1_000_000_000;
+
+  private Workers() {}
+
+  /// Returns how many users' programs can run at once in this container or machine.
+  public static int fitting() {
+    return fitting(
+        Runtime.getRuntime().availableProcessors(),
+        ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+            ? system.getTotalMemorySize()
+            : Long.MAX_VALUE);
+  }
+
+  static int fitting(int processors, long memoryBytes) {
+    return Math.clamp(memoryBytes / BYTES_EACH, 1, processors);
+  }
+
+  /// @param run what it throws is thrown here, once all calls have ended
+  /// @return the results in the order of the numbers
+  public static <T> List<T> run(int workers, List<Long> numbers, LongFunction<T> run) {
+    List<Future<T>> futures = new ArrayList<>();
+    try (ExecutorService executor = Executors.newFixedThreadPool(workers)) {
+      for (long number : numbers) {
+        futures.add(executor.submit(() -> run.apply(number)));
+      }
+    }
+    return futures.stream().map(Workers::join).collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private static <T> T join(Future<T> future) {
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException failure) {
+        throw failure;
+      }
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while seeds ran", e);
+    }
+  }
+}
