@@ -1,7 +1,6 @@
 package dev.dcore.sim.guided;
 
 import dev.dcore.kernel.base.Mix;
-import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.transport.Frame;
 import dev.dcore.sim.runtime.Fault;
@@ -9,7 +8,6 @@ import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.transport.NetworkTap;
-import dev.dcore.sim.transport.SimNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -23,9 +21,6 @@ public final class Coverage {
   /// More repetitions only tell that a run is long.
   private static final int REPEATS_MAX = 16;
 
-  /// Only the first nodes have shapes: the cost of pairs grows with the square.
-  private static final int REPLICAS_MAX = 16;
-
   /// The first time that the run was in a state.
   record Reached(View view, int slot, long atNanos) {}
 
@@ -33,7 +28,6 @@ public final class Coverage {
   private static final class Node {
     long event;
     long message;
-    long shape;
   }
 
   private final long fromNanos;
@@ -95,7 +89,6 @@ public final class Coverage {
     private final Simulation simulation;
     private final List<Node> nodes = new ArrayList<>();
     private final EventKinds kinds = new EventKinds();
-    private final ReplicaShapes shapes = new ReplicaShapes();
 
     Watch(Simulation simulation) {
       this.simulation = simulation;
@@ -114,16 +107,12 @@ public final class Coverage {
     @Override
     public void traced(SimProcess process, TraceEvent event) {
       happened(process, kinds.of(event));
-      if (event instanceof RaftTrace raft) {
-        shapes.traced(process.index(), raft);
-        compareShapes();
-      }
     }
 
     private void happened(SimProcess process, long event) {
       Node node = node(process.index());
       meet(View.SEQUENCE, node.event, event);
-      meet(View.ACTION, node.shape, event);
+      meet(View.ACTION, 0, event);
       node.event = event;
     }
 
@@ -132,7 +121,7 @@ public final class Coverage {
       for (SimProcess process : simulation.processes()) {
         if (fault.victim().equals(process.name())) {
           Node node = node(process.index());
-          meet(View.FAULT, node.shape == 0 ? node.message : node.shape, fault.kind().hashCode());
+          meet(View.FAULT, node.message, fault.kind().hashCode());
         }
       }
     }
@@ -147,52 +136,8 @@ public final class Coverage {
       int type = Frame.type(frame);
       Node sender = node(from);
       meet(View.SEQUENCE, sender.message, type);
-      meet(View.ACTION, sender.shape, type);
+      meet(View.ACTION, 0, type);
       sender.message = type;
-    }
-
-    /// An event of one replica can change the shapes of all, since they are relative.
-    private void compareShapes() {
-      int count = Math.min(simulation.processes().size(), REPLICAS_MAX);
-      int changed = 0;
-      for (int i = 0; i < count; i++) {
-        int shape = shapes.of(i);
-        changed |= shape == node(i).shape ? 0 : 1 << i;
-        node(i).shape = shape;
-      }
-      for (int i = 0; i < count; i++) {
-        if ((changed & 1 << i) != 0) {
-          long shape = node(i).shape;
-          meet(View.SHAPE, shape, 0);
-          meet(View.FAULT, shape, trouble(i, count).hashCode());
-          for (int other = 0; other < count; other++) {
-            if (other != i) {
-              meet(
-                  View.SHAPES,
-                  Math.min(shape, node(other).shape),
-                  Math.max(shape, node(other).shape));
-            }
-          }
-        }
-      }
-    }
-
-    /// The faults that a node is under.
-    private String trouble(int self, int count) {
-      SimNetwork network = simulation.network();
-      int side = 0;
-      for (int other = 0; other < count; other++) {
-        side +=
-            other == self || (network.passes(self, other) && network.passes(other, self)) ? 1 : 0;
-      }
-      SimProcess process = simulation.processes().get(self);
-      if (!process.running()) {
-        return "down";
-      }
-      if (2 * side > count) {
-        return process.paused() ? "paused" : "";
-      }
-      return process.paused() ? "paused in a minority" : side > 1 ? "in a minority" : "alone";
     }
 
     private Node node(int index) {

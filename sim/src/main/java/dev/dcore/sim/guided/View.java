@@ -3,16 +3,10 @@ package dev.dcore.sim.guided;
 /// The ways in which [Coverage] looks at a run. A state of a view is a pair of things that met.
 /// Pairs name no node, and are few enough that a rare one means something.
 enum View {
-  /// The [shape][ReplicaShapes] of a replica, alone.
-  SHAPE(false),
-
-  /// The shapes of two replicas.
-  SHAPES(false),
-
-  /// An [event][EventKinds] or the type of a message, and the shape of the node that it is from.
+  /// An [event][EventKinds] or the type of a message, alone.
   ACTION(false),
 
-  /// A fault that a node suffers or is under, and its shape; without a replica, its last message.
+  /// A fault that a node suffers, and its last message.
   FAULT(false),
 
   /// An event or the type of a message, and the previous one of its node.

@@ -95,13 +95,8 @@ final class GuidedSearchTest {
 
   @Test
   void runsThatDifferOnlyInNodesAndNumbersReachTheSameStates() {
-    assertEquals(states(0, 1, 1), states(1, 7, 7));
-  }
-
-  @Test
-  void aLeaderOfAnOldTermIsANewState() {
     assertTrue(states(0, 1, 1).size() > 1);
-    assertFalse(states(0, 1, 1).containsAll(states(0, 1, 2)));
+    assertEquals(states(0, 1, 1), states(1, 7, 7));
   }
 
   /// The states of two nodes, one of which leads while the other is a candidate.

@@ -175,7 +175,7 @@ final class ConsensusMutants {
               "saved = new Contents(Ballot.NONE, null);",
               112));
 
-  /// Mistakes that a hundred plain seeds on three nodes miss. [GuidedZooTest] searches for them.
+  /// Mistakes that a hundred plain seeds on three nodes miss. [RareZooTest] searches for them.
   static final List<Mutant> RARE =
       List.of(
           new Mutant(
@@ -183,21 +183,21 @@ final class ConsensusMutants {
               CONFIGURATION,
               "return joint() ? Math.min(value, quorumValue(incoming, valueOf)) : value;",
               "return joint() ? quorumValue(incoming, valueOf) : value;",
-              1),
+              30),
           new Mutant(
               "change-of-voters-ends-before-it-is-committed",
               RECONFIGURATION,
               "if (replica.log.configurationIndex() > replication.majorityIndex()) {",
               "if (replica.log.configurationIndex() > replication.majorityIndex()"
                   + " && !replica.log.configuration().joint()) {",
-              1),
+              114),
           new Mutant(
               "voters-outlive-their-truncated-entry",
               RAFT + "RaftLog.java",
               "configurations.subList(1, configurations.size()).removeIf(since -> since.index() >="
                   + " index);",
               ";",
-              1),
+              143),
           new Mutant(
               "state-replaces-a-log-that-goes-beyond-it",
               FOLLOWER,

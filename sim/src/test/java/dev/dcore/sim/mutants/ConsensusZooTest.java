@@ -32,7 +32,7 @@ final class ConsensusZooTest extends ZooTest {
           - A candidate counts its own vote before it is saved. Its vote requests wait for the save, so no other vote can arrive earlier.
           - An acknowledgement outlives the entries that it waits for, when a later leader removes them. A replica compares logs in memory, and a crash that loses the entries loses the acknowledgement too.
 
-          Four more changes are real bugs that 100 plain seeds on three nodes do not find. They concern changes of voters and snapshots. [Guided search](guided.md) lists them, and shows which of them swarm testing and longer searches find.
+          Four more changes are real bugs that 100 plain seeds on three nodes do not find. They concern changes of voters and snapshots. Swarm testing finds them within a few hundred seeds, as `RareZooTest` shows.
           """);
 
   ConsensusZooTest() {
