@@ -95,7 +95,7 @@ public final class BenchCommand implements Callable<Integer> {
       description =
           "Measures only this part; repeatable. all: store, etcd, failover, membership, locks, "
               + "queues, messaging, crdt-puts, crdt-simulated, aggregates, log, simulator, races, "
-              + "detection, redis, killed-holders, crdt. "
+              + "seeds, detection, redis, killed-holders, crdt. "
               + "ground: starts, idle, simulator. "
               + "membership: life, idle, slow, "
               + "slow-large, loss, gray, split, simulator, or with --real nodes-16, nodes-64. "

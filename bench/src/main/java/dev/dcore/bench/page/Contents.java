@@ -64,6 +64,7 @@ final class Contents {
           new Section("membership", true, membership()),
           new Section("detection", false, List.of(simulatedDetection())),
           new Section("redis", false, redis()),
+          new Section("seeds", false, seeds()),
           new Section("races", false, races()));
 
   /// The README's table. Stores are compared like for like, through the same client.
@@ -314,6 +315,19 @@ final class Contents {
         false,
         List.of(new Subject(OURS, command + ", 256 clients", "")),
         List.of(new Subject("Redis", command + " of redis-server, 256 clients", note)));
+  }
+
+  private static List<Measurement> seeds() {
+    return Stream.concat(seeds("ZooKeeper", "ZooKeeper"), seeds("Shop", "shop")).toList();
+  }
+
+  private static Stream<Measurement> seeds(String label, String program) {
+    Subject release = peer("release 0.4", "");
+    String memory = program + ", memory";
+    return Stream.of(
+        seconds(label + ", CPU time of a warm seed", program + ", warm seed", release),
+        seconds(label + ", CPU time of the first seed", program + ", first seed", release),
+        new Measurement(label + ", memory", "MiB", true, ours(memory), named(memory, release)));
   }
 
   private static List<Measurement> races() {

@@ -36,10 +36,15 @@ public final class OutsideProject {
   ///
   /// @param scratch an empty directory, which the caller deletes without following links
   public static OutsideProject in(Path scratch) throws IOException {
+    return in(scratch, checkout());
+  }
+
+  /// As [#in(Path)], with the modules of another checkout.
+  public static OutsideProject in(Path scratch, Path checkout) throws IOException {
     OutsideProject project = new OutsideProject(scratch.toAbsolutePath());
     Files.createDirectories(project.directory());
     linkUsersRepository(project.repository());
-    project.install(checkout());
+    project.install(checkout);
     return project;
   }
 
@@ -131,9 +136,13 @@ public final class OutsideProject {
     Files.copy(
         Files.exists(published) ? published : module.resolve("pom.xml"),
         folder.resolve(name + ".pom"));
-    Path jar = module.resolve("target").resolve(artifact + ".jar");
-    if (Files.exists(jar)) {
-      Files.copy(jar, folder.resolve(name + ".jar"));
+    // Release 0.4 puts a build without tests into a directory of its own.
+    for (String target : List.of("target", "target/quick")) {
+      Path jar = module.resolve(target).resolve(artifact + ".jar");
+      if (Files.exists(jar)) {
+        Files.copy(jar, folder.resolve(name + ".jar"));
+        return;
+      }
     }
   }
 

@@ -1,0 +1,100 @@
+package dev.dcore.bench.seeds;
+
+import dev.dcore.bench.figures.Extent;
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Samples;
+import dev.dcore.bench.process.Dcore;
+import dev.dcore.bench.seeds.Simulator.Costs;
+import dev.dcore.testbed.maven.ReleasedCheckout;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// The processor time of a first and of a warm seed, and the memory of a campaign.
+public final class SeedCosts {
+  private static final String RELEASE = "release 0.4";
+  private static final String COMMIT = "c7e1ce69";
+
+  /// What that release's manual recommends for large programs.
+  private static final String RELEASE_FLAGS =
+      "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m";
+
+  /// The numbers of seeds in a campaign.
+  private record Size(int warmUp, int measured) {}
+
+  private static final Size ZOOKEEPER = new Size(40, 8);
+  private static final Size SHOP = new Size(12, 4);
+
+  private final Simulator ours;
+  private final Simulator released;
+  private final Extent extent;
+  private final Consumer<String> progress;
+
+  private SeedCosts(
+      Dcore dcore, ReleasedCheckout release, Extent extent, Consumer<String> progress) {
+    this.ours = new Simulator(dcore.root(), "", progress);
+    this.released = new Simulator(release.root(), RELEASE_FLAGS, progress);
+    this.extent = extent;
+    this.progress = progress;
+  }
+
+  /// The part `seeds` of `dcore bench all`.
+  public static List<Row> published(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    List<Row> rows = new ArrayList<>();
+    try {
+      ReleasedCheckout release = ReleasedCheckout.of(dcore.root(), COMMIT);
+      SeedCosts costs = new SeedCosts(dcore, release, extent, progress);
+      rows.addAll(costs.compare(Program.zooKeeper(dcore, release), ZOOKEEPER));
+      rows.addAll(costs.compare(Program.shop(dcore, release), SHOP));
+    } catch (IOException | TestbedFailed e) {
+      rows.add(Row.of(Figure.atMost("seeds", "s", Figure.NONE), Samples.failed(e)));
+    }
+    return rows;
+  }
+
+  /// The release loads a program's classes again for each seed, so one seed warms it up.
+  private List<Row> compare(Program program, Size size) throws TestbedFailed, InterruptedException {
+    int warmUp = extent.rounds(size.warmUp);
+    int last = warmUp + extent.rounds(size.measured);
+    String name = program.name();
+    progress.accept("seeds of " + name);
+    Costs now = ours.run(program, 1, last);
+    progress.accept("seeds of " + name + " in " + RELEASE);
+    Costs then = released.run(program, warmUp, last);
+    Costs cold = warmUp == 1 ? then : released.run(program, 1, 1);
+    List<Integer> warm =
+        IntStream.rangeClosed(warmUp + 1, last)
+            .filter(now.cpuSeconds()::containsKey)
+            .filter(then.cpuSeconds()::containsKey)
+            .boxed()
+            .toList();
+    return List.of(
+        row(name + ", warm seed: ours", "s", mean(now, warm)),
+        row(name + ", warm seed: " + RELEASE, "s", mean(then, warm)),
+        row(name + ", first seed: ours", "s", mean(now, List.of(1))),
+        row(name + ", first seed: " + RELEASE, "s", mean(cold, List.of(1))),
+        row(name + ", memory: ours", "MiB", Samples.of(now.residentMib())),
+        row(name + ", memory: " + RELEASE, "MiB", Samples.of(then.residentMib())));
+  }
+
+  private static Samples mean(Costs costs, List<Integer> seeds) {
+    var mean =
+        costs.cpuSeconds().entrySet().stream()
+            .filter(each -> seeds.contains(each.getKey()))
+            .mapToDouble(Map.Entry::getValue)
+            .average();
+    return mean.isPresent()
+        ? Samples.of(mean.getAsDouble())
+        : Samples.NONE.withErrors("the measured seeds fail");
+  }
+
+  private static Row row(String figure, String unit, Samples samples) {
+    return Row.of(Figure.atMost(figure, unit, Figure.NONE), samples);
+  }
+}

@@ -1,0 +1,76 @@
+package dev.dcore.bench.seeds;
+
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.Machine;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/// The command `dcore sim run` of one checkout, which runs one seed at a time.
+///
+/// @param flags for its JVM, beyond those of its launcher
+record Simulator(Path root, String flags, Consumer<String> progress) {
+  private static final Duration SEED_MAX = Duration.ofMinutes(10);
+
+  /// Keeps the JVM alive for the last reading, even if the last seeds fail.
+  private static final int SPARE_SEEDS = 3;
+
+  /// @param cpuSeconds of the whole JVM, by seed. A seed is missing if it or the one before failed
+  /// @param residentMib after the last seed
+  record Costs(Map<Integer, Double> cpuSeconds, double residentMib) {}
+
+  /// Runs a range of seeds in a new JVM. A repeated run of a seed does not count.
+  Costs run(Program program, int first, int last) throws TestbedFailed, InterruptedException {
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    List<String> command = command(program, first, last - first + 1 + SPARE_SEEDS);
+    Path log = program.file().resolveSibling("sim.out");
+    try (Child jvm = Child.start("the simulation of " + program.name(), command, log, lines::add)) {
+      Map<Integer, Double> seconds = new TreeMap<>();
+      double before = 0;
+      int newest = first - 1;
+      while (newest < last) {
+        int seed = Child.await("a passing seed", SEED_MAX, List.of(jvm), () -> nextSeed(lines));
+        double now = Machine.cpuSeconds(jvm.pid());
+        if (seed == newest + 1) {
+          seconds.put(seed, now - before);
+          progress.accept(String.format(Locale.ROOT, "seed %d took %.1f s", seed, now - before));
+        }
+        before = now;
+        newest = Math.max(newest, seed);
+      }
+      return new Costs(seconds, Machine.residentMib(jvm.pid()));
+    }
+  }
+
+  private static Optional<Integer> nextSeed(Queue<String> lines) {
+    for (String line = lines.poll(); line != null; line = lines.poll()) {
+      if (line.startsWith(Program.PASSED)) {
+        return Optional.of(Integer.valueOf(line.substring(Program.PASSED.length())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Release 0.4 has no option for the number of jobs, so both are told that they have one
+  /// processor.
+  private List<String> command(Program program, int first, int runs) {
+    List<String> command = new ArrayList<>(List.of("env", "DCORE_NO_BUILD=1"));
+    command.add("JAVA_HOME=" + System.getProperty("java.home"));
+    command.add("DCORE_JVM_FLAGS=-XX:ActiveProcessorCount=1 " + flags);
+    command.addAll(
+        List.of(root.resolve("dcore").toString(), "sim", "run", program.file().toString()));
+    command.addAll(
+        List.of("--class-path", program.classPath(), "--timeout", SEED_MAX.toMinutes() + "m"));
+    command.addAll(List.of("--seed", String.valueOf(first), "--runs", String.valueOf(runs)));
+    return command;
+  }
+}

@@ -1,0 +1,60 @@
+package dev.dcore.testbed.maven;
+
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A released commit, built from the git history. Tests and benchmarks share the build, which is
+/// kept in `checks/target/releases`.
+public record ReleasedCheckout(Path root) {
+  private static final Duration STEP_MAX = Duration.ofMinutes(10);
+
+  /// Returns the commit with its command line built.
+  ///
+  /// @param clone the root of this project
+  public static synchronized ReleasedCheckout of(Path clone, String commit)
+      throws IOException, TestbedFailed {
+    var release = new ReleasedCheckout(clone.resolve("checks/target/releases").resolve(commit));
+    Path done = release.root.resolve("built");
+    if (Files.notExists(done)) {
+      release.extract(clone, commit);
+      release.build("cli");
+      Files.createFile(done);
+    }
+    return release;
+  }
+
+  private void extract(Path clone, String commit) throws IOException, TestbedFailed {
+    String archive = Files.createDirectories(root) + ".tar";
+    try {
+      Child.run(
+          STEP_MAX, List.of("git", "-C", clone.toString(), "archive", "--output", archive, commit));
+    } catch (TestbedFailed e) {
+      throw new TestbedFailed(
+          "this clone lacks the released commit %s: get the history with `git fetch --unshallow`"
+              .formatted(commit),
+          e);
+    }
+    Child.run(STEP_MAX, List.of("tar", "-xf", archive, "-C", root.toString()));
+    Files.delete(Path.of(archive));
+    // The poms of 0.2 and 0.3 lack the profile that skips Error Prone.
+    Path pom = root.resolve("pom.xml");
+    Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*", ""));
+  }
+
+  /// Packages a module and those that it needs. The commit has passed its tests and Error Prone,
+  /// which takes most of the compiler's time, so both are skipped.
+  public void build(String module) throws TestbedFailed {
+    List<String> maven =
+        new ArrayList<>(List.of("env", "JAVA_HOME=" + System.getProperty("java.home")));
+    maven.add("MAVEN_OPTS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+    maven.addAll(List.of("mvn", "-B", "-q", "-f", root.resolve("pom.xml").toString(), "package"));
+    maven.addAll(List.of("-pl", module, "-am", "-Dquick", "-Dmaven.test.skip=true"));
+    Child.run(STEP_MAX, maven);
+  }
+}
