@@ -14,8 +14,8 @@
   <properties>
     <java.version>25</java.version>
     <dcore.version>0.5.0</dcore.version>
-    <!-- The simulator attaches an agent. A run is too short for the optimizing compiler. -->
-    <argLine>-XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
+    <!-- Optional: without it, the JVM warns when the simulator attaches its agent. -->
+    <argLine>-XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true</argLine>
   </properties>
 
   <dependencies>
