@@ -4,8 +4,10 @@ import dev.dcore.cli.applications.SourceCompiler;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.Outlines;
 import dev.dcore.sim.loading.Preemptible;
+import dev.dcore.sim.loading.Resettable;
 import dev.dcore.sim.runtime.Preemption;
 import java.io.IOException;
 import java.lang.classfile.Attributes;
@@ -23,6 +25,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -32,8 +36,9 @@ final class CompiledSource {
   private final String text;
   private final Map<String, byte[]> classes;
   private final Libraries libraries;
-  private final Map<String, byte[]> guarded = new TreeMap<>();
-  private final Map<Preemption, Map<String, byte[]>> preemptible = new ConcurrentSkipListMap<>();
+  private final Map<String, Resettable.Code> guarded = new TreeMap<>();
+  private final Map<Preemption, Map<String, Resettable.Code>> preemptible =
+      new ConcurrentSkipListMap<>();
 
   /// @param change how to change the methods of a class, by its name
   private CompiledSource(
@@ -46,9 +51,11 @@ final class CompiledSource {
     this.name = name;
     this.text = text;
     this.classes = classes;
-    ClassLoader others = libraries.newLoader(Preemption.NONE);
+    ClassLoader others = libraries.newLoader();
     for (String each : classes.keySet()) {
-      guarded.put(each, LoopGuard.guarded(classes, others, each, change.apply(each)));
+      guarded.put(
+          each,
+          Resettable.Code.unchanged(LoopGuard.guarded(classes, others, each, change.apply(each))));
     }
   }
 
@@ -103,19 +110,30 @@ final class CompiledSource {
   ///
   /// @param check runs in each of their methods and loops, see [LoopGuard]
   ClassLoader loader(Runnable check) {
-    return new LoopGuard.Loader(guarded, libraries, Preemption.NONE, check);
+    return new LoopGuard.Loader(guarded, libraries, libraries.newLoader(), false)
+        .reportingTo(check, BranchProbes.listener());
   }
 
-  /// As [#loader(Runnable)], with preemption points.
-  ClassLoader loader(Preemption preemption, Runnable check) {
-    Map<String, byte[]> changed = preemptible.computeIfAbsent(preemption, this::withPoints);
-    return new LoopGuard.Loader(changed, libraries, preemption, check);
+  /// As [#loader], with preemption points. The run calls the result, and may get reused classes.
+  Supplier<ClassLoader> forMain(Preemption preemption, Runnable check) {
+    Map<String, Resettable.Code> changed =
+        preemptible.computeIfAbsent(preemption, this::withPoints);
+    IntConsumer blocks = BranchProbes.listener();
+    return () -> {
+      ClassLoader parent = libraries.forMain(preemption);
+      return LoaderPool.take(
+              LoopGuard.Loader.class,
+              List.of(this, preemption),
+              idle -> parent.equals(idle.getParent()),
+              () -> new LoopGuard.Loader(changed, libraries, parent, true))
+          .reportingTo(check, blocks);
+    };
   }
 
-  private Map<String, byte[]> withPoints(Preemption preemption) {
+  private Map<String, Resettable.Code> withPoints(Preemption preemption) {
     Outlines outlines = Outlines.of(loader(() -> {}));
-    Map<String, byte[]> changed = new TreeMap<>(guarded);
-    changed.replaceAll((_, file) -> Preemptible.of(file, preemption, outlines));
+    Map<String, Resettable.Code> changed = new TreeMap<>(guarded);
+    changed.replaceAll((type, code) -> Preemptible.of(type, code.bytes(), preemption, outlines));
     return changed;
   }
 

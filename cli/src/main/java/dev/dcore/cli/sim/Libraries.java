@@ -32,9 +32,14 @@ final class Libraries {
     this.classes = classes;
   }
 
-  /// For one run's `main`. It loads the libraries afresh, so that no run sees another's state.
-  ClassLoader newLoader(Preemption preemption) {
-    return given == null ? COMMAND : given.besideProduct(preemption);
+  /// For code without simulated threads. It loads the libraries afresh.
+  ClassLoader newLoader() {
+    return given == null ? COMMAND : given.besideProduct();
+  }
+
+  /// For the calling run's `main`, which sees no other run's state in the libraries.
+  ClassLoader forMain(Preemption preemption) {
+    return given == null ? COMMAND : given.forMain(this, preemption);
   }
 
   /// Frameworks scan directories for classes, so the file's are written to one.

@@ -1,7 +1,8 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.sim.loading.ClassPath;
-import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.loading.Resettable;
+import dev.dcore.sim.loading.ReusableLoader;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -46,22 +47,30 @@ public final class LoopGuard implements CodeTransform {
   }
 
   /// Loads guarded classes, with assertions on.
-  static final class Loader extends ClassLoader implements ClassPath.Source {
-    private final Map<String, byte[]> classes;
+  static final class Loader extends ReusableLoader implements ClassPath.Source {
+    private final Map<String, Resettable.Code> classes;
     private final Libraries libraries;
-    private final Runnable check;
+    private Runnable check = () -> {};
 
     /// Hears of the blocks that its classes enter, if they have [BranchProbes].
-    final IntConsumer blocks = BranchProbes.listener();
+    IntConsumer blocks = _ -> {};
 
-    /// @param check throws [Stopped] to stop the code that calls it
     Loader(
-        Map<String, byte[]> classes, Libraries libraries, Preemption preemption, Runnable check) {
-      super(libraries.newLoader(preemption));
+        Map<String, Resettable.Code> classes,
+        Libraries libraries,
+        ClassLoader parent,
+        boolean rewrites) {
+      super(parent, rewrites);
       this.libraries = libraries;
       this.classes = classes;
-      this.check = check;
       setDefaultAssertionStatus(true);
+    }
+
+    /// @param check throws [Stopped] to stop the code that calls it
+    Loader reportingTo(Runnable check, IntConsumer blocks) {
+      this.check = check;
+      this.blocks = blocks;
+      return this;
     }
 
     @Override
@@ -73,7 +82,7 @@ public final class LoopGuard implements CodeTransform {
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
       if (!classes.containsKey(name)) {
-        return super.loadClass(name, resolve);
+        return usedByMain(super.loadClass(name, resolve));
       }
       synchronized (getClassLoadingLock(name)) {
         Class<?> loaded = findLoadedClass(name);
@@ -83,21 +92,23 @@ public final class LoopGuard implements CodeTransform {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-      byte[] bytes = classes.get(name);
-      if (bytes == null) {
+      Resettable.Code code = classes.get(name);
+      if (code == null) {
         throw new ClassNotFoundException(name);
       }
-      return defineClass(name, bytes, 0, bytes.length);
+      return define(name, code, null);
     }
 
     /// A search reads the class files to find static fields.
     @Override
     public @Nullable InputStream getResourceAsStream(String path) {
-      byte[] bytes =
+      Resettable.Code code =
           path.endsWith(".class")
               ? classes.get(path.replaceFirst("\\.class$", "").replace('/', '.'))
               : null;
-      return bytes == null ? super.getResourceAsStream(path) : new ByteArrayInputStream(bytes);
+      return code == null
+          ? super.getResourceAsStream(path)
+          : new ByteArrayInputStream(code.original());
     }
   }
 

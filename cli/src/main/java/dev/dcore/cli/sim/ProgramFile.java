@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A Java source with an ordinary `main`, or a JUnit test with one `@Seeds` method. Each run loads
-/// its classes afresh, so static fields start from their initial values.
+/// A Java source with an ordinary `main`, or a JUnit test with one `@Seeds` method. Each run
+/// initializes its classes afresh, so static fields start from their initial values.
 ///
 /// @param main its class is never initialized, and runs have their own
 record ProgramFile(CompiledSource source, MainMethod main) implements SourceFile {
@@ -163,27 +164,33 @@ record ProgramFile(CompiledSource source, MainMethod main) implements SourceFile
   }
 
   private Simulated.Program program(long seed, Preemption preemption, Runnable check) {
-    ClassLoader loader = source.loader(preemption, check);
-    try {
-      Class<?> fresh = loader.loadClass(main.type().getName());
-      return new Fresh(MainMethod.orSeeded(fresh).orElseThrow(), preemption, seed);
-    } catch (ClassNotFoundException e) {
-      throw new IllegalStateException("the file has been loaded before", e);
-    }
+    return new Fresh(source.forMain(preemption, check), preemption, seed);
   }
 
-  private record Fresh(MainMethod main, Preemption preemption, long seed)
-      implements Simulated.Program, Delegating {
+  private final class Fresh implements Simulated.Program, Delegating {
+    private final Supplier<ClassLoader> classes;
+    private final Preemption preemption;
+    private final long seed;
+    private volatile Class<?> type = main.type();
+
+    Fresh(Supplier<ClassLoader> classes, Preemption preemption, long seed) {
+      this.classes = classes;
+      this.preemption = preemption;
+      this.seed = seed;
+    }
+
     @Override
     public void run() throws Exception {
-      Thread.currentThread().setContextClassLoader(main.type().getClassLoader());
+      ClassLoader loader = classes.get();
+      type = loader.loadClass(main.type().getName());
+      Thread.currentThread().setContextClassLoader(loader);
       Simulated.preempt(preemption);
-      main.launch(seed);
+      MainMethod.orSeeded(type).orElseThrow().launch(seed);
     }
 
     @Override
     public Class<?> target() {
-      return main.type();
+      return type;
     }
   }
 

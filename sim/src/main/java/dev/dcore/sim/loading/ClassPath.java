@@ -39,6 +39,8 @@ public final class ClassPath {
   private static final Pattern PRODUCT =
       Pattern.compile("dev\\.dcore\\.(kernel|io|node|sim|cli)\\.");
 
+  private static final ClassLoader OWN = ClassPath.class.getClassLoader();
+
   /// A class loader that knows the class path of its classes.
   public interface Source {
     ClassPath classPath();
@@ -62,7 +64,7 @@ public final class ClassPath {
   private final Outlines outlines = new Outlines(this::bytesOf);
 
   /// By the preemption and the name of the class.
-  private final Map<String, byte[]> preemptible =
+  private final Map<String, Resettable.Code> preemptible =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
   private ClassPath(ClassLoader finder, String text) {
@@ -168,20 +170,43 @@ public final class ClassPath {
     }
   }
 
-  /// Loads the classes afresh, for a process.
+  /// Uninitialized classes for a process of the calling run.
   ///
-  /// @param shared gives the loader of a class that is not to be loaded afresh, or else null
-  public ClassLoader newLoader(
-      Preemption preemption, Function<String, @Nullable ClassLoader> shared) {
-    return new ProcessLoader(this, preemption, shared, null);
+  /// @param program equal for processes that are likely to need the same classes
+  /// @param shared gives the loader of a class that the process shares with the test, or else null
+  public ReusableLoader forProcess(
+      Object program, Preemption preemption, Function<String, @Nullable ClassLoader> shared) {
+    return take(program, preemption, shared, null);
   }
 
-  /// Loads the classes afresh, for a run's `main`. That works with this JVM's simulator and nodes,
-  /// whatever the path has, and finds there what the path lacks.
-  public ClassLoader besideProduct(Preemption preemption) {
-    ClassLoader own = ClassPath.class.getClassLoader();
-    return new ProcessLoader(
-        this, preemption, name -> PRODUCT.matcher(name).lookingAt() ? own : null, own);
+  /// Uninitialized classes for the calling run's `main`. That works with this JVM's simulator and
+  /// nodes, whatever the path has, and finds there what the path lacks.
+  public ClassLoader forMain(Object program, Preemption preemption) {
+    return take(program, preemption, ClassPath::ofProduct, OWN);
+  }
+
+  /// As [#forMain], for code without simulated threads. The classes are loaded afresh, unchanged.
+  public ClassLoader besideProduct() {
+    return new ProcessLoader(this, null, ClassPath::ofProduct, OWN);
+  }
+
+  private static @Nullable ClassLoader ofProduct(String type) {
+    return PRODUCT.matcher(type).lookingAt() ? OWN : null;
+  }
+
+  private ProcessLoader take(
+      Object program,
+      Preemption preemption,
+      Function<String, @Nullable ClassLoader> shared,
+      @Nullable ClassLoader fallback) {
+    ProcessLoader loader =
+        LoaderPool.take(
+            ProcessLoader.class,
+            List.of(this, program, preemption, fallback == null),
+            idle -> idle.agreesWith(shared),
+            () -> new ProcessLoader(this, preemption, shared, fallback));
+    loader.share(shared);
+    return loader;
   }
 
   /// As the property `java.class.path`.
@@ -217,11 +242,11 @@ public final class ClassPath {
   }
 
   /// The class with its preemption points.
-  byte[] code(String type, ClassFile file, Preemption preemption) {
+  Resettable.Code code(String type, ClassFile file, Preemption preemption) {
     String key = preemption.name().concat(type);
-    byte[] code = preemptible.get(key);
+    Resettable.Code code = preemptible.get(key);
     if (code == null) {
-      code = Preemptible.of(file.bytes, preemption, outlines);
+      code = Preemptible.of(type, file.bytes, preemption, outlines);
       preemptible.put(key, code);
     }
     return code;

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// A synchronized method gets an explicit monitor, so that a point can precede it. Only in a shared
 /// class does it keep its modifier, which the JVM cannot change once the class is loaded.
 public final class Preemptible implements CodeTransform {
-  private static final ClassFile FILES =
+  static final ClassFile FILES =
       ClassFile.of(
           ClassFile.StackMapsOption.DROP_STACK_MAPS,
           ClassFile.ShortJumpsOption.FAIL_ON_SHORT_JUMPS,
@@ -90,11 +90,12 @@ public final class Preemptible implements CodeTransform {
     this.site = (name(type) + method.methodName() + method.methodType()).hashCode() * 1_021;
   }
 
-  /// Returns the class with its points, for a loader that lasts no longer than one run.
-  public static byte[] of(byte[] file, Preemption preemption, Outlines outlines) {
-    return preemption == Preemption.NONE
-        ? file
-        : change(file, new Points(preemption, outlines), false);
+  /// Returns the class with its points, for a [ReusableLoader].
+  public static Resettable.Code of(
+      String name, byte[] file, Preemption preemption, Outlines outlines) {
+    Points points = new Points(preemption, outlines);
+    return Resettable.of(
+        change(file, points, false), !points.within(name.replace('.', '/')).areNone());
   }
 
   /// @param shared whether the class outlives a run, and may have been loaded already
@@ -111,13 +112,14 @@ public final class Preemptible implements CodeTransform {
 
   private static byte[] change(ClassModel type, Points points, boolean shared, int codeBytesMax) {
     Points own = points.within(name(type));
+    boolean hasMonitors = type.methods().stream().anyMatch(each -> hasMonitor(type, each, own));
     ClassTransform methods =
         (out, element) -> {
           if (element instanceof MethodModel method
               && method.code().orElse(null) instanceof CodeAttribute code
               && code.codeLength() <= codeBytesMax) {
             Preemptible change = new Preemptible(type, method, code, own, shared);
-            if (change.isNeeded()) {
+            if (points.areNone() ? change.isSynchronized() : change.isNeeded()) {
               out.transformMethod(method, change.ofMethod());
               return;
             }
@@ -125,10 +127,7 @@ public final class Preemptible implements CodeTransform {
           out.with(element);
         };
     boolean changesVersion =
-        !shared
-            && !own.areNone()
-            && type.methods().stream().anyMatch(each -> each.flags().has(AccessFlag.SYNCHRONIZED))
-            && SerialVersion.isDefault(type, own.outlines());
+        !shared && hasMonitors && SerialVersion.isDefault(type, own.outlines());
     return FILES.transformClass(
         type,
         changesVersion
@@ -141,7 +140,15 @@ public final class Preemptible implements CodeTransform {
   }
 
   private boolean isSynchronized() {
-    return !points.areNone() && method.flags().has(AccessFlag.SYNCHRONIZED);
+    return hasMonitor(type, method, points);
+  }
+
+  /// Even without points, a thread must wait for a class's initializer before it locks the class.
+  private static boolean hasMonitor(ClassModel type, MethodModel method, Points points) {
+    return method.flags().has(AccessFlag.SYNCHRONIZED)
+        && (!points.areNone()
+            || (method.flags().has(AccessFlag.STATIC)
+                && type.methods().stream().anyMatch(Resettable::isInitializer)));
   }
 
   private boolean isInitializer() {
@@ -186,7 +193,9 @@ public final class Preemptible implements CodeTransform {
       return;
     }
     loadMonitor(code);
-    point(code.dup(), Hook.MONITOR);
+    if (!points.areNone()) {
+      point(code.dup(), Hook.MONITOR);
+    }
     failed = code.newLabel();
     locked = code.dup().astore(spare).monitorenter().newBoundLabel();
     code.nop();

@@ -6,10 +6,11 @@ import dev.dcore.sim.threads.OwnLoader;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
 import java.net.URL;
-import java.security.SecureClassLoader;
 import java.util.Enumeration;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.jar.Attributes;
 import java.util.jar.Manifest;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Defines its own copy of every class of a [ClassPath]. Assertions are on in directories, which
 /// hold the user's code, and off in jars.
-final class ProcessLoader extends SecureClassLoader implements OwnLoader, ClassPath.Source {
+final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath.Source {
   private static final Set<String> JDK_PACKAGES = new TreeSet<>();
 
   private static final String SERVICES = "META-INF/services/";
@@ -30,16 +31,22 @@ final class ProcessLoader extends SecureClassLoader implements OwnLoader, ClassP
   }
 
   private final ClassPath path;
-  private final Preemption preemption;
-  private final Function<String, @Nullable ClassLoader> shared;
+  private final @Nullable Preemption preemption;
   private final @Nullable ClassLoader fallback;
 
+  /// The loaders of the shared classes that the JVM has bound to their names in this one.
+  private final Map<String, ClassLoader> borrowed = new ConcurrentSkipListMap<>();
+
+  private volatile Function<String, @Nullable ClassLoader> shared;
+
+  /// @param preemption null to leave the classes unchanged
+  /// @param fallback null for a process
   ProcessLoader(
       ClassPath path,
-      Preemption preemption,
+      @Nullable Preemption preemption,
       Function<String, @Nullable ClassLoader> shared,
       @Nullable ClassLoader fallback) {
-    super(ClassLoader.getPlatformClassLoader());
+    super(ClassLoader.getPlatformClassLoader(), preemption != null);
     this.path = path;
     this.preemption = preemption;
     this.shared = shared;
@@ -52,8 +59,29 @@ final class ProcessLoader extends SecureClassLoader implements OwnLoader, ClassP
     return path;
   }
 
+  /// Whether a new loader would give the same answers as this one has given so far.
+  boolean agreesWith(Function<String, @Nullable ClassLoader> next) {
+    return borrowed.entrySet().stream()
+            .allMatch(it -> it.getValue().equals(next.apply(it.getKey())))
+        && classes().stream().allMatch(each -> next.apply(each.getName()) == null);
+  }
+
+  void share(Function<String, @Nullable ClassLoader> next) {
+    shared = next;
+  }
+
+  @Override
+  boolean isReusable() {
+    return super.isReusable()
+        && borrowed.values().stream().distinct().allMatch(ReusableLoader::survives);
+  }
+
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    return fallback == null ? usedByProcess(find(name)) : usedByMain(find(name));
+  }
+
+  private Class<?> find(String name) throws ClassNotFoundException {
     String packageName = name.substring(0, Math.max(0, name.lastIndexOf('.')));
     if (JDK_PACKAGES.contains(packageName)) {
       return getParent().loadClass(name);
@@ -65,6 +93,7 @@ final class ProcessLoader extends SecureClassLoader implements OwnLoader, ClassP
       }
       ClassLoader owner = shared.apply(name);
       if (owner != null) {
+        borrowed.put(name, owner);
         return owner.loadClass(name);
       }
       ClassPath.ClassFile file = Carrier.outside(() -> path.find(name));
@@ -74,8 +103,13 @@ final class ProcessLoader extends SecureClassLoader implements OwnLoader, ClassP
         } else if (file.manifest() != null && getDefinedPackage(packageName) == null) {
           describe(packageName, file.manifest());
         }
-        byte[] code = Carrier.outside(() -> path.code(name, file, preemption));
-        return defineClass(name, code, 0, code.length, file.source());
+        Resettable.Code code =
+            Carrier.outside(
+                () ->
+                    preemption == null
+                        ? Resettable.Code.unchanged(file.bytes())
+                        : path.code(name, file, preemption));
+        return define(name, code, file.source());
       } else if (fallback != null) {
         return fallback.loadClass(name);
       }

@@ -15,6 +15,7 @@ public final class Reuse {
   /// From now on, every run in this JVM loads its classes afresh.
   public static void end() {
     ended = true;
+    LoaderPool.clear();
   }
 
   /// Whether a run that the calling thread starts now may reuse classes.

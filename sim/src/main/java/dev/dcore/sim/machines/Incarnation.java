@@ -167,6 +167,11 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   }
 
   @Override
+  public boolean preemptsInitializers() {
+    return preemptions.reachInitializers();
+  }
+
+  @Override
   public void withdraw(SimThread thread) {
     processor.withdraw(thread);
   }

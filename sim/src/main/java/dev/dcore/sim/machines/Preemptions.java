@@ -47,6 +47,13 @@ final class Preemptions {
   /// A loop that outlasts so many time slices keeps its turn, and is reported as endless.
   private static final int SLICES_MAX = 10_000;
 
+  /// One run in so many preempts static initializers. Their sites are visited only once, so they
+  /// would use up the delays of every start.
+  private static final int INITIALIZER_RUNS = 4;
+
+  /// The other runs interrupt only a loop that is so long that it must be waiting for a thread.
+  private static final int INITIALIZER_SPINS_MAX = 50 * SPINS_MAX;
+
   private static final class Site {
     final int number;
     final Choice preempts;
@@ -67,7 +74,7 @@ final class Preemptions {
       slices = turn != current && visitsInTurn < SPINS_MAX ? 0 : slices;
       visitsInTurn = turn == current ? visitsInTurn + 1 : 1;
       turn = current;
-      return visitsInTurn == SPINS_MAX;
+      return visitsInTurn == SPINS_MAX || visitsInTurn == INITIALIZER_SPINS_MAX;
     }
   }
 
@@ -81,6 +88,7 @@ final class Preemptions {
   /// A delay keeps its length when shrinking removes other preemptions.
   private final Choices delays;
 
+  private @Nullable Boolean reachInitializers;
   private double rate;
   private Duration longest = Duration.ZERO;
 
@@ -118,9 +126,25 @@ final class Preemptions {
     boolean affordable = alive && paidNanos - now < SHARE * BURST_NANOS;
     site.visits++;
     if (site.preempts.chance(affordable ? rate / (double) site.visits : 0)) {
-      return preempt(site, line.get(), now);
+      return isSpared() ? 0 : preempt(site, line.get(), now);
     }
-    return site.spinsIn(world.carrier().steps()) ? interruptLoop(site, line.get(), now) : 0;
+    boolean spins =
+        site.spinsIn(world.carrier().steps())
+            && site.visitsInTurn == (isSpared() ? INITIALIZER_SPINS_MAX : SPINS_MAX);
+    return spins ? interruptLoop(site, line.get(), now) : 0;
+  }
+
+  boolean reachInitializers() {
+    if (reachInitializers == null) {
+      reachInitializers =
+          simulation.choices("preemption").choice("initializers").below(INITIALIZER_RUNS) == 0;
+    }
+    return reachInitializers;
+  }
+
+  private boolean isSpared() {
+    return Objects.requireNonNull(world.carrier().running()).isInitializing()
+        && !reachInitializers();
   }
 
   /// The loop may be waiting for a preempted thread, as the consumer of a lock-free queue does.

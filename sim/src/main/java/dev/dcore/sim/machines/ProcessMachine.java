@@ -8,6 +8,7 @@ import dev.dcore.sim.files.Overlay;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.MainMethod;
+import dev.dcore.sim.loading.ReusableLoader;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.sockets.Host;
@@ -172,7 +173,9 @@ public final class ProcessMachine extends Machine {
     properties.putIfAbsent("java.class.path", program.classPath.text());
     Map<String, String> environment = new TreeMap<>(program.environment);
     environment.putIfAbsent("HOSTNAME", process.name());
-    ClassLoader loader = program.classPath.newLoader(program.preemption, world.shares()::loaderOf);
+    ReusableLoader loader =
+        program.classPath.forProcess(
+            program.mainClass, program.preemption, world.shares()::loaderOf);
     long pid = (long) FIRST_PID + process.starts();
     var command = new Jvm.Command(process.name(), pid, loader, properties, environment);
     started.jvm = new Jvm(world.carrier(), started, command, new Supervisor(started));
@@ -181,7 +184,8 @@ public final class ProcessMachine extends Machine {
   }
 
   /// By now the program has added the machines that it starts together with this one.
-  private boolean runMain(Program program, ClassLoader loader) throws Exception {
+  private boolean runMain(Program program, ReusableLoader loader) throws Exception {
+    loader.flushBeanInfo();
     tree.load("/etc/hosts", world.network().hostsFile().getBytes(StandardCharsets.UTF_8));
     tree.load("/etc/hostname", (process.name() + "\n").getBytes(StandardCharsets.UTF_8));
     tree.load("/etc/resolv.conf", "nameserver 127.0.0.1\n".getBytes(StandardCharsets.UTF_8));

@@ -2,6 +2,7 @@ package dev.dcore.sim.program;
 
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Delegating;
+import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
@@ -38,7 +39,7 @@ final class ProgramRun {
   }
 
   ProgramRun run() {
-    carrier.runToEnd();
+    LoaderPool.runToEnd(carrier);
     return this;
   }
 

@@ -1,7 +1,7 @@
 package dev.dcore.sim.program;
 
 import dev.dcore.sim.search.OwnClasses;
-import dev.dcore.sim.threads.Memory;
+import dev.dcore.sim.threads.Mirrors;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
@@ -36,7 +36,7 @@ final class SharedStatics {
           program.getName().startsWith("dev.dcore.")
               ? List.of()
               : FIELDS.get(program.getNestHost()).stream()
-                  .filter(field -> !Memory.raw().shouldBeInitialized(field.getDeclaringClass()))
+                  .filter(field -> !Mirrors.isUninitialized(field.getDeclaringClass()))
                   .filter(field -> !isConstant(field))
                   .map(field -> field.getDeclaringClass().getSimpleName() + "." + field.getName())
                   .sorted()

@@ -201,7 +201,7 @@ public final class Simulated {
         StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass();
     World world = World.current();
     ClassPath path = Carrier.outside(() -> ClassPath.of(caller));
-    ClassLoader loader = path.besideProduct(world.preemption());
+    ClassLoader loader = path.forMain(className, world.preemption());
     MainMethod main =
         Carrier.outside(() -> path.has(className))
             ? MainMethod.orSeeded(loader.loadClass(className)).orElse(null)

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import static java.lang.constant.ConstantDescs.CD_Class;
 import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.INIT_NAME;
 import static java.lang.constant.ConstantDescs.MTD_void;
@@ -8,6 +9,7 @@ import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.Label;
+import java.lang.classfile.Opcode;
 import java.lang.classfile.TypeKind;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
@@ -125,6 +127,11 @@ final class Bridge {
         called,
         ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC,
         code -> {
+          if (hook.getName().equals(InitializationHooks.CHECK)) {
+            // Programs make this check all the time, so its usual case is a single load.
+            code.aload(0).invokevirtual(CD_Class, "getClassData", MethodTypeDesc.of(CD_Object));
+            code.ifThen(Opcode.IFNULL, CodeBuilder::return_);
+          }
           code.getstatic(TYPE, FIELD, TYPE);
           code.invokestatic(THREAD, "currentCarrierThread", MethodTypeDesc.of(THREAD));
           load(code, called, 0);

@@ -54,6 +54,7 @@ public final class Carrier extends Thread {
   final PreemptedThreads preempted = new PreemptedThreads(this);
 
   private final List<Object> kept = new ArrayList<>();
+  private final List<Class<?>> classesInUse = new ArrayList<>();
   private final List<Class<?>> hooks;
   private final Relief.Shifts shifts = new Relief.Shifts(this);
 
@@ -327,6 +328,11 @@ public final class Carrier extends Thread {
     return home().equals(main);
   }
 
+  /// Whether nodes of a `LocalCluster` run on the classes of `main`.
+  boolean hasNodes() {
+    return threads.stream().anyMatch(each -> each.home.jvm() == null && !each.home.equals(main));
+  }
+
   /// Whether a step is within [#really], where no other thread of the run may follow it.
   boolean isReal() {
     return real && !over;
@@ -398,7 +404,11 @@ public final class Carrier extends Thread {
     if (pool != null) {
       return pools.getOrDefault(pool, shared);
     }
-    return home().jvm() == null && SharedState.initializesClass() ? shared : home();
+    SimThread caller = running;
+    boolean initializes = caller != null && caller.initializing != null;
+    return home().jvm() == null && (initializes || SharedState.initializesClass())
+        ? shared
+        : home();
   }
 
   void startStandIn(Thread platform, @Nullable Object pool) {
@@ -555,7 +565,33 @@ public final class Carrier extends Thread {
         }
       }
     }
-    threads.forEach(thread -> Internals.drop(thread.virtual));
+    for (SimThread thread : threads) {
+      Locking locking = Locking.of(thread.virtual);
+      for (Object monitor : locking.held()) {
+        noteInUse(monitor);
+      }
+      noteInUse(locking.wanted());
+      noteInUse(thread.lastWait);
+      Internals.drop(thread.virtual);
+    }
+    Failure failed = failure();
+    if (failed != null && failed.thrown != null) {
+      Stacks.causes(failed.thrown).forEach(each -> classesInUse.add(each.getClass()));
+    }
+  }
+
+  private void noteInUse(@Nullable Object monitor) {
+    if (monitor instanceof Class<?> type) {
+      classesInUse.add(type);
+    } else if (monitor != null && monitor.getClass().isHidden()) {
+      classesInUse.add(monitor.getClass());
+    }
+  }
+
+  /// The classes that this run still needs after its end: a thread that could not be unwound has
+  /// their monitor, or their code describes the failure.
+  public List<Class<?>> classesInUse() {
+    return List.copyOf(classesInUse);
   }
 
   private void unwind(SimThread thread) {

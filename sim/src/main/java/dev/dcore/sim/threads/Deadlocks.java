@@ -161,7 +161,9 @@ final class Deadlocks {
       return "waits for the monitor of " + of + holds;
     }
     Object lock = lockOf(thread);
-    if (isIn(thread, ".joinNanos")) {
+    if (lock instanceof Initialization it) {
+      return "waits for " + it.type + ", which \"" + other.name() + "\" is initializing";
+    } else if (isIn(thread, ".joinNanos")) {
       // A thread joins itself in order to sleep for good.
       return thread == other ? "" : "waits for the end of \"" + other.name() + "\"";
     } else if (isIn(thread, "Interruptibly") || lock == null) {

@@ -54,4 +54,7 @@ public interface Home {
 
   /// Reports something that can hide a mistake from the run.
   void warn(String sentence);
+
+  /// Whether this run preempts threads within static initializers.
+  boolean preemptsInitializers();
 }

@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import java.lang.reflect.Proxy;
+import java.security.ProtectionDomain;
 import org.jspecify.annotations.Nullable;
 
 /// Makes identity hashes repeat, so that a `HashSet` of arbitrary objects has one order for a seed.
@@ -102,9 +103,11 @@ final class IdentityHashes {
       }
     } else if (object instanceof Enum<?> constant) {
       name = nameOf(constant.getDeclaringClass()) * 31 + constant.ordinal() + 1;
+    } else if (own != null && object instanceof String text) {
+      name = text.hashCode(); // A literal lives as long as its class.
     } else if (own != null) {
       name = ~nameOf(object.getClass());
-      counters = own.hashCounters;
+      counters = outlivesRun(object) ? null : own.hashCounters;
     } else {
       return ask(object, identity);
     }
@@ -131,6 +134,20 @@ final class IdentityHashes {
         MEMORY.putInt(generator, oldW);
       }
     }
+  }
+
+  /// Whether a reused class loader brings the object, with its hash, into later runs. A lambda that
+  /// captures nothing has a single instance.
+  private static boolean outlivesRun(Object object) {
+    Class<?> type = object.getClass();
+    if (hasStableName(type)) {
+      return (object instanceof ClassLoader && object instanceof RewritingLoader)
+          || type == Module.class
+          || type == ProtectionDomain.class;
+    }
+    return type.getClassLoader() instanceof RewritingLoader
+        && type.isHidden()
+        && type.getDeclaredFields().length == 0;
   }
 
   private static int counterOf(int name, int[] counters) {

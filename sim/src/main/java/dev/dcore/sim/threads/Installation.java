@@ -44,6 +44,8 @@ public final class Installation implements ClassFileTransformer {
           JdkMonitors.class,
           Deadlocks.class,
           JdkStatics.class,
+          InitializationHooks.class,
+          DefinitionHooks.class,
           IdentityHashes.class);
 
   private final List<Class<?>> hookClasses;
@@ -145,6 +147,7 @@ public final class Installation implements ClassFileTransformer {
     needed.addAll(List.of(Home.class, OwnLoader.class, Patch.class, SharedState.class));
     needed.addAll(List.of(Descriptors.class, Monitors.class, Locking.class, Stacks.class));
     needed.add(PreemptedThreads.class);
+    needed.addAll(List.of(Mirrors.class, Initialization.class, RewritingLoader.class));
     for (Class<?> type : needed) {
       MethodHandles.lookup().ensureInitialized(type);
     }

@@ -33,6 +33,19 @@ public abstract class Memory {
 
   public abstract long getLong(long address);
 
+  abstract void putLong(Object owner, long offset, long value);
+
+  abstract void putShort(Object owner, long offset, short value);
+
+  abstract void putByte(Object owner, long offset, byte value);
+
+  abstract @Nullable Object getReference(Object owner, long offset);
+
+  abstract void putReference(Object owner, long offset, @Nullable Object value);
+
+  abstract void ensureClassInitialized(Class<?> type);
+
+  /// Finds a static field too, whose owner is the class.
   abstract long objectFieldOffset(Class<?> type, String name);
 
   /// Whether the static initializer has yet to run.

@@ -70,10 +70,13 @@ final class Preemptibility {
   }
 
   private static String line(boolean shared) {
-    if (SharedState.initializesClass()) {
+    Carrier carrier = Objects.requireNonNull(Carrier.current());
+    SimThread thread = Objects.requireNonNull(carrier.running());
+    // Nodes share their classes, so a crash would leave the initializer unfinished for all.
+    if (SharedState.initializesClass()
+        || (thread.initializing != null && thread.home.jvm() == null && carrier.hasNodes())) {
       return "";
     }
-    Carrier carrier = Objects.requireNonNull(Carrier.current());
     List<StackWalker.StackFrame> frames =
         STACK.walk(
             all ->
@@ -92,7 +95,7 @@ final class Preemptibility {
       }
       hidesMonitors |= caller.hidesMonitors;
     }
-    return holdsLastingMonitor(Objects.requireNonNull(carrier.running()), hidesMonitors)
+    return holdsLastingMonitor(thread, hidesMonitors)
         ? ""
         : Stacks.lineOf(frames.getFirst().toStackTraceElement());
   }

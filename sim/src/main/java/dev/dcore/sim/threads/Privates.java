@@ -69,7 +69,8 @@ public final class Privates {
   }
 
   /// @param owner null for a static method
-  public static @Nullable Object call(Method method, @Nullable Object owner, Object... arguments) {
+  public static @Nullable Object call(
+      Method method, @Nullable Object owner, @Nullable Object... arguments) {
     try {
       return method.invoke(owner, arguments);
     } catch (InvocationTargetException e) {

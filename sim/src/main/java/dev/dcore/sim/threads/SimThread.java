@@ -39,6 +39,9 @@ public final class SimThread implements Executor {
   /// Whether a shared class's static initializer has begun since the last preemption point.
   boolean mayBeInitializing;
 
+  /// The innermost rewritten initializer that the thread is running.
+  @Nullable Initialization initializing;
+
   /// True while [PreemptedThreads#boost] runs this thread.
   boolean boosted;
 
@@ -163,6 +166,10 @@ public final class SimThread implements Executor {
   /// Stops the thread for the rest of the run.
   public void freeze() {
     frozen = true;
+  }
+
+  public boolean isInitializing() {
+    return initializing != null;
   }
 
   public boolean isPreempted() {

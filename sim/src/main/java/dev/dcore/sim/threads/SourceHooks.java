@@ -152,8 +152,11 @@ final class SourceHooks {
   /// The JVM orders a class's methods by the addresses of their names.
   @Patch(
       "jdk/internal/reflect/Reflection.filterMethods(Ljava/lang/Class;[Ljava/lang/reflect/Method;)")
-  static void sortMethods(Carrier carrier, Class<?> type, Method[] methods) {
-    Arrays.sort(methods, BY_SIGNATURE);
+  static Method @Nullable [] sortMethods(Thread carrier, Class<?> type, Method[] methods) {
+    if (Carrier.of(carrier) != null) {
+      Arrays.sort(methods, BY_SIGNATURE);
+    }
+    return InitializationHooks.withoutInitializer(methods);
   }
 
   /// As [#sortMethods]. Other runs may be reading the array of a shared class.

@@ -145,17 +145,18 @@ public final class Stacks {
         .collect(Collectors.joining("\n"));
   }
 
+  /// The throwable itself comes first.
+  static Stream<Throwable> causes(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
+  }
+
   public static Throwable rootCause(Throwable thrown) {
-    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-        .limit(CAUSES_MAX)
-        .toList()
-        .getLast();
+    return causes(thrown).toList().getLast();
   }
 
   /// A stack trace with its causes.
   public static String of(Throwable thrown) {
-    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-        .limit(CAUSES_MAX)
+    return causes(thrown)
         .map(each -> each + frames(each.getStackTrace()))
         .collect(Collectors.joining("\nCaused by: "));
   }

@@ -13,6 +13,7 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Node;
 import dev.dcore.sim.Garbage;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
 import java.lang.management.ManagementFactory;
@@ -547,14 +548,15 @@ final class ProcessesTest {
   }
 
   @Test
-  void aRunLeavesNoClassesOfItsProcessesBehind() throws Exception {
+  void aRunWithoutReuseLeavesNoClassesOfItsProcessesBehind() throws Exception {
     List<WeakReference<?>> loaders = new ArrayList<>();
-    passes(
+    Trials.Test test =
         _ -> {
           Simulated.share("loaders", loaders);
           Simulated.machine("one").start(Lingers.class).awaitPort(80).kill();
           Simulated.machine("one").start(Lingers.class).awaitPort(80);
-        });
+        };
+    Trials.assertPassed(Reuse.onFreshClasses(() -> Trials.calmly(test)));
 
     assertEquals(2, loaders.size());
     Garbage.assertCollected(loaders);

@@ -1,0 +1,93 @@
+package dev.dcore.sim.loading;
+
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The classes that a program has generated in a [ReusableLoader], as CGLIB and Byte Buddy do. The
+/// JVM cannot remove one, so it is invisible until the current run generates it too.
+///
+/// If a run generates different code under an old name, that class gets a suffix.
+final class GeneratedClasses {
+  /// Classes with random names would accumulate.
+  private static final int INVISIBLE_MAX = 500;
+
+  private static final String SUFFIX = "$$Again";
+
+  private record Generated(byte[] file, Class<?> type) {}
+
+  private final Map<String, Generated> all = new ConcurrentSkipListMap<>();
+  private final Map<String, Class<?>> visible = new ConcurrentSkipListMap<>();
+
+  /// The new internal names by the old ones.
+  private final Map<String, String> renamed = new TreeMap<>();
+
+  Class<?> define(byte[] given, Function<byte[], Class<?>> jvm) {
+    String internal;
+    try {
+      internal = ClassFile.of().parse(given).thisClass().asInternalName();
+    } catch (IllegalArgumentException _) {
+      return jvm.apply(given); // The JVM says what is wrong with it.
+    }
+    String name = internal.replace('/', '.');
+    Generated old = visible.containsKey(name) ? null : all.get(name);
+    if (old != null && Arrays.equals(old.file, withNewNames(given))) {
+      visible.put(name, old.type);
+      return old.type;
+    } else if (old != null) {
+      renamed.put(internal, internal + SUFFIX);
+    }
+    Class<?> type = jvm.apply(withNewNames(given));
+    // The JDK caches the classes of its proxies, and never generates one again.
+    if (type.getSuperclass() != Proxy.class) {
+      all.put(name, new Generated(given.clone(), type));
+      visible.put(name, type);
+    }
+    return type;
+  }
+
+  /// Replaces names and descriptors in the constant pool. A class file has no absolute offsets.
+  private byte[] withNewNames(byte[] file) {
+    if (renamed.isEmpty()) {
+      return file;
+    }
+    String bytes = new String(file, StandardCharsets.ISO_8859_1);
+    for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
+      if (entry instanceof Utf8Entry text) {
+        String changed = renamed.getOrDefault(text.stringValue(), text.stringValue());
+        for (Map.Entry<String, String> each : renamed.entrySet()) {
+          changed = changed.replace('L' + each.getKey() + ';', 'L' + each.getValue() + ';');
+        }
+        bytes = bytes.replace(encoded(text.stringValue()), encoded(changed));
+      }
+    }
+    return bytes.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /// A `CONSTANT_Utf8_info` (JVMS 4.4.7), with one character for each byte.
+  private static String encoded(String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    char[] head = {PoolEntry.TAG_UTF8, (char) (bytes.length >> 8), (char) (bytes.length & 0xff)};
+    return new String(head) + new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  @Nullable Class<?> current(Class<?> loaded) {
+    return all.containsKey(loaded.getName()) ? visible.get(loaded.getName()) : loaded;
+  }
+
+  boolean areReusable() {
+    return renamed.isEmpty() && all.size() - visible.size() <= INVISIBLE_MAX;
+  }
+
+  void reset() {
+    visible.clear();
+  }
+}

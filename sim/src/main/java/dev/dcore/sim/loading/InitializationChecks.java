@@ -1,0 +1,168 @@
+package dev.dcore.sim.loading;
+
+import static dev.dcore.sim.threads.Initialization.ALL_FIELDS;
+import static dev.dcore.sim.threads.InitializationHooks.ASSIGN;
+import static dev.dcore.sim.threads.InitializationHooks.CHECK;
+import static dev.dcore.sim.threads.InitializationHooks.OWNER;
+import static java.lang.constant.ConstantDescs.CD_Class;
+import static java.lang.constant.ConstantDescs.CD_Double;
+import static java.lang.constant.ConstantDescs.CD_Float;
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_double;
+import static java.lang.constant.ConstantDescs.CD_float;
+import static java.lang.constant.ConstantDescs.CD_int;
+import static java.lang.constant.ConstantDescs.CD_long;
+import static java.lang.constant.ConstantDescs.CD_void;
+import static java.lang.constant.ConstantDescs.INIT_NAME;
+
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.classfile.attribute.StackMapTableAttribute;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.LineNumber;
+import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Inserts a check wherever one method makes the JVM initialize a class (JVMS 5.5). Static methods
+/// and constructors check on entry, which also covers calls through handles and reflection. As in
+/// [Preemptible], the new code has no branches.
+final class InitializationChecks implements CodeTransform {
+  private static final MethodTypeDesc OF_CLASS = MethodTypeDesc.of(CD_void, CD_Class);
+  private static final MethodTypeDesc OF_FIELD = MethodTypeDesc.of(CD_void, CD_Class, CD_String);
+
+  private final Resettable host;
+  private final ClassEntry self;
+  private final CodeAttribute original;
+  private final boolean checksOnEntry;
+
+  /// A method that has no room for all checks makes one for each class, on entry.
+  private final boolean hoists;
+
+  InitializationChecks(
+      Resettable host, MethodModel method, CodeAttribute original, boolean hoists) {
+    this.host = host;
+    this.self = host.type.thisClass();
+    this.original = original;
+    this.hoists = hoists;
+    this.checksOnEntry =
+        host.hasState()
+            && (method.flags().has(AccessFlag.STATIC)
+                || method.methodName().equalsString(INIT_NAME));
+  }
+
+  static boolean isOfProgram(ClassEntry type) {
+    return !type.asInternalName().startsWith("java/");
+  }
+
+  boolean areNeeded() {
+    return checksOnEntry || original.elementStream().anyMatch(this::needsCheck);
+  }
+
+  private boolean needsCheck(CodeElement element) {
+    boolean selfIsReady = checksOnEntry || !host.hasState();
+    if (element instanceof FieldInstruction field) {
+      return (field.opcode() == Opcode.GETSTATIC || field.opcode() == Opcode.PUTSTATIC)
+          && isOfProgram(field.owner())
+          && !(selfIsReady && isOwn(field));
+    }
+    return element instanceof NewObjectInstruction made
+        && isOfProgram(made.className())
+        && !(selfIsReady && made.className().equals(self));
+  }
+
+  private boolean isOwn(FieldInstruction field) {
+    return field.owner().equals(self) && host.fields.contains(field.name().stringValue());
+  }
+
+  @Override
+  public void atStart(CodeBuilder code) {
+    if (original.maxLocals() > 0) {
+      // Frames and debug tables may name variables that no instruction uses.
+      code.aconst_null().astore(original.maxLocals());
+    }
+    if (checksOnEntry) {
+      original.elementStream().filter(LineNumber.class::isInstance).limit(1).forEach(code);
+      load(code, self).invokestatic(OWNER, CHECK, OF_CLASS);
+    }
+    if (hoists) {
+      Set<String> checked = new TreeSet<>();
+      for (CodeElement each : original) {
+        if (each instanceof FieldInstruction field
+            && needsCheck(field)
+            && checked.add(field.owner().asInternalName())) {
+          load(code, field.owner()).ldc(ALL_FIELDS).invokestatic(OWNER, CHECK, OF_FIELD);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void accept(CodeBuilder code, CodeElement element) {
+    boolean checks = !hoists && needsCheck(element);
+    if (element instanceof FieldInstruction field) {
+      if (checks) {
+        load(code, field.owner())
+            .ldc(field.name().stringValue())
+            .invokestatic(OWNER, CHECK, OF_FIELD);
+      }
+      Integer index = host.finals.get(field.name().stringValue());
+      if (index != null && field.opcode() == Opcode.PUTSTATIC && isOwn(field)) {
+        assign(code, field.typeSymbol(), index);
+        return;
+      }
+    }
+    code.with(element);
+    // The check follows, because a frame may name the offset of a `new`.
+    if (checks && element instanceof NewObjectInstruction made) {
+      load(code, made.className()).invokestatic(OWNER, CHECK, OF_CLASS);
+    }
+  }
+
+  private void assign(CodeBuilder code, ClassDesc type, int index) {
+    switch (TypeKind.from(type)) {
+      case BOOLEAN, BYTE, CHAR, SHORT, INT -> code.i2l();
+      case FLOAT ->
+          code.invokestatic(CD_Float, "floatToRawIntBits", MethodTypeDesc.of(CD_int, CD_float))
+              .i2l();
+      case DOUBLE ->
+          code.invokestatic(
+              CD_Double, "doubleToRawLongBits", MethodTypeDesc.of(CD_long, CD_double));
+      case LONG, REFERENCE, VOID -> {}
+    }
+    ClassDesc value = type.isPrimitive() ? CD_long : CD_Object;
+    code.ldc(self)
+        .loadConstant(index)
+        .invokestatic(OWNER, ASSIGN, MethodTypeDesc.of(CD_void, value, CD_Class, CD_int));
+  }
+
+  private CodeBuilder load(CodeBuilder code, ClassEntry type) {
+    if (host.type.majorVersion() >= ClassFile.JAVA_5_VERSION) {
+      return code.ldc(type);
+    }
+    // Older class files cannot load a class as a constant.
+    return code.iconst_0()
+        .anewarray(type)
+        .invokevirtual(CD_Object, "getClass", MethodTypeDesc.of(CD_Class))
+        .invokevirtual(CD_Class, "getComponentType", MethodTypeDesc.of(CD_Class));
+  }
+
+  @Override
+  public void atEnd(CodeBuilder code) {
+    original
+        .findAttribute(Attributes.stackMapTable())
+        .ifPresent(table -> code.with(StackMapTableAttribute.of(table.entries())));
+  }
+}

@@ -1,0 +1,138 @@
+package dev.dcore.sim.loading;
+
+import dev.dcore.sim.threads.Carrier;
+import java.lang.ref.SoftReference;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the [ReusableLoader]s of finished runs for later ones. Thread-safe.
+///
+/// A loader serves one start of one process in a run, because the threads of a killed process stay
+/// until the run ends. It is reset only when it is taken again, so a test can still use the objects
+/// that its run has left.
+public final class LoaderPool {
+  /// For each parallel run: enough for a cluster whose processes restart a few times.
+  private static final int LOADERS_MAX = 32;
+
+  /// For each parallel run: about 500 MB outside the heap, or twelve starts of Spring Boot.
+  private static final int CLASSES_MAX = 80_000;
+
+  private record Keyed(Object key, ReusableLoader loader) {}
+
+  /// The collector may take an idle loader, which holds the objects of its last run.
+  private record Idle(SoftReference<Keyed> entry, int classes) {}
+
+  private static final class Lease {
+    final List<Keyed> taken = new ArrayList<>();
+    boolean hasReused;
+  }
+
+  /// The most recently used first. Its monitor guards all state of this class.
+  private static final List<Idle> IDLE = new ArrayList<>();
+
+  /// By the thread IDs of the carriers.
+  private static final Map<Long, Lease> LEASES = new TreeMap<>();
+
+  private static int parallelRunsMax;
+
+  private LoaderPool() {}
+
+  /// As [Carrier#runToEnd], and lends loaders to the run if [Reuse] is on.
+  @SuppressWarnings("exports") // The command does not call it.
+  public static void runToEnd(Carrier carrier) {
+    Lease lease = new Lease();
+    synchronized (IDLE) {
+      if (Reuse.isOn()) {
+        LEASES.put(carrier.threadId(), lease);
+        parallelRunsMax = Math.max(parallelRunsMax, LEASES.size());
+      }
+    }
+    try {
+      carrier.runToEnd();
+    } finally {
+      synchronized (IDLE) {
+        LEASES.remove(carrier.threadId());
+      }
+    }
+    if (lease.hasReused) {
+      Reuse.countRun();
+    }
+    if (!carrier.isAlive() && !lease.taken.isEmpty()) {
+      for (Class<?> type : carrier.classesInUse()) {
+        if (type.getClassLoader() instanceof ReusableLoader loader) {
+          loader.discard();
+        }
+      }
+      giveBack(lease.taken.stream().filter(each -> each.loader.isReusable()).toList());
+    }
+  }
+
+  /// Returns a loader for the calling run, none of whose classes is initialized.
+  ///
+  /// @param key equal for loaders that define the same classes
+  /// @param fits whether an idle loader with that key can serve
+  public static <L extends ReusableLoader> L take(
+      Class<L> kind, Object key, Predicate<L> fits, Supplier<L> maker) {
+    Carrier carrier = Objects.requireNonNull(Carrier.current(), "a run takes its own loaders");
+    Predicate<Keyed> wanted = each -> each.key.equals(key) && fits.test(kind.cast(each.loader));
+    return carrier.really(
+        () -> {
+          Lease lease;
+          ReusableLoader used;
+          synchronized (IDLE) {
+            lease = LEASES.get(carrier.threadId());
+            if (lease == null || lease.taken.size() == LOADERS_MAX) {
+              return maker.get();
+            }
+            used = remove(wanted);
+          }
+          if (used != null) {
+            used.reset();
+            lease.hasReused = true;
+          }
+          L loader = used != null ? kind.cast(used) : maker.get();
+          lease.taken.add(new Keyed(key, loader));
+          return loader;
+        });
+  }
+
+  private static @Nullable ReusableLoader remove(Predicate<Keyed> wanted) {
+    for (Iterator<Idle> all = IDLE.iterator(); all.hasNext(); ) {
+      Keyed each = all.next().entry.get();
+      if (each == null) {
+        all.remove();
+      } else if (wanted.test(each)) {
+        all.remove();
+        return each.loader;
+      }
+    }
+    return null;
+  }
+
+  private static void giveBack(List<Keyed> loaders) {
+    List<Idle> idle =
+        loaders.stream()
+            .map(each -> new Idle(new SoftReference<>(each), each.loader.classes().size()))
+            .toList();
+    synchronized (IDLE) {
+      IDLE.addAll(0, Reuse.isOn() ? idle : List.of());
+      while (IDLE.size() > LOADERS_MAX * parallelRunsMax
+          || IDLE.stream().mapToInt(Idle::classes).sum() > CLASSES_MAX * parallelRunsMax) {
+        IDLE.removeLast();
+      }
+    }
+  }
+
+  static void clear() {
+    synchronized (IDLE) {
+      IDLE.clear();
+    }
+  }
+}

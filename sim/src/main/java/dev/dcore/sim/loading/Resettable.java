@@ -1,0 +1,240 @@
+package dev.dcore.sim.loading;
+
+import static java.lang.classfile.ClassFile.ACC_ABSTRACT;
+import static java.lang.classfile.ClassFile.ACC_PRIVATE;
+import static java.lang.classfile.ClassFile.ACC_STATIC;
+import static java.lang.classfile.ClassFile.ACC_SUPER;
+import static java.lang.classfile.ClassFile.ACC_SYNTHETIC;
+import static java.lang.constant.ConstantDescs.CD_int;
+import static java.lang.constant.ConstantDescs.CD_void;
+import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
+import static java.lang.constant.ConstantDescs.MTD_void;
+
+import dev.dcore.sim.threads.Initialization;
+import dev.dcore.sim.threads.StaticFields.Variable;
+import java.lang.classfile.AccessFlags;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassBuilder;
+import java.lang.classfile.ClassElement;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFileVersion;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.FieldModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.MethodTransform;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Rewrites a class so that an [Initialization] can initialize it, once in each run. The code of
+/// `<clinit>` moves to a private method, and all methods get [InitializationChecks].
+///
+/// Fields keep their modifiers and an empty `<clinit>` remains, so reflection and the default
+/// `serialVersionUID` are unchanged. HotSpot's compilers do not treat a final field as a constant
+/// if its class has a `putstatic` for it outside `<clinit>`, even one that never runs.
+public final class Resettable implements ClassTransform {
+  /// A class file that is ready to be defined.
+  ///
+  /// @param original the file before this rewriting, for programs that read their class files
+  /// @param plan null if the JVM initializes the class
+  /// @param isReusable false if the class has state that a reset would miss
+  public record Code(
+      byte[] original, byte[] bytes, Initialization.@Nullable Plan plan, boolean isReusable) {
+    public static Code unchanged(byte[] file) {
+      return new Code(file, file, null, false);
+    }
+  }
+
+  private static final int ADDED = ACC_PRIVATE | ACC_STATIC | ACC_SYNTHETIC;
+
+  /// With all its checks, such a method stays below the limits of the format.
+  private static final int SAFE_CODE_BYTES = 4_000;
+
+  /// The JVM links a call site only once. These bootstrap methods put no state into it.
+  private static final Pattern STATELESS =
+      Pattern.compile(
+          "java/lang/(runtime/|invoke/(LambdaMetafactory|StringConcatFactory"
+              + "|ConstantBootstraps\\.(invoke|primitiveClass)))|scala/runtime/LambdaDeserialize");
+
+  final ClassModel type;
+
+  /// The names of its static fields.
+  final Set<String> fields = new LinkedHashSet<>();
+
+  /// The indexes of the variables that only a real `<clinit>` may assign (JVMS 6.5, `putstatic`).
+  final Map<String, Integer> finals = new LinkedHashMap<>();
+
+  private final List<FieldModel> variables = new ArrayList<>();
+  private final int codeBytesMax;
+  private final boolean movesInitializer;
+  private final boolean hasState;
+  private boolean isReusable;
+
+  private Resettable(ClassModel type, boolean hidden, int codeBytesMax) {
+    this.type = type;
+    this.codeBytesMax = codeBytesMax;
+    CodeAttribute initializer =
+        type.methods().stream()
+            .filter(Resettable::isInitializer)
+            .flatMap(each -> each.findAttribute(Attributes.code()).stream())
+            .findFirst()
+            .orElse(null);
+    // Fields are found by name, and an obfuscator may give one name to several.
+    boolean distinct =
+        type.fields().stream().map(Resettable::name).distinct().count() == type.fields().size();
+    movesInitializer = initializer != null && distinct && !hidden && canMove(initializer);
+    isReusable = (initializer == null || movesInitializer) && hasStatelessCallSites();
+    for (FieldModel field : type.fields()) {
+      if (field.flags().has(AccessFlag.STATIC)) {
+        add(field, distinct);
+      }
+    }
+    hasState =
+        !hidden
+            && (movesInitializer
+                || type.superclass().filter(InitializationChecks::isOfProgram).isPresent()
+                || type.interfaces().stream().anyMatch(InitializationChecks::isOfProgram));
+  }
+
+  /// @param preemptible whether the class has preemption points
+  static Code of(byte[] file, boolean preemptible) {
+    return rewrite(file, false, preemptible);
+  }
+
+  /// A hidden class gets only the checks, since no later run can find it.
+  static byte[] ofHidden(byte[] file) {
+    return rewrite(file, true, false).bytes;
+  }
+
+  private static Code rewrite(byte[] file, boolean hidden, boolean preemptible) {
+    for (int codeBytesMax : List.of(Integer.MAX_VALUE, SAFE_CODE_BYTES)) {
+      try {
+        Resettable change = new Resettable(Preemptible.FILES.parse(file), hidden, codeBytesMax);
+        byte[] bytes = Preemptible.FILES.transformClass(change.type, change);
+        return new Code(file, bytes, change.plan(preemptible), change.isReusable);
+      } catch (IllegalArgumentException _) {
+        // A method has become too long, or the JVM will say what is wrong with the class.
+      }
+    }
+    return Code.unchanged(file);
+  }
+
+  private void add(FieldModel field, boolean distinct) {
+    boolean isFinal = field.flags().has(AccessFlag.FINAL);
+    fields.add(name(field));
+    if (field.findAttribute(Attributes.constantValue()).isPresent()) {
+      isReusable &= isFinal;
+    } else if (distinct) {
+      if (isFinal && movesInitializer && type.majorVersion() >= ClassFile.JAVA_9_VERSION) {
+        finals.put(name(field), variables.size());
+      }
+      variables.add(field);
+    } else {
+      isReusable = false;
+    }
+  }
+
+  private static String name(FieldModel field) {
+    return field.fieldName().stringValue();
+  }
+
+  static boolean isInitializer(MethodModel method) {
+    return method.methodName().equalsString(CLASS_INIT_NAME);
+  }
+
+  /// It needs a newer version to have a static method, and then frames for its branches.
+  private boolean isOldInterface() {
+    return type.flags().has(AccessFlag.INTERFACE) && type.majorVersion() < ClassFile.JAVA_8_VERSION;
+  }
+
+  private boolean canMove(CodeAttribute code) {
+    boolean lacksFrames =
+        isOldInterface()
+            && code.findAttribute(Attributes.stackMapTable()).isEmpty()
+            && code.elementStream().anyMatch(BranchInstruction.class::isInstance);
+    return !lacksFrames
+        && (code.codeLength() <= codeBytesMax || type.majorVersion() < ClassFile.JAVA_9_VERSION);
+  }
+
+  private boolean hasStatelessCallSites() {
+    for (int i = 0; i < type.constantPool().bootstrapMethodCount(); i++) {
+      MemberRefEntry method =
+          type.constantPool().bootstrapMethodEntry(i).bootstrapMethod().reference();
+      if (!STATELESS.matcher(method.owner().asInternalName() + '.' + method.name()).lookingAt()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Initialization.Plan plan(boolean preemptible) {
+    return new Initialization.Plan(
+        fields,
+        variables.stream()
+            .map(each -> new Variable(name(each), TypeKind.from(each.fieldTypeSymbol())))
+            .toList(),
+        movesInitializer,
+        !type.flags().has(AccessFlag.INTERFACE)
+            || type.methods().stream()
+                .anyMatch(each -> (each.flags().flagsMask() & (ACC_STATIC | ACC_ABSTRACT)) == 0),
+        preemptible);
+  }
+
+  /// Whether using the class may have to run an initializer, its own or a supertype's.
+  boolean hasState() {
+    return hasState;
+  }
+
+  @Override
+  public void accept(ClassBuilder out, ClassElement element) {
+    boolean upgrades = movesInitializer && isOldInterface();
+    switch (element) {
+      case ClassFileVersion _ when upgrades -> out.withVersion(ClassFile.JAVA_8_VERSION, 0);
+      case AccessFlags flags when upgrades ->
+          out.withFlags((flags.flagsMask() | ACC_ABSTRACT) & ~ACC_SUPER);
+      case MethodModel method when method.code().orElse(null) instanceof CodeAttribute code -> {
+        var checks = new InitializationChecks(this, method, code, code.codeLength() > codeBytesMax);
+        if (movesInitializer && isInitializer(method)) {
+          out.withMethod(
+              Initialization.METHOD, MTD_void, ADDED, it -> it.transformCode(code, checks));
+          out.withMethodBody(CLASS_INIT_NAME, MTD_void, ACC_STATIC, CodeBuilder::return_);
+        } else if (checks.areNeeded()) {
+          out.transformMethod(method, MethodTransform.transformingCode(checks));
+        } else {
+          out.with(method);
+        }
+      }
+      default -> out.with(element);
+    }
+  }
+
+  @Override
+  public void atEnd(ClassBuilder out) {
+    if (!finals.isEmpty()) {
+      out.withMethodBody(
+          Initialization.METHOD, MethodTypeDesc.of(CD_void, CD_int), ADDED, this::preventFolding);
+    }
+  }
+
+  private void preventFolding(CodeBuilder code) {
+    for (int index : finals.values()) {
+      FieldModel field = variables.get(index);
+      code.getstatic(type.thisClass().asSymbol(), name(field), field.fieldTypeSymbol());
+      code.putstatic(type.thisClass().asSymbol(), name(field), field.fieldTypeSymbol());
+    }
+    code.return_();
+  }
+}

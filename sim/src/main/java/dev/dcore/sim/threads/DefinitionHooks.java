@@ -1,0 +1,167 @@
+package dev.dcore.sim.threads;
+
+import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.security.ProtectionDomain;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a [RewritingLoader] see the classes that its program defines and looks up. See [Patch].
+@SuppressWarnings("UnusedVariable") // A hook takes the arguments before those that it needs.
+final class DefinitionHooks {
+  private static final String LOADER = "java/lang/ClassLoader";
+  private static final String ACCESS = "java/lang/System$1";
+  private static final String RANGE_AND_DOMAIN = "IILjava/security/ProtectionDomain;";
+
+  /// The JVM's flag for a hidden class.
+  private static final int HIDDEN = 2;
+
+  private static final Method DEFINE = ofLoader("defineClass1", 7);
+  private static final Method DEFINE_BESIDE = ofLoader("defineClass0", 10);
+  private static final Method FIND = ofLoader("findLoadedClass0", 1);
+
+  private DefinitionHooks() {}
+
+  private static Method ofLoader(String name, int parameters) {
+    return Privates.method(ClassLoader.class.getName(), name, parameters);
+  }
+
+  private static Class<?> call(Method method, @Nullable Object... arguments) {
+    return (Class<?>) Objects.requireNonNull(Privates.call(method, null, arguments));
+  }
+
+  @Patch(
+      value =
+          LOADER
+              + ".defineClass1(Ljava/lang/ClassLoader;Ljava/lang/String;[B"
+              + RANGE_AND_DOMAIN
+              + "Ljava/lang/String;)",
+      callsIn = {LOADER, ACCESS})
+  static @Nullable Class<?> defineFromArray(
+      Thread carrier,
+      ClassLoader loader,
+      @Nullable String name,
+      byte[] bytes,
+      int offset,
+      int length,
+      ProtectionDomain domain) {
+    RewritingLoader rewriter = RewritingLoader.behind(loader);
+    if (rewriter == null) {
+      return null;
+    }
+    return rewriter.define(
+        loader,
+        length == bytes.length ? bytes : Arrays.copyOfRange(bytes, offset, offset + length),
+        false,
+        file ->
+            call(
+                DEFINE,
+                loader,
+                rewriter.equals(loader) ? null : name,
+                file,
+                0,
+                file.length,
+                domain,
+                null));
+  }
+
+  @Patch(
+      value =
+          LOADER
+              + ".defineClass2(Ljava/lang/ClassLoader;Ljava/lang/String;Ljava/nio/ByteBuffer;"
+              + RANGE_AND_DOMAIN
+              + "Ljava/lang/String;)",
+      callsIn = LOADER)
+  static @Nullable Class<?> defineFromBuffer(
+      Carrier carrier,
+      ClassLoader loader,
+      @Nullable String name,
+      ByteBuffer buffer,
+      int offset,
+      int length,
+      ProtectionDomain domain) {
+    byte[] bytes = new byte[length];
+    buffer.get(offset, bytes);
+    return defineFromArray(carrier, loader, name, bytes, 0, length, domain);
+  }
+
+  /// The JDK's own hidden classes only call methods and constructors, which have their checks.
+  @Patch(
+      value =
+          LOADER
+              + ".defineClass0(Ljava/lang/ClassLoader;Ljava/lang/Class;Ljava/lang/String;[B"
+              + RANGE_AND_DOMAIN
+              + "ZILjava/lang/Object;)",
+      callsIn = ACCESS)
+  static @Nullable Class<?> defineByLookup(
+      Thread carrier,
+      ClassLoader loader,
+      Class<?> host,
+      String name,
+      byte[] bytes,
+      int offset,
+      int length,
+      ProtectionDomain domain,
+      boolean initializes,
+      int flags,
+      @Nullable Object data) {
+    RewritingLoader rewriter = RewritingLoader.behind(loader);
+    boolean hidden = (flags & HIDDEN) != 0;
+    if (rewriter == null || (hidden && name.endsWith("$$Lambda"))) {
+      return null;
+    }
+    return rewriter.define(
+        loader,
+        Arrays.copyOfRange(bytes, offset, offset + length),
+        hidden,
+        file ->
+            call(
+                DEFINE_BESIDE,
+                loader,
+                host,
+                hidden ? name : null,
+                file,
+                0,
+                file.length,
+                domain,
+                initializes,
+                flags,
+                data));
+  }
+
+  /// The JVM answers from its own table, where it also finds what earlier runs have generated.
+  @Patch(
+      value =
+          "java/lang/Class.forName0(Ljava/lang/String;ZLjava/lang/ClassLoader;Ljava/lang/Class;)",
+      callsIn = "java/lang/Class")
+  static @Nullable Class<?> classForName(
+      Thread carrier, String name, boolean initializes, ClassLoader loader)
+      throws ClassNotFoundException {
+    if (RewritingLoader.behind(loader) == null) {
+      return null;
+    } else if (initializes) {
+      Class<?> type = Class.forName(name, false, loader);
+      InitializationHooks.requireInitialized(carrier, type);
+      Memory.raw().ensureClassInitialized(type);
+      return type;
+    }
+    return loader instanceof RewritingLoader
+            && Privates.call(FIND, loader, name) instanceof Class<?> loaded
+            && loaded.getClassLoader() instanceof RewritingLoader owner
+            && owner.current(loaded) != loaded
+        ? loader.loadClass(name)
+        : null;
+  }
+
+  @Patch(LOADER + ".findLoadedClass(Ljava/lang/String;)")
+  static @Nullable Object findLoadedClass(Thread carrier, ClassLoader loader, String name) {
+    if (loader instanceof RewritingLoader
+        && Privates.call(FIND, loader, name) instanceof Class<?> loaded
+        && loaded.getClassLoader() instanceof RewritingLoader owner) {
+      Class<?> current = owner.current(loaded);
+      return current == null ? Patch.DONE : current;
+    }
+    return null;
+  }
+}

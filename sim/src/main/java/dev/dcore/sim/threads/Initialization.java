@@ -1,0 +1,223 @@
+package dev.dcore.sim.threads;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.AbstractOwnableSynchronizer;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Initializes one class in place of the JVM, by the procedure of JLS 12.4.2. The initializer is an
+/// ordinary method, so it can block, be preempted, and run again after a [#reset].
+///
+/// Only one thread of a run executes at a time, so the state needs no lock. The initializing thread
+/// owns this synchronizer, which shows the waiting threads to [Deadlocks].
+@SuppressWarnings({"serial", "ReferenceEquality"}) // Never serialized; threads have identity.
+public final class Initialization extends AbstractOwnableSynchronizer {
+  /// The name of the method that has the code of `<clinit>`.
+  public static final String METHOD = "$clinit";
+
+  /// In place of a field's name, it stands for all that a class declares or inherits.
+  public static final String ALL_FIELDS = "";
+
+  /// What a class file declares.
+  ///
+  /// @param fields the names of all its static fields
+  /// @param hasCode whether it has a [#METHOD]
+  /// @param precedesSubtypes false for an interface without default methods
+  public record Plan(
+      Set<String> fields,
+      List<StaticFields.Variable> variables,
+      boolean hasCode,
+      boolean precedesSubtypes,
+      boolean isPreemptible) {}
+
+  private enum State {
+    NEW,
+    RUNNING,
+    DONE,
+    FAILED
+  }
+
+  final Class<?> type;
+  final StaticFields fields;
+
+  private final Plan plan;
+
+  /// Of the direct supertypes that have one, the superclass first.
+  private final List<Initialization> supertypes;
+
+  private final List<Thread> waiters = new ArrayList<>();
+  private State state = State.NEW;
+  private @Nullable Throwable failure;
+
+  private Initialization(Class<?> type, Plan plan, List<Initialization> supertypes) {
+    this.type = type;
+    this.plan = plan;
+    this.supertypes = supertypes;
+    this.fields = new StaticFields(type, plan.variables);
+  }
+
+  /// Takes charge of a class that has just been defined.
+  ///
+  /// @return null if neither the class nor a supertype has anything to initialize
+  public static @Nullable Initialization attach(Class<?> type, Plan plan) {
+    List<Initialization> supertypes = new ArrayList<>();
+    addTo(supertypes, type.getSuperclass());
+    for (Class<?> each : type.getInterfaces()) {
+      addTo(supertypes, each);
+    }
+    if (supertypes.isEmpty() && !plan.hasCode && plan.variables.isEmpty()) {
+      return null;
+    }
+    Initialization made = new Initialization(type, plan, supertypes);
+    Mirrors.table(type.getClassLoader()).put(type, made);
+    Mirrors.pending(type, made);
+    return made;
+  }
+
+  private static void addTo(List<Initialization> found, @Nullable Class<?> type) {
+    ClassLoader loader = type == null ? null : type.getClassLoader();
+    Initialization known = loader == null ? null : Mirrors.table(loader).get(type);
+    if (known != null) {
+      found.add(known);
+    }
+  }
+
+  /// Returns the class to the state in which it was loaded.
+  public void reset() {
+    fields.clear();
+    waiters.clear();
+    state = State.NEW;
+    failure = null;
+    setExclusiveOwnerThread(null);
+    Mirrors.pending(type, this);
+  }
+
+  boolean isDone() {
+    return state == State.DONE;
+  }
+
+  /// Initializes the class that declares this static field (JVMS 5.4.3.2).
+  ///
+  /// @return whether there is one
+  boolean requireField(@Nullable Carrier carrier, String name) {
+    if (plan.fields.contains(name)) {
+      require(carrier);
+      return true;
+    } else if (name.equals(ALL_FIELDS)) {
+      require(carrier);
+    }
+    for (int i = supertypes.size() - 1; i >= 0; i--) {
+      if (supertypes.get(i).requireField(carrier, name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns when the calling thread may use the class.
+  void require(@Nullable Carrier carrier) {
+    SimThread thread = carrier == null ? null : carrier.running();
+    if (state == State.NEW && thread != null && thread.initializing != null) {
+      offerPreemption(thread.carrier, thread.initializing);
+    }
+    if (state == State.RUNNING && getExclusiveOwnerThread() != Thread.currentThread()) {
+      await(carrier);
+    }
+    if (state == State.NEW) {
+      initialize(carrier, thread);
+    } else if (state == State.FAILED) {
+      Error error = new NoClassDefFoundError("Could not initialize class " + type.getName());
+      error.initCause(failure);
+      throw error;
+    }
+    if (isDone() && isSettled()) {
+      Mirrors.pending(type, null);
+    }
+  }
+
+  /// Whether no field that this type declares or inherits needs a check any more.
+  private boolean isSettled() {
+    for (int i = 0; i < supertypes.size(); i++) {
+      Initialization each = supertypes.get(i);
+      if (Mirrors.pending(each.type) != null && !each.isSettled()) {
+        return false;
+      }
+    }
+    return isDone() || (type.isInterface() && !plan.hasCode);
+  }
+
+  /// An initializer that needs another class takes a second lock, which can deadlock. A framework
+  /// does so thousands of times, so a package counts as one site. A subclass has its own, since it
+  /// is certain to take the two locks in the opposite order.
+  private void offerPreemption(Carrier carrier, Initialization outer) {
+    if (plan.isPreemptible && outer.plan.isPreemptible && carrier.home().preemptsInitializers()) {
+      String site = outer.type.isAssignableFrom(type) ? type.getName() : type.getPackageName();
+      PreemptionHooks.point(carrier, site.hashCode(), false);
+    }
+  }
+
+  private void await(@Nullable Carrier carrier) {
+    if (carrier == null) {
+      throw new NoClassDefFoundError(type.getName() + " is being initialized in a simulated run");
+    } else if (!Thread.currentThread().isVirtual()) {
+      throw carrier.refuse("needs " + type + ", whose initializer is blocked, and cannot wait");
+    }
+    Thread caller = Thread.currentThread();
+    boolean interrupted = false;
+    waiters.add(caller);
+    while (state == State.RUNNING) {
+      interrupted |= Thread.interrupted();
+      LockSupport.park(this);
+    }
+    LockSupport.unpark(caller); // The wait may have consumed a permit of the program's.
+    if (interrupted) {
+      caller.interrupt();
+    }
+  }
+
+  private void initialize(@Nullable Carrier carrier, @Nullable SimThread thread) {
+    Initialization outer = thread == null ? null : thread.initializing;
+    state = State.RUNNING;
+    setExclusiveOwnerThread(Thread.currentThread());
+    try {
+      if (!type.isInterface()) {
+        requireSupertypes(carrier);
+      }
+      if (thread != null) {
+        thread.initializing = this;
+      }
+      if (plan.hasCode) {
+        Mirrors.initializer(type).invokeExact();
+      }
+      state = State.DONE;
+    } catch (Throwable thrown) {
+      state = State.FAILED;
+      failure =
+          new ExceptionInInitializerError(
+              "Exception " + thrown + " [in thread \"" + Thread.currentThread().getName() + "\"]");
+      failure.setStackTrace(thrown.getStackTrace());
+      throw thrown instanceof Error error ? error : new ExceptionInInitializerError(thrown);
+    } finally {
+      if (thread != null) {
+        thread.initializing = outer;
+      }
+      setExclusiveOwnerThread(null);
+      while (!waiters.isEmpty()) {
+        LockSupport.unpark(waiters.removeFirst());
+      }
+    }
+  }
+
+  private void requireSupertypes(@Nullable Carrier carrier) {
+    for (Initialization each : supertypes) {
+      if (each.type.isInterface()) {
+        each.requireSupertypes(carrier);
+      }
+      if (each.plan.precedesSubtypes) {
+        each.require(carrier);
+      }
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package dev.dcore.sim.threads;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What the JDK keeps in `Class` objects.
+public final class Mirrors {
+  private static final Memory MEMORY = Memory.raw();
+
+  /// The JDK uses this field only in hidden classes.
+  private static final long DATA = offset("classData");
+
+  private static final long REDEFINITIONS = offset("classRedefinedCount");
+
+  /// They hold enum constants, or filling them initializes classes.
+  private static final long[] CACHES =
+      Stream.of(
+              "enumConstants",
+              "enumConstantDirectory",
+              "annotationData",
+              "annotationType",
+              "reflectionData",
+              "classValueMap")
+          .mapToLong(Mirrors::offset)
+          .toArray();
+
+  private static final Method TABLE =
+      Privates.method("java.lang.ClassLoader", "createOrGetClassLoaderValueMap", 0);
+
+  private static final MethodType NO_ARGUMENTS = MethodType.methodType(void.class);
+
+  private static final MethodHandles.Lookup TRUSTED =
+      (MethodHandles.Lookup)
+          Objects.requireNonNull(
+              MEMORY.getReference(
+                  MethodHandles.Lookup.class,
+                  MEMORY.objectFieldOffset(MethodHandles.Lookup.class, "IMPL_LOOKUP")));
+
+  private Mirrors() {}
+
+  private static long offset(String field) {
+    return MEMORY.objectFieldOffset(Class.class, field);
+  }
+
+  /// Null if the class and all its supertypes can be used at once.
+  static @Nullable Initialization pending(@Nullable Class<?> type) {
+    return type != null && MEMORY.getReference(type, DATA) instanceof Initialization it ? it : null;
+  }
+
+  static void pending(Class<?> type, @Nullable Initialization initialization) {
+    MEMORY.putReference(type, DATA, initialization);
+  }
+
+  /// A table that lives as long as the loader.
+  @SuppressWarnings("unchecked") // Its users have keys of their own types.
+  static Map<Class<?>, Initialization> table(ClassLoader loader) {
+    return (Map<Class<?>, Initialization>) Objects.requireNonNull(Privates.call(TABLE, loader));
+  }
+
+  /// Not cached: the JDK generates a class for each handle that is called often.
+  static MethodHandle initializer(Class<?> type) {
+    try {
+      return TRUSTED.findStatic(type, Initialization.METHOD, NO_ARGUMENTS);
+    } catch (ReflectiveOperationException e) {
+      throw e.getCause() instanceof LinkageError cause ? cause : new LinkageError(e.toString(), e);
+    }
+  }
+
+  public static void clearCaches(Class<?> type) {
+    for (long cache : CACHES) {
+      MEMORY.putReference(type, cache, null);
+    }
+  }
+
+  /// Whether an agent has changed the class since it was loaded.
+  public static boolean isRedefined(Class<?> type) {
+    return MEMORY.getInt(type, REDEFINITIONS) != 0;
+  }
+
+  /// Whether the static initializer has yet to run.
+  public static boolean isUninitialized(Class<?> type) {
+    Initialization pending = pending(type);
+    return MEMORY.shouldBeInitialized(type) || (pending != null && !pending.isDone());
+  }
+}
