@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
 import dev.dcore.sim.runtime.Preemption;
@@ -14,6 +15,7 @@ import dev.dcore.testbed.process.Child;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -29,14 +31,16 @@ class LibrariesIT {
   /// In it all machines lose their power.
   private static final long FIRST = 2;
 
-  /// The second JVM takes the programs in another order, so that its caches differ.
+  /// The first JVM loads all classes afresh. The second reuses them, and takes the programs and the
+  /// seeds in reverse, so that its caches differ. Several seeds also reuse them in the first order.
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
-  void everyProgramRecoversAndRepeatsInAnotherJvm() throws Exception {
+  void everyProgramRecoversAndRepeatsOnReusedClassesInAnotherJvm() throws Exception {
     List<Programs> all = List.of(Programs.values());
+    List<Long> seeds = LongStream.range(FIRST, FIRST + SEEDS).boxed().toList();
 
-    List<String> first = traces(all);
-    List<String> second = traces(all.reversed());
+    List<String> first = traces(all, seeds, false);
+    List<String> second = traces(all.reversed(), seeds.reversed(), true);
 
     assertEquals(all.size() * SEEDS, first.size(), first::toString);
     assertTrue(first.stream().allMatch(each -> each.endsWith(" passes")), first::toString);
@@ -45,10 +49,35 @@ class LibrariesIT {
       assertTrue(first.stream().anyMatch(each -> each.matches(struck)), first::toString);
     }
     assertEquals(first, second);
+    if (SEEDS > 1) {
+      assertEquals(first, traces(all, seeds, true));
+    }
   }
 
-  /// Runs the programs in a fresh JVM.
-  private static List<String> traces(List<Programs> programs) throws Exception {
+  /// The first 200 seeds fill the pool of class loaders, and compile most of their code.
+  @Test
+  @Tag("soak-only")
+  void memoryStaysLevelOver500Seeds() throws Exception {
+    List<Long> kilobytes =
+        output(Footprint.class, true, Stream.of(Programs.REACTOR.name()))
+            .map(Long::valueOf)
+            .toList();
+
+    IO.println("kilobytes after each 100 seeds: " + kilobytes);
+    assertEquals(5, kilobytes.size());
+    assertTrue(kilobytes.getLast() < 1.15 * kilobytes.get(1), kilobytes::toString);
+  }
+
+  private static List<String> traces(List<Programs> programs, List<Long> seeds, boolean reuses)
+      throws Exception {
+    String numbers = seeds.stream().map(String::valueOf).collect(Collectors.joining(","));
+    Stream<String> words = Stream.concat(Stream.of(numbers), programs.stream().map(Enum::name));
+    return output(Seeded.class, reuses, words).sorted().toList();
+  }
+
+  /// Runs a class in a new JVM.
+  private static Stream<String> output(Class<?> main, boolean reuses, Stream<String> words)
+      throws Exception {
     Stream<String> java =
         Stream.of(
             Child.ofJdk("java"),
@@ -56,14 +85,12 @@ class LibrariesIT {
             "-XX:+UseSerialGC",
             "-XX:+EnableDynamicAgentLoading",
             "-Djdk.attach.allowAttachSelf=true",
+            "-D" + Reuse.PROPERTY + "=" + reuses,
             "-cp",
             System.getProperty("java.class.path"),
-            Seeded.class.getName(),
-            String.valueOf(FIRST),
-            String.valueOf(SEEDS));
-    List<String> command = Stream.concat(java, programs.stream().map(Enum::name)).toList();
+            main.getName());
     Duration limit = Duration.ofMinutes(10).multipliedBy(SEEDS);
-    return Child.run(limit, command).out().lines().sorted().toList();
+    return Child.run(limit, Stream.concat(java, words).toList()).out().lines();
   }
 
   /// The first of the runs with power losses that fails in this way.

@@ -1,40 +1,42 @@
 package dev.dcore.checks.libraries;
 
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.service.Trial;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// Runs seeds of the [Programs] in a JVM of its own.
 final class Seeded {
+  /// Loads the classes that the other seeds reuse.
+  private static final long WARM_UP = 1;
+
   private Seeded() {}
 
-  /// One line for each seed: its trace, its faults and its verdict.
-  private static String traces(Programs program, long first, int count) {
-    return LongStream.range(first, first + count)
-        .mapToObj(
-            seed -> {
-              var trial = new Trial(seed, 0, FaultChoice.DRAWN, _ -> {});
-              Simulated.Outcome end = Simulated.attempt(trial, program::run);
-              return program
-                  + " "
-                  + seed
-                  + " "
-                  + end.traceHash()
-                  + " "
-                  + end.faults()
-                  + " "
-                  + (end.why().isEmpty() ? "passes" : end.why());
-            })
-        .collect(Collectors.joining("\n"));
+  static Simulated.Outcome attempt(Programs program, long seed) {
+    return Simulated.attempt(new Trial(seed, 0, FaultChoice.DRAWN, _ -> {}), program::run);
   }
 
-  /// @param words the first seed, the number of seeds, and the programs
+  /// The seed's trace, its faults and its verdict.
+  private static String line(Programs program, long seed) {
+    long before = Reuse.runs();
+    Simulated.Outcome end = attempt(program, seed);
+    String verdict = end.why().isEmpty() ? "passes" : end.why();
+    String remark = Reuse.isOn() && Reuse.runs() == before ? ", but reuses no classes" : "";
+    return "%s %s %s %s %s%s"
+        .formatted(program, seed, end.traceHash(), end.faults(), verdict, remark);
+  }
+
+  /// @param words the seeds, separated by commas, and the programs
   public static void main(String[] words) {
-    for (int i = 2; i < words.length; i++) {
-      IO.println(
-          traces(Programs.valueOf(words[i]), Long.parseLong(words[0]), Integer.parseInt(words[1])));
+    List<Long> seeds = Stream.of(words[0].split(",")).map(Long::valueOf).toList();
+    for (int i = 1; i < words.length; i++) {
+      Programs program = Programs.valueOf(words[i]);
+      if (Reuse.isOn()) {
+        var _ = attempt(program, WARM_UP);
+      }
+      seeds.forEach(seed -> IO.println(line(program, seed)));
     }
   }
 }

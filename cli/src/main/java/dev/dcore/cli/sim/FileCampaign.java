@@ -1,12 +1,15 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.sim.campaign.Origin;
+import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.loading.ReuseGuard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the seeds of a user's file, and then repeats the runs that the report shows. Runs once.
@@ -23,6 +26,7 @@ final class FileCampaign {
   private final @Nullable Origin origin;
   private final SeedRunner runner;
   private final SortedSet<Long> differing = new ConcurrentSkipListSet<>();
+  private final ReuseGuard guard = new ReuseGuard("--no-reuse", this::warn);
 
   // Written under this object's lock, and by no worker once the JVM is shutting down.
   private final Findings findings;
@@ -44,7 +48,7 @@ final class FileCampaign {
   /// @param verify whether each seed runs twice
   FileSummary run(Duration limit, int messages, boolean verify) {
     try (RunLimit limited = new RunLimit(plan.file(), plan.preemption(), limit)) {
-      runner.run(seed -> record(runSeed(seed, limited, verify)));
+      runner.run(seed -> record(verify ? runTwice(seed, limited) : runSeed(seed, limited)));
       List<ShownRun> shown = FinalReport.isInterrupted() ? List.of() : repeat(limited);
       if (!differing.isEmpty()) {
         recordDifference(plan.file().difference(plan, differing.first()));
@@ -53,13 +57,39 @@ final class FileCampaign {
     }
   }
 
-  /// Every seed of the campaign runs here, on its worker's thread.
-  private FileRun runSeed(long seed, RunLimit limited, boolean verify) {
-    FileRun run = limited.run(plan.trial(seed));
-    if (verify && !run.endless()) {
-      boolean _ = agree(run, limited.run(plan.trial(seed)));
+  private FileRun runSeed(long seed, RunLimit limited) {
+    return counted(
+        seed, guard.run(seed, () -> limited.run(plan.trial(seed)), FileCampaign::verdict));
+  }
+
+  /// The fresh run counts, because a replay gives that one.
+  private <T> T counted(long seed, ReuseGuard.Checked<T> checked) {
+    if (checked.cause() == ReuseGuard.Cause.PROGRAM) {
+      differing.add(seed);
+    }
+    return checked.fresh();
+  }
+
+  /// On fresh classes, and then on reused ones. Only a proven leak excuses a difference.
+  private FileRun runTwice(long seed, RunLimit limited) {
+    Supplier<FileRun> work = () -> limited.run(plan.trial(seed));
+    FileRun run = Reuse.onFreshClasses(work);
+    if (!run.endless()) {
+      FileRun again =
+          guard.run(seed, work, FileCampaign::verdict, each -> !run.equalTo(each)).result();
+      boolean _ = agree(run, again);
     }
     return run;
+  }
+
+  private static ReuseGuard.Verdict verdict(FileRun run) {
+    return new ReuseGuard.Verdict(run.why(), run.endless() || FinalReport.isInterrupted());
+  }
+
+  private synchronized void warn(String warning) {
+    if (!FinalReport.isInterrupted()) {
+      findings.warningsOfRuns.add(warning);
+    }
   }
 
   private boolean agree(FileRun run, FileRun again) {
@@ -104,7 +134,7 @@ final class FileCampaign {
     List<ShownRun> shown = new ArrayList<>();
     int repetitions = plan.file().isSuspect() ? REPETITIONS : 0;
     for (FileRun run : runs.isEmpty() && first != null ? List.of(first) : runs) {
-      ShownRun again = ShownRun.again(run, plan, limited);
+      ShownRun again = show(run, limited);
       boolean same = agree(run, again.run());
       for (int i = 0; same && i < repetitions; i++) {
         same = agree(run, limited.run(plan.trial(run.seed())));
@@ -114,6 +144,18 @@ final class FileCampaign {
       }
     }
     return shown;
+  }
+
+  /// The shortest of several failures may not have run on fresh classes yet.
+  private ShownRun show(FileRun run, RunLimit limited) {
+    boolean unchecked = !run.passed() && findings.failed() > 1;
+    return counted(
+        run.seed(),
+        guard.run(
+            run.seed(),
+            () -> ShownRun.again(run, plan, limited),
+            again -> verdict(again.run()),
+            again -> unchecked || !run.equalTo(again.run())));
   }
 
   private List<FileRun> shortest() {

@@ -8,6 +8,7 @@ import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.shrink.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,22 +81,36 @@ record FilePlan(
     return List.of();
   }
 
+  /// Shrinks on reused classes, and starts over if the result does not replay on fresh ones.
+  ///
   /// @param limit the real time that one run may take
   /// @return null if the run passes
   @Nullable Shrunk<FilePlan> shrink(long seed, Duration limit) {
-    try (RunLimit limited = new RunLimit(file, preemption, limit)) {
-      return Shrunk.of(
-          this,
-          seed,
-          plan -> (choices, watch) -> limited.run(plan.trial(seed, choices, watch)).violation());
+    SourceFile freshFile = file.withoutReuse();
+    try (RunLimit reused = new RunLimit(file, preemption, limit);
+        RunLimit fresh = new RunLimit(freshFile, preemption, limit)) {
+      Shrunk<FilePlan> shrunk = Shrunk.of(this, seed, plan -> plan.runs(seed, reused));
+      boolean replays =
+          freshFile.equals(file)
+              || (shrunk != null && shrunk.smallest().again(runs(seed, fresh)) != null);
+      if (replays) {
+        return shrunk;
+      }
+      System.err.println(
+          "dcore: warning: the shrunk run does not replay, so shrinking starts over on fresh classes");
+      return Shrunk.of(this, seed, plan -> plan.runs(seed, fresh));
     }
+  }
+
+  private Attempt.Run runs(long seed, RunLimit limited) {
+    return (choices, watch) -> limited.run(trial(seed, choices, watch)).violation();
   }
 
   /// Returns the HTML report of a shrunk run, or null if it could not be recorded.
   ///
   /// @param limit the real time that the run may take
   @Nullable String shrunkPage(long seed, Duration limit) {
-    try (RunLimit limited = new RunLimit(file, preemption, limit)) {
+    try (RunLimit limited = new RunLimit(file.withoutReuse(), preemption, limit)) {
       return ShownRun.of(seed, this, limited).page(this, title(seed) + ", shrunk");
     }
   }

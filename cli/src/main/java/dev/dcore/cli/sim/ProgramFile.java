@@ -4,6 +4,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.MainMethod;
+import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Preemption;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// initializes its classes afresh, so static fields start from their initial values.
 ///
 /// @param main its class is never initialized, and runs have their own
-record ProgramFile(CompiledSource source, MainMethod main) implements SourceFile {
+/// @param reuses whether a run may get the classes of earlier runs
+record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) implements SourceFile {
   private static final String USUAL_CAUSES =
       "Usual causes are state that outlives a run, such as a real file, and values that the JVM"
           + " decides, such as free memory or the identity hash of an object from outside the run.";
@@ -64,7 +66,12 @@ record ProgramFile(CompiledSource source, MainMethod main) implements SourceFile
     if (!obstacle.isEmpty()) {
       throw new CommandFailed(source.name() + " cannot be launched: " + obstacle);
     }
-    return new ProgramFile(source, found.getFirst());
+    return new ProgramFile(source, found.getFirst(), Reuse.isOn());
+  }
+
+  @Override
+  public SourceFile withoutReuse() {
+    return new ProgramFile(source, main, false);
   }
 
   @Override
@@ -100,8 +107,9 @@ record ProgramFile(CompiledSource source, MainMethod main) implements SourceFile
               trial.choices(),
               trial.watch().andThen(this::begin));
       try {
-        Simulated.Outcome outcome =
-            Simulated.attempt(watched, program(trial.seed(), preemption, this::check));
+        Supplier<Simulated.Outcome> attempt =
+            () -> Simulated.attempt(watched, program(trial.seed(), preemption, this::check));
+        Simulated.Outcome outcome = reuses ? attempt.get() : Reuse.onFreshClasses(attempt);
         return new FileRun(
             trial.seed(),
             outcome.why().isEmpty() ? null : outcome.why(),

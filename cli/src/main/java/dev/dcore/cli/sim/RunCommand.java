@@ -102,6 +102,12 @@ final class RunCommand implements Callable<Integer> {
   private boolean verify;
 
   @Option(
+      names = "--no-reuse",
+      description =
+          "Loads a program's classes afresh for every run, which is several times slower.")
+  private boolean noReuse;
+
+  @Option(
       names = "--shard",
       paramLabel = "I/N",
       description =
@@ -174,7 +180,7 @@ final class RunCommand implements Callable<Integer> {
 
   private int run(Path source, FaultChoice choice) throws CommandFailed {
     List<Path> libraries = classPath.entries();
-    SourceFile loaded = SourceFile.load(source, libraries);
+    SourceFile loaded = configured(SourceFile.load(source, libraries));
     require(
         loaded instanceof ProgramFile || !faults.namesPreemption(),
         "--preempt does not apply to a protocol, which has no threads");
@@ -190,10 +196,14 @@ final class RunCommand implements Callable<Integer> {
     return guided.wanted() ? search(loaded, plan) : sample(plan, libraries);
   }
 
+  private SourceFile configured(SourceFile loaded) {
+    return noReuse ? loaded.withoutReuse() : loaded;
+  }
+
   private int search(SourceFile loaded, FilePlan plan) throws CommandFailed {
     GuidedReport search;
     List<String> unreached;
-    SourceFile probed = SourceFile.of(loaded.source().probed());
+    SourceFile probed = configured(SourceFile.of(loaded.source().probed()));
     try (RunLimit limited = new RunLimit(probed, plan.preemption(), limit())) {
       GuidedFile each = new GuidedFile(plan, limited);
       search =

@@ -72,6 +72,11 @@ sealed interface SourceFile permits ProtocolFile, ProgramFile {
 
   CompiledSource source();
 
+  /// The same file, whose runs all load their classes afresh. A protocol is unaffected.
+  default SourceFile withoutReuse() {
+    return this;
+  }
+
   /// Prepares a run, on the thread that will run it.
   ///
   /// @param preemption has no effect on a protocol, which has no threads

@@ -34,6 +34,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// several threads concurrently, on one instance of the test class. Keep its state in local
 /// variables, and accumulate totals over all seeds in thread-safe objects.
 ///
+/// Simulated processes reuse the classes of earlier seeds, and the method is called again for a few
+/// seeds to check that fresh classes give the same run. If the test class has a lifecycle method,
+/// such as `@BeforeEach` or `@AfterAll`, each seed runs exactly once, on fresh classes.
+/// `-Ddcore.seeds.reuse=true` or `false` overrides this choice.
+///
 /// `-Ddcore.seed=N` runs only seed N, and `-Ddcore.seeds.times=N` runs N times as many seeds.
 /// `-Ddcore.seeds.fresh=N` replaces half of the seeds with seeds derived from N: pass the build
 /// number, and each build tries new seeds. `-Ddcore.seeds.shard=3/20` runs every twentieth of these

@@ -130,7 +130,9 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
               replay.isEmpty()
                   ? command(property) + seed + " -D" + ORIGIN_PROPERTY + "=" + ThisJvm.ORIGIN
                   : replay + " " + seed;
-      ParallelSeeds.check(seeds, command, seed -> run(property, test, seed));
+      List<Object> instances = context.getRequiredTestInstances().getAllInstances();
+      ParallelSeeds.check(
+          seeds, command, new GuardedProperty(instances, seed -> run(property, test, seed)));
     }
 
     private static void run(Method property, Object test, long seed) throws Throwable {

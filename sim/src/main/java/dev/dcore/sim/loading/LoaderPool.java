@@ -70,7 +70,8 @@ public final class LoaderPool {
           loader.discard();
         }
       }
-      giveBack(lease.taken.stream().filter(each -> each.loader.isReusable()).toList());
+      List<Keyed> reusable = lease.taken.stream().filter(each -> each.loader.isReusable()).toList();
+      Reuse.whenUnused(() -> giveBack(reusable));
     }
   }
 
@@ -122,17 +123,11 @@ public final class LoaderPool {
             .map(each -> new Idle(new SoftReference<>(each), each.loader.classes().size()))
             .toList();
     synchronized (IDLE) {
-      IDLE.addAll(0, Reuse.isOn() ? idle : List.of());
+      IDLE.addAll(0, idle);
       while (IDLE.size() > LOADERS_MAX * parallelRunsMax
           || IDLE.stream().mapToInt(Idle::classes).sum() > CLASSES_MAX * parallelRunsMax) {
         IDLE.removeLast();
       }
-    }
-  }
-
-  static void clear() {
-    synchronized (IDLE) {
-      IDLE.clear();
     }
   }
 }

@@ -1,31 +1,87 @@
 package dev.dcore.sim.loading;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Controls whether a run may use classes that earlier runs have loaded. Thread-safe.
 public final class Reuse {
+  /// If this system property is false, no run reuses classes. If it is true, even those do that no
+  /// [ReuseGuard] could safely repeat.
+  public static final String PROPERTY = "dcore.seeds.reuse";
+
   private static final ScopedValue<Boolean> FRESH = ScopedValue.newInstance();
+  private static final ScopedValue<Watch> WATCH = ScopedValue.newInstance();
   private static final ThreadLocal<Long> RUNS = ThreadLocal.withInitial(() -> 0L);
 
-  private static volatile boolean ended;
+  /// The result of some work, with the trace hashes of the runs that it has started.
+  record Watched<T>(T result, List<String> traces, boolean hasReused) {}
+
+  private static final class Watch {
+    final List<String> traces = new ArrayList<>();
+
+    /// Returns the last run's loaders to the pool.
+    Runnable release = () -> {};
+  }
 
   private Reuse() {}
 
-  /// From now on, every run in this JVM loads its classes afresh.
-  public static void end() {
-    ended = true;
-    LoaderPool.clear();
-  }
-
   /// Whether a run that the calling thread starts now may reuse classes.
   public static boolean isOn() {
-    return !ended && !FRESH.isBound();
+    return !propertyIs("false") && !FRESH.isBound();
+  }
+
+  /// Whether the user has asked for reuse with the [#PROPERTY].
+  public static boolean isRequested() {
+    return propertyIs("true");
+  }
+
+  private static boolean propertyIs(String expected) {
+    String value = System.getProperty(PROPERTY);
+    if (value != null && !value.matches("(?i)true|false")) {
+      throw new IllegalArgumentException(PROPERTY + " takes true or false, not \"" + value + "\"");
+    }
+    return expected.equalsIgnoreCase(value);
   }
 
   /// The runs that this work starts on the calling thread load their classes afresh.
   public static <T extends @Nullable Object> T onFreshClasses(Supplier<T> work) {
     return ScopedValue.where(FRESH, true).call(work::get);
+  }
+
+  /// As [#onFreshClasses], unless a [ReuseGuard] checks the caller or reuse is requested.
+  public static <T> T onlyIfGuarded(Supplier<T> work) {
+    return WATCH.isBound() || isRequested() ? work.get() : onFreshClasses(work);
+  }
+
+  static <T> Watched<T> watch(Supplier<T> work) {
+    Watch watch = new Watch();
+    long before = runs();
+    try {
+      T result = ScopedValue.where(WATCH, watch).call(work::get);
+      return new Watched<>(result, watch.traces, runs() != before);
+    } finally {
+      watch.release.run();
+    }
+  }
+
+  /// Records the trace of the run that the calling thread has just finished.
+  public static void onRunEnded(String traceHash) {
+    if (WATCH.isBound()) {
+      WATCH.get().traces.add(traceHash);
+    }
+  }
+
+  /// A test may inspect the objects that its last run has left, so no parallel run gets their
+  /// classes until it returns.
+  static void whenUnused(Runnable release) {
+    if (WATCH.isBound()) {
+      WATCH.get().release.run();
+      WATCH.get().release = release;
+    } else {
+      release.run();
+    }
   }
 
   /// How many of the calling thread's finished runs have reused classes.

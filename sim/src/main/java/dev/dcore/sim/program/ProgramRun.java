@@ -3,6 +3,7 @@ package dev.dcore.sim.program;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.LoaderPool;
+import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
@@ -40,6 +41,7 @@ final class ProgramRun {
 
   ProgramRun run() {
     LoaderPool.runToEnd(carrier);
+    Reuse.onRunEnded(outcome().traceHash());
     return this;
   }
 

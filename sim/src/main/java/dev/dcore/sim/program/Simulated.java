@@ -9,6 +9,7 @@ import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.MainMethod;
+import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.machines.ProcessMachine;
 import dev.dcore.sim.machines.ProgramFaults;
 import dev.dcore.sim.machines.World;
@@ -125,7 +126,8 @@ public final class Simulated {
       runInside(main);
       return;
     }
-    new ProgramRun(new Trial(seed, 0, FaultChoice.DRAWN, _ -> {}), main).run().requirePassed();
+    ProgramRun run = new ProgramRun(new Trial(seed, 0, FaultChoice.DRAWN, _ -> {}), main);
+    Reuse.onlyIfGuarded(run::run).requirePassed();
   }
 
   private static void runInside(Program main) {
@@ -142,11 +144,11 @@ public final class Simulated {
     return new ProgramRun(trial, main).run().outcome();
   }
 
-  /// Runs a trial twice.
+  /// Runs a trial twice, on freshly loaded classes.
   ///
   /// @return the first difference between the runs in a sentence, or empty
   public static String verify(Supplier<Trial> trials, Supplier<Program> mains) {
-    return Replay.difference(trials, mains);
+    return Reuse.onFreshClasses(() -> Replay.difference(trials, mains));
   }
 
   /// Returns the calling run's machine of this host name, and adds it if there is none. Every

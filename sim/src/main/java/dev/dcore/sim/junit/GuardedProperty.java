@@ -1,0 +1,70 @@
+package dev.dcore.sim.junit;
+
+import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.loading.ReuseGuard;
+import dev.dcore.sim.runtime.ParallelSeeds;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+
+/// Calls a test method under a [ReuseGuard]. A repeated call can fail because of the first call's
+/// side effects, so its verdict counts only if reuse is known to cause the difference.
+final class GuardedProperty implements ParallelSeeds.Property {
+  private final ParallelSeeds.Property method;
+  private final boolean mayRepeat;
+  private final ReuseGuard guard =
+      new ReuseGuard(
+          "-D" + Reuse.PROPERTY + "=false",
+          warning -> System.err.println("dcore: warning: " + warning));
+
+  /// @param instances of the test class, and of the classes that it is nested in
+  GuardedProperty(List<Object> instances, ParallelSeeds.Property method) {
+    this.method = method;
+    this.mayRepeat =
+        Reuse.isRequested() || instances.stream().noneMatch(GuardedProperty::hasLifecycle);
+  }
+
+  /// A repeated seed could use up what such methods prepare, or count twice in what they check.
+  private static boolean hasLifecycle(Object test) {
+    return Stream.of(BeforeAll.class, BeforeEach.class, AfterEach.class, AfterAll.class)
+        .map(
+            mark ->
+                AnnotationSupport.findAnnotatedMethods(
+                    test.getClass(), mark, HierarchyTraversalMode.TOP_DOWN))
+        .anyMatch(methods -> !methods.isEmpty());
+  }
+
+  @Override
+  public void check(long seed) throws Throwable {
+    Supplier<Optional<Throwable>> call = () -> failureOf(seed);
+    Optional<Throwable> failure =
+        mayRepeat
+            ? guard.run(seed, call, GuardedProperty::verdict).result()
+            : Reuse.onFreshClasses(call);
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+  }
+
+  private Optional<Throwable> failureOf(long seed) {
+    try {
+      method.check(seed);
+      return Optional.empty();
+    } catch (Throwable e) {
+      return Optional.of(e);
+    }
+  }
+
+  private static ReuseGuard.Verdict verdict(Optional<Throwable> failure) {
+    return new ReuseGuard.Verdict(
+        failure.map(e -> e.toString().lines().findFirst().orElse("")).orElse(null),
+        Thread.currentThread().isInterrupted());
+  }
+}

@@ -1,0 +1,170 @@
+package dev.dcore.sim.loading;
+
+import dev.dcore.sim.shrink.Attempt;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that the seeds of one campaign do not depend on the seeds before them. Of the runs on
+/// reused classes, it repeats the first failure of each kind and a sample of the passing ones on
+/// fresh classes. After a difference, all further seeds get fresh classes. Thread-safe.
+public final class ReuseGuard {
+  /// Fresh classes cost up to ten times as much, so the sample adds at most a tenth.
+  private static final int PASSES_PER_CHECK = 100;
+
+  /// Failures of further kinds are all repeated.
+  private static final int KINDS_MAX = 1_000;
+
+  /// Which of the runs that explain a difference get fresh classes. They do not alternate, because
+  /// a program's own state might.
+  private static final List<Boolean> EXPERIMENT = List.of(true, false, false, true);
+
+  /// How a run ended.
+  ///
+  /// @param why null if it passed
+  /// @param stopped whether it was cut short in real time, which no trace repeats
+  public record Verdict(@Nullable String why, boolean stopped) {
+    @Override
+    public String toString() {
+      return why == null ? "passes" : "fails with \"" + why.lines().findFirst().orElse("") + "\"";
+    }
+  }
+
+  /// Why a seed gave another run on fresh classes.
+  public enum Cause {
+    /// It gave the same run, or was not repeated.
+    NONE,
+    /// The runs on fresh classes agree, and every run on reused classes differs from them.
+    REUSE,
+    /// The runs on fresh classes agree, and so may a later one on reused classes. Either a leak or
+    /// a side effect of the test has changed the first.
+    UNKNOWN,
+    /// Even the runs on fresh classes differ.
+    PROGRAM
+  }
+
+  /// @param fresh the first, unless there is a difference
+  public record Checked<T>(T first, T fresh, Cause cause) {
+    /// The first result, unless reuse is known to have changed it.
+    public T result() {
+      return cause == Cause.REUSE ? fresh : first;
+    }
+  }
+
+  private record Seed<T>(long number, Supplier<T> work, Function<T, Verdict> verdicts) {
+    Run<T> run(boolean fresh) {
+      Reuse.Watched<T> seen = Reuse.watch(fresh ? () -> Reuse.onFreshClasses(work) : work);
+      return new Run<>(seen, verdicts.apply(seen.result()));
+    }
+  }
+
+  private record Run<T>(Reuse.Watched<T> seen, Verdict verdict) {
+    boolean agreesWith(Run<T> other) {
+      return verdict.equals(other.verdict) && seen.traces().equals(other.seen.traces());
+    }
+  }
+
+  private final String option;
+  private final Consumer<String> warnings;
+  private final AtomicLong passes = new AtomicLong();
+
+  /// The kinds of failure that have occurred on fresh classes.
+  private final Set<String> confirmed = new ConcurrentSkipListSet<>();
+
+  private volatile boolean ended;
+
+  /// Of the first difference. Guarded by this object's lock.
+  private Cause cause = Cause.NONE;
+
+  /// @param option what the user types to turn reuse off
+  /// @param warnings receives the report of the first difference
+  public ReuseGuard(String option, Consumer<String> warnings) {
+    this.option = option;
+    this.warnings = warnings;
+  }
+
+  /// Runs a seed, and repeats it if a check is due.
+  ///
+  /// @param work runs the seed on the calling thread, each time that it is called
+  public <T> Checked<T> run(long seed, Supplier<T> work, Function<T, Verdict> verdicts) {
+    return run(seed, work, verdicts, result -> isDue(verdicts.apply(result)));
+  }
+
+  /// @param suspect selects the results on reused classes that need a check
+  public <T> Checked<T> run(
+      long number, Supplier<T> work, Function<T, Verdict> verdicts, Predicate<T> suspect) {
+    Seed<T> seed = new Seed<>(number, work, verdicts);
+    Run<T> first = seed.run(ended);
+    T result = first.seen.result();
+    if (!first.seen.hasReused()) {
+      confirm(first.verdict);
+    } else if (ended || suspect.test(result)) {
+      Run<T> fresh = seed.run(true);
+      confirm(fresh.verdict);
+      if (!fresh.verdict.stopped && !first.agreesWith(fresh)) {
+        ended = true;
+        return new Checked<>(result, fresh.seen.result(), explain(seed, first, fresh));
+      }
+    }
+    return new Checked<>(result, result, Cause.NONE);
+  }
+
+  private boolean isDue(Verdict verdict) {
+    return verdict.why == null
+        ? passes.getAndIncrement() % PASSES_PER_CHECK == 0
+        : !confirmed.contains(Attempt.reason(verdict.why));
+  }
+
+  private void confirm(Verdict verdict) {
+    if (verdict.why != null && confirmed.size() < KINDS_MAX) {
+      confirmed.add(Attempt.reason(verdict.why));
+    }
+  }
+
+  private synchronized <T> Cause explain(Seed<T> seed, Run<T> first, Run<T> fresh) {
+    if (cause == Cause.NONE) {
+      cause = experiment(seed, fresh);
+      warnings.accept("seed " + seed.number + " " + report(first.verdict, fresh.verdict));
+    }
+    return cause;
+  }
+
+  private static <T> Cause experiment(Seed<T> seed, Run<T> fresh) {
+    Cause found = Cause.UNKNOWN;
+    for (boolean onFreshClasses : EXPERIMENT) {
+      Run<T> again = seed.run(onFreshClasses);
+      boolean agrees = again.agreesWith(fresh);
+      if (again.seen.hasReused()) {
+        if (agrees) {
+          return Cause.UNKNOWN;
+        }
+        found = Cause.REUSE;
+      } else if (!agrees) {
+        return again.verdict.stopped ? Cause.UNKNOWN : Cause.PROGRAM;
+      }
+    }
+    return found;
+  }
+
+  private String report(Verdict first, Verdict fresh) {
+    if (cause == Cause.PROGRAM) {
+      return "gives different runs even on fresh classes, so the program or its test is not deterministic";
+    }
+    String difference =
+        first.equals(fresh)
+            ? "has different traces on reused and on fresh classes"
+            : first + " on reused classes, but " + fresh + " on fresh ones";
+    String reason =
+        cause == Cause.REUSE
+            ? "State leaks between runs, so the fresh run counts"
+            : "Either the test has side effects, or state leaks between runs";
+    return "%s. %s. Later seeds get fresh classes; to check the earlier ones, run again with %s"
+        .formatted(difference, reason, option);
+  }
+}
