@@ -1,5 +1,7 @@
 package dev.dcore.sim.threads;
 
+import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
+
 import java.lang.Enum.EnumDesc;
 import java.lang.constant.ClassDesc;
 import java.lang.reflect.Field;
@@ -90,6 +92,24 @@ public final class InitializationHooks {
       }
     }
     return shown.size() == methods.length ? null : shown.toArray(new Method[0]);
+  }
+
+  /// Stack traces show an initializer under its original name, which Netty looks for.
+  @Patch("java/lang/StackTraceElement.computeFormat()")
+  static void nameInitializer(Thread carrier, StackTraceElement frame) {
+    if (Initialization.METHOD.equals(frame.getMethodName())) {
+      long name = Memory.raw().objectFieldOffset(StackTraceElement.class, "methodName");
+      Memory.raw().putReference(frame, name, CLASS_INIT_NAME);
+    }
+  }
+
+  /// So does a stack walk, except where [SharedState] looks for the initializers that the JVM runs.
+  @Patch("java/lang/StackFrameInfo.getMethodName()")
+  static @Nullable String nameWalkedInitializer(Carrier carrier, StackWalker.StackFrame frame) {
+    SimThread thread = carrier.running();
+    return thread == null || thread.initializing == null || NativeThread.mayBeInInitializer()
+        ? null
+        : frame.toStackTraceElement().getMethodName();
   }
 
   /// A pattern switch would remember the enum constants of its first run.

@@ -102,6 +102,20 @@ final class ReusedClassesTest {
         Orders.class);
   }
 
+  static final class ReadsItsStack {
+    static {
+      say(new Throwable().getStackTrace()[0].getMethodName());
+      say(StackWalker.getInstance().walk(all -> all.findFirst().orElseThrow()).getMethodName());
+    }
+
+    void main() {}
+  }
+
+  @Test
+  void anInitializerKeepsItsNameOnTheStack() {
+    assertAlwaysSays("<clinit>, <clinit>", ReadsItsStack.class);
+  }
+
   static final class Compiled {
     static int given;
 
