@@ -5,6 +5,7 @@ import static java.lang.classfile.ClassFile.ACC_PRIVATE;
 import static java.lang.classfile.ClassFile.ACC_STATIC;
 import static java.lang.classfile.ClassFile.ACC_SUPER;
 import static java.lang.classfile.ClassFile.ACC_SYNTHETIC;
+import static java.lang.constant.ConstantDescs.CD_ConstantBootstraps;
 import static java.lang.constant.ConstantDescs.CD_int;
 import static java.lang.constant.ConstantDescs.CD_void;
 import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
@@ -14,6 +15,7 @@ import dev.dcore.sim.threads.Initialization;
 import dev.dcore.sim.threads.StaticFields.Variable;
 import java.lang.classfile.AccessFlags;
 import java.lang.classfile.Attributes;
+import java.lang.classfile.BootstrapMethodEntry;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
@@ -27,6 +29,7 @@ import java.lang.classfile.MethodTransform;
 import java.lang.classfile.TypeKind;
 import java.lang.classfile.attribute.CodeAttribute;
 import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
 import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
@@ -66,8 +69,8 @@ public final class Resettable implements ClassTransform {
   /// The JVM links a call site only once. These bootstrap methods put no state into it.
   private static final Pattern STATELESS =
       Pattern.compile(
-          "java/lang/(runtime/|invoke/(LambdaMetafactory|StringConcatFactory"
-              + "|ConstantBootstraps\\.(invoke|primitiveClass)))|scala/runtime/LambdaDeserialize");
+          "java/lang/(runtime/|constant/|Enum\\$EnumDesc|invoke/(LambdaMetafactory|StringConcatFactory"
+              + "|ConstantBootstraps\\.primitiveClass))|scala/runtime/LambdaDeserialize");
 
   final ClassModel type;
 
@@ -171,8 +174,13 @@ public final class Resettable implements ClassTransform {
 
   private boolean hasStatelessCallSites() {
     for (int i = 0; i < type.constantPool().bootstrapMethodCount(); i++) {
-      MemberRefEntry method =
-          type.constantPool().bootstrapMethodEntry(i).bootstrapMethod().reference();
+      BootstrapMethodEntry entry = type.constantPool().bootstrapMethodEntry(i);
+      MemberRefEntry method = entry.bootstrapMethod().reference();
+      if (method.owner().matches(CD_ConstantBootstraps)
+          && !entry.arguments().isEmpty()
+          && entry.arguments().getFirst() instanceof MethodHandleEntry invoked) {
+        method = invoked.reference();
+      }
       if (!STATELESS.matcher(method.owner().asInternalName() + '.' + method.name()).lookingAt()) {
         return false;
       }

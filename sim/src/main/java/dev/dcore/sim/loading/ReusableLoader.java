@@ -158,6 +158,7 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
         && resets < RESETS_MAX
         && generated.areReusable()
         && classes.stream().noneMatch(Mirrors::isRedefined)
+        && initializations.stream().noneMatch(Initialization::hasEscaped)
         && survives(getParent());
   }
 

@@ -1,5 +1,6 @@
 /// Gives each start of a process its own classes, and so its own static state. Start with
 /// [ClassPath]. [Preemptible] inserts the [Points] at which their threads can be preempted.
+/// [Resettable] lets a class be initialized again, so the [LoaderPool] can lend it to later runs.
 ///
 /// Invariant: this package never lets a process see a class of the test, unless it is shared.
 @NullMarked

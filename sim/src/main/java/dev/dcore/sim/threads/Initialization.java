@@ -50,6 +50,7 @@ public final class Initialization extends AbstractOwnableSynchronizer {
   private final List<Thread> waiters = new ArrayList<>();
   private State state = State.NEW;
   private @Nullable Throwable failure;
+  private boolean hasEscaped;
 
   private Initialization(Class<?> type, Plan plan, List<Initialization> supertypes) {
     this.type = type;
@@ -92,6 +93,11 @@ public final class Initialization extends AbstractOwnableSynchronizer {
     failure = null;
     setExclusiveOwnerThread(null);
     Mirrors.pending(type, this);
+  }
+
+  /// Whether code that outlives the run has initialized the class, and so may go on using it.
+  public boolean hasEscaped() {
+    return hasEscaped;
   }
 
   boolean isDone() {
@@ -179,6 +185,7 @@ public final class Initialization extends AbstractOwnableSynchronizer {
 
   private void initialize(@Nullable Carrier carrier, @Nullable SimThread thread) {
     Initialization outer = thread == null ? null : thread.initializing;
+    hasEscaped |= carrier == null || SharedState.initializesSharedClass();
     state = State.RUNNING;
     setExclusiveOwnerThread(Thread.currentThread());
     try {

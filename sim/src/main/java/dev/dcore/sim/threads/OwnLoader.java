@@ -2,7 +2,7 @@ package dev.dcore.sim.threads;
 
 import org.jspecify.annotations.Nullable;
 
-/// Marks a class loader whose classes live no longer than one run.
+/// Marks a class loader whose static state lasts no longer than one run.
 public interface OwnLoader {
   /// Whether this loader or one of its ancestors is marked.
   static boolean covers(@Nullable ClassLoader loader) {
