@@ -59,12 +59,23 @@ public final class ShownText {
   }
 
   private static String replaced(String text, IntPredicate stays) {
-    if (text.codePoints().allMatch(stays)) {
+    if (isPrintableAscii(text) || text.codePoints().allMatch(stays)) {
       return text;
     }
     StringBuilder shown = new StringBuilder(text.length());
     text.codePoints().forEach(c -> shown.appendCodePoint(stays.test(c) ? c : HIDDEN));
     return shown.toString();
+  }
+
+  /// The usual case, which needs no stream.
+  private static boolean isPrintableAscii(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c < ' ' || c > '~') {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean isHarmless(int codePoint) {

@@ -46,9 +46,8 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   private static final List<String> EVENT_LOGS =
       List.of("dev.dcore.node.TraceLog", "dev.dcore.node.applications.FailureLog");
 
-  /// Not the lines of a stack trace, whose frames may have such words too.
-  private static final Pattern COMPLAINT =
-      Pattern.compile("^(?!at |\\.\\.\\. ).*?(Exception|Error|ERROR|SEVERE|FATAL)");
+  private static final List<String> COMPLAINTS =
+      List.of("Exception", "Error", "ERROR", "SEVERE", "FATAL");
 
   final World world;
 
@@ -259,9 +258,16 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     if (cause.matches()) {
       lastComplaint = cause.group(1) != null ? cause.group(1) : line;
       farewellUntilNanos = uptimeNanos() + FAREWELL_NANOS;
-    } else if (uptimeNanos() > farewellUntilNanos && COMPLAINT.matcher(line).find()) {
+    } else if (uptimeNanos() > farewellUntilNanos && isComplaint(line)) {
       lastComplaint = line;
     }
+  }
+
+  /// Not the lines of a stack trace, whose frames may have such words too.
+  private static boolean isComplaint(String line) {
+    return !line.startsWith("at ")
+        && !line.startsWith("... ")
+        && COMPLAINTS.stream().anyMatch(line::contains);
   }
 
   @Override

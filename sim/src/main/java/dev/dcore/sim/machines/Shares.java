@@ -19,6 +19,9 @@ public final class Shares {
   /// By the names of the shared classes.
   private final Map<String, ClassLoader> loaders = new TreeMap<>();
 
+  /// Read at every preemption.
+  private List<Object> all = List.of();
+
   Shares() {
     loaders.put(ENTRANCE, Shares.class.getClassLoader());
   }
@@ -26,10 +29,11 @@ public final class Shares {
   public void put(String name, Object object) {
     share(object.getClass());
     objects.computeIfAbsent(name, _ -> new ArrayList<>()).add(object);
+    all = objects.values().stream().flatMap(List::stream).toList();
   }
 
   List<Object> all() {
-    return objects.values().stream().flatMap(List::stream).toList();
+    return all;
   }
 
   private void share(@Nullable Class<?> type) {

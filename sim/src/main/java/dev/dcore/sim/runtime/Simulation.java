@@ -22,7 +22,6 @@ import dev.dcore.sim.transport.SimNetwork;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -155,7 +154,10 @@ public final class Simulation {
 
   /// Describes an event at a node, or around it, with the current time: as a line for people.
   public String line(String node, String what) {
-    return String.format(Locale.ROOT, "%8.3f %s %s", queue.nowNanos() / 1e9, node, what);
+    // As "%8.3f", which is too slow for every line that a program logs.
+    long millis = (queue.nowNanos() + 500_000) / 1_000_000;
+    String seconds = millis / 1_000 + "." + Long.toString(1_000 + millis % 1_000).substring(1);
+    return " ".repeat(Math.max(0, 8 - seconds.length())) + seconds + " " + node + " " + what;
   }
 
   /// The text with the names of nodes in place of their ids.

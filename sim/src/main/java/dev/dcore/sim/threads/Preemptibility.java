@@ -3,6 +3,7 @@ package dev.dcore.sim.threads;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether the calling thread may be preempted at its current point. A thread that holds a
@@ -25,11 +26,23 @@ final class Preemptibility {
   /// It calls the program's `equals` under a read lock, for which writers wait in real time.
   private static final String CROWDED_BUCKET = TABLE + "$TreeBin";
 
-  /// Classes at the bottom of most stacks, which call the program without a JVM-wide monitor.
+  /// Classes on many stacks, which call the program without a JVM-wide monitor.
   private static final List<String> RUNNERS =
       List.of(
           "java.lang.Thread",
           "java.lang.VirtualThread",
+          "java.lang.Iterable",
+          Bridge.TYPE_NAME,
+          "java.util.ArrayList",
+          "java.util.Arrays",
+          "java.util.Comparator",
+          "java.util.HashMap",
+          "java.util.HashSet",
+          "java.util.Iterator",
+          "java.util.LinkedHashMap",
+          "java.util.Optional",
+          "java.util.Spliterator",
+          "java.util.TimSort",
           "java.util.concurrent.",
           "java.util.stream.",
           "dev.dcore.sim.threads.",
@@ -77,27 +90,49 @@ final class Preemptibility {
         || (thread.initializing != null && thread.home.jvm() == null && carrier.hasNodes())) {
       return "";
     }
-    List<StackWalker.StackFrame> frames =
-        STACK.walk(
-            all ->
-                all.dropWhile(frame -> !frame.getClassName().equals(Bridge.TYPE_NAME))
-                    .skip(1)
-                    .toList());
-    Jvm jvm = carrier.home().jvm();
-    boolean hidesMonitors = false;
-    for (StackWalker.StackFrame frame : frames) {
-      Caller caller = CALLERS.get(frame.getDeclaringClass());
-      if (frame.isNativeMethod()
-          || caller.isAtomic
-          || (shared && caller.isTable)
-          || (jvm != null && caller.isUsers && isOfTest(frame.getDeclaringClass(), jvm))) {
-        return "";
-      }
-      hidesMonitors |= caller.hidesMonitors;
-    }
-    return holdsLastingMonitor(thread, hidesMonitors)
+    Walk walk = new Walk(shared, carrier.home().jvm());
+    STACK.forEach(walk);
+    return walk.isAtomic || holdsLastingMonitor(thread, walk.hidesMonitors)
         ? ""
-        : Stacks.lineOf(frames.getFirst().toStackTraceElement());
+        : Stacks.lineOf(Objects.requireNonNull(walk.point).toStackTraceElement());
+  }
+
+  /// Sums up the frames below the hook.
+  private static final class Walk implements Consumer<StackWalker.StackFrame> {
+    private final boolean shared;
+    private final @Nullable Jvm jvm;
+
+    /// The class of the previous frame; null within the hook.
+    private @Nullable Class<?> previous;
+
+    StackWalker.@Nullable StackFrame point;
+    boolean isAtomic;
+    boolean hidesMonitors;
+
+    Walk(boolean shared, @Nullable Jvm jvm) {
+      this.shared = shared;
+      this.jvm = jvm;
+    }
+
+    @Override
+    public void accept(StackWalker.StackFrame frame) {
+      Class<?> type = frame.getDeclaringClass();
+      if (previous == null) {
+        previous = type.getName().equals(Bridge.TYPE_NAME) ? type : null;
+        return;
+      }
+      point = point == null ? frame : point;
+      isAtomic |= frame.isNativeMethod();
+      if (!isAtomic && type != previous) {
+        previous = type;
+        Caller caller = CALLERS.get(type);
+        hidesMonitors |= caller.hidesMonitors;
+        isAtomic =
+            caller.isAtomic
+                || (shared && caller.isTable)
+                || (jvm != null && caller.isUsers && isOfTest(type, jvm));
+      }
+    }
   }
 
   /// Lists the thread's monitors only if it has to, because that costs as much as a thread dump.

@@ -10,7 +10,10 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.ArrayList;
 import java.util.Hashtable;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Vector;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
@@ -94,11 +97,17 @@ public final class PreemptionHooks {
 
   static void collectionPoint(
       Carrier carrier, @Nullable Object collection, int site, boolean shared) {
-    if (collection != null
-        && collection.getClass() != ArrayList.class
-        && THREAD_SAFE.get(collection.getClass())) {
+    if (collection != null && isThreadSafe(collection.getClass())) {
       point(carrier, site, shared);
     }
+  }
+
+  /// The most common classes need no lookup.
+  private static boolean isThreadSafe(Class<?> type) {
+    if (type == ArrayList.class || type == LinkedHashMap.class || type == LinkedHashSet.class) {
+      return false;
+    }
+    return type == ConcurrentHashMap.class || THREAD_SAFE.get(type);
   }
 
   @SuppressWarnings("ReferenceEquality") // A monitor belongs to an object's identity.
