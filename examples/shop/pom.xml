@@ -14,8 +14,8 @@
   <properties>
     <java.version>25</java.version>
     <dcore.version>0.5.0</dcore.version>
-    <!-- Optional: without it, the JVM warns when the simulator attaches its agent. -->
-    <argLine>-XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true</argLine>
+    <!-- Optional: no warning when the simulator attaches its agent, and less time spent compiling. -->
+    <argLine>-XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=1g</argLine>
   </properties>
 
   <dependencies>

@@ -131,11 +131,25 @@ class SimulationJobIT {
   })
   void theHeapFitsTheContainer(String limit, String flags) throws Exception {
     Path file = Files.writeString(project.resolve("memory.max"), limit + "\n");
-    String script =
-        "source \"$1\"; flags=(); add_container_flags absent \"$2\"; echo \"${flags[*]}\"";
-    List<String> command =
-        List.of("bash", "-c", script, "test", ROOT + "/cli/src/dist/bin/dcore", file.toString());
 
-    assertEquals(flags, Child.run(PATIENCE, command, 0, "").out().strip());
+    assertEquals(flags, flagsOf("add_container_flags absent", file.toString()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--class-path, -XX:TieredStopAtLevel=1",
+    "--classpath=lib/*, -XX:TieredStopAtLevel=1",
+    "--verify, ''"
+  })
+  void onlyASimulationWithLibrariesRunsWithoutC2(String option, String flags) throws Exception {
+    assertEquals(flags, flagsOf("add_compiler_flags sim run Test.java", option));
+  }
+
+  /// The JVM flags that a function of the launcher adds.
+  private static String flagsOf(String call, String lastArgument) throws Exception {
+    String script = "source \"$1\"; flags=(); " + call + " \"$2\"; echo \"${flags[*]}\"";
+    List<String> command =
+        List.of("bash", "-c", script, "test", ROOT + "/cli/src/dist/bin/dcore", lastArgument);
+    return Child.run(PATIENCE, command, 0, "").out().strip();
   }
 }
