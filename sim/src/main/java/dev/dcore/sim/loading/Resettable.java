@@ -66,11 +66,15 @@ public final class Resettable implements ClassTransform {
   /// With all its checks, such a method stays below the limits of the format.
   private static final int SAFE_CODE_BYTES = 4_000;
 
+  /// Scala's library has such call sites but seldom links one, which loads this class.
+  private static final String SCALA_CACHE = "scala/runtime/StructuralCallSite";
+
   /// The JVM links a call site only once. These bootstrap methods put no state into it.
   private static final Pattern STATELESS =
       Pattern.compile(
           "java/lang/(runtime/|constant/|Enum\\$EnumDesc|invoke/(LambdaMetafactory|StringConcatFactory"
-              + "|ConstantBootstraps\\.primitiveClass))|scala/runtime/LambdaDeserialize");
+              + "|ConstantBootstraps\\.primitiveClass))|scala/runtime/LambdaDeserialize|"
+              + SCALA_CACHE);
 
   final ClassModel type;
 
@@ -185,7 +189,7 @@ public final class Resettable implements ClassTransform {
         return false;
       }
     }
-    return true;
+    return !type.thisClass().name().equalsString(SCALA_CACHE);
   }
 
   private Initialization.Plan plan(boolean preemptible) {

@@ -41,7 +41,7 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
   /// Shared code that keeps no object of a run. A node's JSON mapper keeps enum constants.
   private static final Pattern FORGETFUL =
       Pattern.compile(
-          "dev\\.dcore\\.(sim|cli|kernel)\\.|org\\.(junit|opentest4j|apiguardian|jspecify)\\.");
+          "dev\\.dcore\\.(sim|cli|kernel)\\.|org\\.(junit|opentest4j|apiguardian|slf4j)\\.");
 
   /// Bounds what a program can add unseen in each run, such as the classes of lambdas.
   private static final int RESETS_MAX = 500;
@@ -123,7 +123,7 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
         (owner == null || owner == getPlatformClassLoader())
             ? REGISTRIES.contains(type.getName())
             : !(owner instanceof ReusableLoader) && !FORGETFUL.matcher(type.getName()).lookingAt();
-    if (mayKeepObjects) {
+    if (mayKeepObjects && !type.isAnnotation()) {
       discard();
     }
     return type;
