@@ -1,6 +1,7 @@
 package dev.dcore.sim.loading;
 
 import static dev.dcore.sim.threads.Initialization.ALL_FIELDS;
+import static dev.dcore.sim.threads.Initialization.LAMBDA;
 import static dev.dcore.sim.threads.InitializationHooks.ASSIGN;
 import static dev.dcore.sim.threads.InitializationHooks.CHECK;
 import static dev.dcore.sim.threads.InitializationHooks.OWNER;
@@ -28,6 +29,7 @@ import java.lang.classfile.attribute.CodeAttribute;
 import java.lang.classfile.attribute.StackMapTableAttribute;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.LineNumber;
 import java.lang.classfile.instruction.NewObjectInstruction;
 import java.lang.constant.ClassDesc;
@@ -42,6 +44,7 @@ import java.util.TreeSet;
 final class InitializationChecks implements CodeTransform {
   private static final MethodTypeDesc OF_CLASS = MethodTypeDesc.of(CD_void, CD_Class);
   private static final MethodTypeDesc OF_FIELD = MethodTypeDesc.of(CD_void, CD_Class, CD_String);
+  private static final ClassDesc LAMBDAS = ClassDesc.of("java.lang.invoke.LambdaMetafactory");
 
   private final Resettable host;
   private final ClassEntry self;
@@ -77,6 +80,9 @@ final class InitializationChecks implements CodeTransform {
       return (field.opcode() == Opcode.GETSTATIC || field.opcode() == Opcode.PUTSTATIC)
           && isOfProgram(field.owner())
           && !(selfIsReady && isOwn(field));
+    } else if (element instanceof InvokeDynamicInstruction call) {
+      return call.invokedynamic().bootstrap().bootstrapMethod().reference().owner().matches(LAMBDAS)
+          && !call.typeSymbol().returnType().descriptorString().startsWith("Ljava/");
     }
     return element instanceof NewObjectInstruction made
         && isOfProgram(made.className())
@@ -123,6 +129,8 @@ final class InitializationChecks implements CodeTransform {
         assign(code, field.typeSymbol(), index);
         return;
       }
+    } else if (checks && element instanceof InvokeDynamicInstruction lambda) {
+      code.ldc(lambda.typeSymbol().returnType()).ldc(LAMBDA).invokestatic(OWNER, CHECK, OF_FIELD);
     }
     code.with(element);
     // The check follows, because a frame may name the offset of a `new`.

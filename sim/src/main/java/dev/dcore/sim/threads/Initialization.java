@@ -20,6 +20,9 @@ public final class Initialization extends AbstractOwnableSynchronizer {
   /// In place of a field's name, it stands for all that a class declares or inherits.
   public static final String ALL_FIELDS = "";
 
+  /// In place of a field's name, it stands for a lambda that implements the interface.
+  public static final String LAMBDA = "/";
+
   /// What a class file declares.
   ///
   /// @param fields the names of all its static fields
@@ -111,6 +114,9 @@ public final class Initialization extends AbstractOwnableSynchronizer {
     if (plan.fields.contains(name)) {
       require(carrier);
       return true;
+    } else if (name.equals(LAMBDA)) {
+      requireAsSupertype(carrier);
+      return false;
     } else if (name.equals(ALL_FIELDS)) {
       require(carrier);
     }
@@ -219,12 +225,16 @@ public final class Initialization extends AbstractOwnableSynchronizer {
 
   private void requireSupertypes(@Nullable Carrier carrier) {
     for (Initialization each : supertypes) {
-      if (each.type.isInterface()) {
-        each.requireSupertypes(carrier);
-      }
-      if (each.plan.precedesSubtypes) {
-        each.require(carrier);
-      }
+      each.requireAsSupertype(carrier);
+    }
+  }
+
+  private void requireAsSupertype(@Nullable Carrier carrier) {
+    if (type.isInterface()) {
+      requireSupertypes(carrier);
+    }
+    if (plan.precedesSubtypes) {
+      require(carrier);
     }
   }
 }

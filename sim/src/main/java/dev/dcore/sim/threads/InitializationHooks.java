@@ -55,8 +55,11 @@ public final class InitializationHooks {
     Objects.requireNonNull(Mirrors.pending(type)).fields.set(index, null, bits);
   }
 
-  @Patch(LOOKUP + "ensureInitialized(Ljava/lang/Class;)")
-  static void ensureInitialized(Thread carrier, Object lookup, Class<?> type) {
+  @Patch({
+    LOOKUP + "ensureInitialized(Ljava/lang/Class;)",
+    "sun/misc/Unsafe.allocateInstance(Ljava/lang/Class;)"
+  })
+  static void ensureInitialized(Thread carrier, Object receiver, Class<?> type) {
     requireInitialized(carrier, type);
   }
 

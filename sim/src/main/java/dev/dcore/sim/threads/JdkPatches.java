@@ -53,11 +53,17 @@ final class JdkPatches {
     for (Method hook : hooks) {
       Patch patch = hook.getAnnotation(Patch.class);
       for (String named : patch == null ? new String[0] : patch.value()) {
-        if (!named.startsWith(OTHER_FILE_SYSTEM)) {
+        if (isInThisJdk(named)) {
           add(named.replace(SELECTOR_PROVIDER + '.', provider + '.'), hook, patch.callsIn());
         }
       }
     }
+  }
+
+  private static boolean isInThisJdk(String method) {
+    return method.startsWith("sun/misc/")
+        ? ModuleLayer.boot().findModule("jdk.unsupported").isPresent()
+        : !method.startsWith(OTHER_FILE_SYSTEM);
   }
 
   private void add(String method, Method hook, String[] callers) {

@@ -35,6 +35,7 @@ public final class JdkStatics {
   private static final Initial INHERITED = (real, _) -> real;
   private static final String LOG_MANAGER = "java/util/logging/LogManager";
   private static final String LOGGER = "java/util/logging/Logger";
+  private static final String LEVELS = "java/util/logging/Level$KnownLevel";
   private static final String DRIVERS = "java/sql/DriverManager";
   private static final String FILE_SYSTEMS = "java/nio/file/spi/FileSystemProvider";
   private static final String LOCALE = "java/util/Locale";
@@ -58,8 +59,8 @@ public final class JdkStatics {
           own("defaultLocale", INHERITED, LOCALE),
           own("defaultDisplayLocale", EMPTY, LOCALE),
           own("defaultFormatLocale", EMPTY, LOCALE),
-          own("nextSerialNumber", (_, _) -> new AtomicInteger(), "java/util/Timer"),
-          own(
+          ofAll("nextSerialNumber", (_, _) -> new AtomicInteger(), "java/util/Timer"),
+          ofAll(
               "poolNumber",
               (_, _) -> new AtomicInteger(1),
               "java/util/concurrent/Executors$DefaultThreadFactory"),
@@ -70,6 +71,8 @@ public final class JdkStatics {
               LOGGER,
               LOG_MANAGER,
               LOG_MANAGER + "$LoggerContext"),
+          own("nameToLevels", (real, _) -> copyOfLists(real), LEVELS),
+          own("intToLevels", (real, _) -> copyOfLists(real), LEVELS),
           own("locks", (_, _) -> new LinkedHashSet<>(), "java/util/logging/FileHandler"),
           // A provider remembers the file systems that are open, such as those of zip files.
           own("installedProviders", EMPTY, FILE_SYSTEMS),
@@ -114,6 +117,12 @@ public final class JdkStatics {
   /// Also holds what other hooks keep for the process.
   final Map<String, @Nullable Object> values = new TreeMap<>();
 
+  private int threadNames;
+
+  String nextThreadName() {
+    return "Thread-" + threadNames++;
+  }
+
   private static Field own(String name, Initial initial, String... users) {
     return new Field(name, initial, false, List.of(users));
   }
@@ -133,6 +142,14 @@ public final class JdkStatics {
 
   private static @Nullable Object copy(@Nullable Object table) {
     return table instanceof Hashtable<?, ?> real ? real.clone() : table;
+  }
+
+  private static Object copyOfLists(@Nullable Object table) {
+    Map<Object, List<?>> copy = new TreeMap<>();
+    if (table instanceof Map<?, ?> real) {
+      real.forEach((key, list) -> copy.put(key, new ArrayList<>((List<?>) list)));
+    }
+    return copy;
   }
 
   static boolean isNativeTransport(String type) {

@@ -56,7 +56,6 @@ public final class Jvm {
   private final Supervisor supervisor;
   private final Map<Thread, Long> threadIds = new LinkedHashMap<>();
   private final List<Runnable> atExit = new ArrayList<>();
-  private int threadNames;
   private int mainStatus;
   private boolean exiting;
   private boolean exited;
@@ -201,9 +200,5 @@ public final class Jvm {
 
   long idOf(Thread thread) {
     return threadIds.computeIfAbsent(thread, _ -> threadIds.size() + 1L);
-  }
-
-  String nextThreadName() {
-    return "Thread-" + threadNames++;
   }
 }

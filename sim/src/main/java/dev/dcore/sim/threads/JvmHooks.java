@@ -177,8 +177,9 @@ final class JvmHooks {
 
   @Patch("java/lang/Thread.genThreadName()")
   static @Nullable String threadName(Carrier carrier) {
-    Jvm jvm = Jvm.current(carrier);
-    return jvm != null ? jvm.nextThreadName() : null;
+    return carrier.hasHome() && SharedState.isSimulated(carrier)
+        ? carrier.home().statics().nextThreadName()
+        : null;
   }
 
   // The hooks without a patch replace the calls of their names: see Redirects.

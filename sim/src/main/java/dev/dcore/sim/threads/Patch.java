@@ -19,7 +19,7 @@ public @interface Patch {
   /// Each as `java/lang/Thread.join(J)`: a class, a method and its parameters' descriptor.
   ///
   /// The JDK of every system must have it. Only `sun/nio/fs/Unix…` and `sun/nio/fs/Windows…` are
-  /// left out on the other system.
+  /// left out on the other system, and `sun/misc/…` where its module is absent.
   String[] value();
 
   /// Whether the hook runs again before the method returns. It has no result and no arguments.

@@ -29,7 +29,9 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Level;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,6 +116,57 @@ final class ReusedClassesTest {
   @Test
   void anInitializerKeepsItsNameOnTheStack() {
     assertAlwaysSays("<clinit>, <clinit>", ReadsItsStack.class);
+  }
+
+  static final class SkipsConstructors {
+    static final class Allocated {
+      static final int VALUE = noted("allocated");
+    }
+
+    interface Action extends Runnable, Orders.Defaults, Orders.Constants {}
+
+    void main() throws Exception {
+      Action action = () -> say("lambda");
+      action.run();
+      Class<?> unsafe = Class.forName("sun.misc.Unsafe");
+      var instance = unsafe.getDeclaredField("theUnsafe");
+      instance.setAccessible(true);
+      unsafe.getMethod("allocateInstance", Class.class).invoke(instance.get(null), Allocated.class);
+    }
+  }
+
+  @Test
+  void anObjectWithoutAConstructorCallInitializesItsTypes() {
+    assertAlwaysSays("defaults, lambda, allocated", SkipsConstructors.class);
+  }
+
+  @SuppressWarnings({"serial", "ReferenceEquality"}) // Levels of one value are equal.
+  static final class Audit extends Level {
+    Audit() {
+      super("AUDIT", 850);
+    }
+
+    void main() {
+      say(parse("AUDIT") == this && parse("850") == this && parse("INFO") == INFO);
+    }
+  }
+
+  @Test
+  void eachProcessHasItsOwnLogLevels() {
+    assertEquals(List.of("true"), saidBy(Audit.class));
+    assertEquals(List.of("true"), saidBy(Audit.class));
+  }
+
+  @Test
+  void eachRunNumbersTheThreadsOfItsTestFromTheStart() {
+    for (int run = 0; run < 2; run++) {
+      Trials.passes(
+          _ -> {
+            assertEquals("Thread-0", new Thread(() -> {}).getName());
+            assertEquals(
+                "pool-1-thread-1", Executors.defaultThreadFactory().newThread(() -> {}).getName());
+          });
+    }
   }
 
   static final class Compiled {
