@@ -35,6 +35,7 @@ import java.util.logging.Level;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Processes behave on reused classes as in a new JVM.
 @SuppressWarnings({
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Test;
   "InterfaceWithOnlyStatics"
 }) // On purpose.
 @Tag("slow")
+@Isolated("other tests would push its loaders out of the pool")
 final class ReusedClassesTest {
   private static void assertAlwaysSays(String expected, Class<?> main, String... arguments) {
     assertEquals(expected, String.join(", ", saidBy(main, arguments)));
@@ -353,6 +355,30 @@ final class ReusedClassesTest {
   void aClassWhoseMonitorStaysHeldIsNotReused() {
     assertEquals(List.of("entered"), saidBy(KeepsAMonitor.class));
     assertEquals(List.of("entered"), saidBy(KeepsAMonitor.class));
+  }
+
+  static final class ShowsItsClass {
+    @SuppressWarnings("unchecked")
+    void main() {
+      Simulated.shared("classes", List.class).add(getClass());
+    }
+  }
+
+  @Test
+  void aRunWithManyStartsLeavesABoundedNumberOfLoaders() {
+    List<Class<?>> classes = new ArrayList<>();
+    Trials.Test starts =
+        _ -> {
+          Simulated.share("classes", classes);
+          for (int i = 0; i < 40; i++) {
+            Simulated.machine("one").start(ShowsItsClass.class).awaitExit();
+          }
+        };
+
+    Trials.passes(starts);
+    Trials.passes(starts);
+
+    assertEquals(32, classes.size() - classes.stream().distinct().count());
   }
 
   static final class Waits {
