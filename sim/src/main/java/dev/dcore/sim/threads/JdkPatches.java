@@ -46,8 +46,10 @@ final class JdkPatches {
   JdkPatches(List<Method> hooks) {
     classes.addAll(COUNTED);
     for (JdkStatics.Field field : JdkStatics.FIELDS) {
-      classes.addAll(field.users());
-      missing.add(field.key());
+      if (isInThisJdk(field.key())) {
+        classes.addAll(field.users());
+        missing.add(field.key());
+      }
     }
     String provider = SelectorProvider.provider().getClass().getName().replace('.', '/');
     for (Method hook : hooks) {
@@ -60,10 +62,13 @@ final class JdkPatches {
     }
   }
 
-  private static boolean isInThisJdk(String method) {
-    return method.startsWith("sun/misc/")
+  private static boolean isInThisJdk(String member) {
+    if (member.startsWith("com/sun/jndi/dns/")) {
+      return ModuleLayer.boot().findModule("jdk.naming.dns").isPresent();
+    }
+    return member.startsWith("sun/misc/")
         ? ModuleLayer.boot().findModule("jdk.unsupported").isPresent()
-        : !method.startsWith(OTHER_FILE_SYSTEM);
+        : !member.startsWith(OTHER_FILE_SYSTEM);
   }
 
   private void add(String method, Method hook, String[] callers) {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -99,6 +100,13 @@ public final class JdkStatics {
               "tam",
               (_, _) -> create("sun/security/ssl/TrustStoreManager$TrustAnchorManager"),
               "sun/security/ssl/TrustStoreManager"),
+          // It draws random numbers depending on the ports that it has used before.
+          ofAll(
+              "factory",
+              (_, home) ->
+                  create(
+                      "com/sun/jndi/dns/DNSDatagramChannelFactory", new Random(home.nextRandom())),
+              "com/sun/jndi/dns/DnsClient"),
           // A hit saves random numbers, so a second run would get other ones.
           ofAll("blindingCache", (_, _) -> new LinkedHashMap<>(), "sun/security/rsa/RSACore"),
           ofAll(
