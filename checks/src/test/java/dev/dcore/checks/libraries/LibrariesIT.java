@@ -65,7 +65,7 @@ class LibrariesIT {
 
     IO.println("kilobytes after each 100 seeds: " + kilobytes);
     assertEquals(5, kilobytes.size());
-    assertTrue(kilobytes.getLast() < 1.15 * kilobytes.get(1), kilobytes::toString);
+    assertTrue(kilobytes.getLast() < 1.05 * kilobytes.get(1), kilobytes::toString);
   }
 
   private static List<String> traces(List<Programs> programs, List<Long> seeds, boolean reuses)
@@ -83,6 +83,7 @@ class LibrariesIT {
             Child.ofJdk("java"),
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            "-XX:MarkSweepDeadRatio=0", // Or dead objects would count as used memory.
             "-XX:+EnableDynamicAgentLoading",
             "-Djdk.attach.allowAttachSelf=true",
             "-D" + Reuse.PROPERTY + "=" + reuses,
