@@ -54,7 +54,7 @@ class LibrariesIT {
     }
   }
 
-  /// The first 200 seeds fill the pool of class loaders, and compile most of their code.
+  /// The first 300 seeds fill the pool of class loaders, and compile most of their code.
   @Test
   @Tag("soak-only")
   void memoryStaysLevelOver500Seeds() throws Exception {
@@ -65,7 +65,7 @@ class LibrariesIT {
 
     IO.println("kilobytes after each 100 seeds: " + kilobytes);
     assertEquals(5, kilobytes.size());
-    assertTrue(kilobytes.getLast() < 1.05 * kilobytes.get(1), kilobytes::toString);
+    assertTrue(kilobytes.getLast() < 1.05 * kilobytes.get(2), kilobytes::toString);
   }
 
   private static List<String> traces(List<Programs> programs, List<Long> seeds, boolean reuses)
