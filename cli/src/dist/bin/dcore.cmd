@@ -24,7 +24,7 @@ exit /b 1
 :found
 set "_kind=short"
 set "_flags="
-if "%~1"=="sim" set "_kind=long"
+if "%~1"=="sim" goto sim
 if "%~1"=="backup" set "_kind=backup"
 if "%~1"=="restore" set "_kind=backup"
 if not "%~1"=="agent" goto run
@@ -39,6 +39,17 @@ set "_JAVA_OPTIONS="
 set _ask="%_java%" "@%_lib%\jvm-always.flags" "@%_lib%\jvm-short.flags" -cp "%_lib%\*" dev.dcore.cli.AgentJvm %*
 for /f %%f in ('%%_ask%%') do call set "_flags=%%_flags%% %%f"
 endlocal & set "_flags=%_flags%"
+goto run
+
+rem Turns C2 off for a simulation with libraries, as bin/dcore does.
+:sim
+set "_kind=long"
+setlocal
+set _arguments=%*
+setlocal EnableDelayedExpansion
+if not "!_arguments:--class-path=!"=="!_arguments!" set "_flags=-XX:TieredStopAtLevel=1"
+if not "!_arguments:--classpath=!"=="!_arguments!" set "_flags=-XX:TieredStopAtLevel=1"
+endlocal & endlocal & set "_flags=%_flags%"
 
 :run
 "%_java%" "@%_lib%\jvm-always.flags" "@%_lib%\jvm-%_kind%.flags" %_flags% "-Ddcore.home=%_root%" "-Ddcore.launcher=%~0" %DCORE_JVM_FLAGS% -cp "%_lib%\*" dev.dcore.cli.Main %*
