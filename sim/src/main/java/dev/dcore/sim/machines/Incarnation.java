@@ -234,13 +234,15 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
 
   private void printLines(String text, boolean error) {
     StringBuilder line = error ? errors : output;
-    for (int i = 0; i < text.length() && alive; i++) {
-      if (text.charAt(i) == '\n') {
-        onLine(line.toString().strip(), error);
-        line.setLength(0);
-      } else {
-        line.append(text.charAt(i));
+    for (int start = 0; start < text.length() && alive; ) {
+      int end = text.indexOf('\n', start);
+      if (end < 0) {
+        line.append(text.substring(start));
+        return;
       }
+      onLine(line.append(text.substring(start, end)).toString().strip(), error);
+      line.setLength(0);
+      start = end + 1;
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import java.lang.invoke.MethodHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,9 @@ public final class Initialization extends AbstractOwnableSynchronizer {
 
   /// In place of a field's name, it stands for a lambda that implements the interface.
   public static final String LAMBDA = "/";
+
+  /// The JDK generates a class for a method handle at its 128th call.
+  private static final int HANDLE_CALLS_MAX = 100;
 
   /// What a class file declares.
   ///
@@ -54,6 +58,8 @@ public final class Initialization extends AbstractOwnableSynchronizer {
   private State state = State.NEW;
   private @Nullable Throwable failure;
   private boolean hasEscaped;
+  private @Nullable MethodHandle initializer;
+  private int calls;
 
   private Initialization(Class<?> type, Plan plan, List<Initialization> supertypes) {
     this.type = type;
@@ -202,7 +208,7 @@ public final class Initialization extends AbstractOwnableSynchronizer {
         thread.initializing = this;
       }
       if (plan.hasCode) {
-        Mirrors.initializer(type).invokeExact();
+        initializer().invokeExact();
       }
       state = State.DONE;
     } catch (Throwable thrown) {
@@ -221,6 +227,13 @@ public final class Initialization extends AbstractOwnableSynchronizer {
         LockSupport.unpark(waiters.removeFirst());
       }
     }
+  }
+
+  private MethodHandle initializer() {
+    if (initializer == null || ++calls % HANDLE_CALLS_MAX == 0) {
+      initializer = Mirrors.initializer(type);
+    }
+    return initializer;
   }
 
   private void requireSupertypes(@Nullable Carrier carrier) {

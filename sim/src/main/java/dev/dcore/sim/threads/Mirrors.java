@@ -63,7 +63,6 @@ public final class Mirrors {
     return (Map<Class<?>, Initialization>) Objects.requireNonNull(Privates.call(TABLE, loader));
   }
 
-  /// Not cached: the JDK generates a class for each handle that is called often.
   static MethodHandle initializer(Class<?> type) {
     try {
       return TRUSTED.findStatic(type, Initialization.METHOD, NO_ARGUMENTS);

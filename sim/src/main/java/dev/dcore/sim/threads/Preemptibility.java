@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// Decides whether the calling thread may be preempted at its current point. A thread that holds a
 /// lock that outlives its process is never preempted: a crash would leave the lock held for good.
 final class Preemptibility {
+  /// Most stacks then take one call into the JVM.
+  private static final int USUAL_DEPTH = 22;
+
   private static final StackWalker STACK =
-      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+      StackWalker.getInstance(EnumSet.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), USUAL_DEPTH);
 
   /// Classes that call the program while they hold a JVM-wide lock, or only in a JVM's first run.
   private static final List<String> JVM_WIDE =
@@ -139,7 +143,7 @@ final class Preemptibility {
   private static boolean holdsLastingMonitor(SimThread thread, boolean hidesMonitors) {
     List<Object> ofTest = thread.home.jvm() == null ? List.of() : thread.home.sharedObjects();
     if (!hidesMonitors && !thread.mayHoldJvmWideMonitor) {
-      return ofTest.stream().anyMatch(Thread::holdsLock);
+      return !ofTest.isEmpty() && ofTest.stream().anyMatch(Thread::holdsLock);
     }
     for (Object monitor : Locking.of(thread.virtual).held()) {
       if (SharedState.isJvmWide(monitor) || isOfTest(monitor, ofTest)) {
