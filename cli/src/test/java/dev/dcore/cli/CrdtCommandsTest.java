@@ -28,6 +28,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /// `dcore crdt` and its routes, on agents that share no store.
 @ExtendWith(InSimulator.class)
+@Tag("slow")
 class CrdtCommandsTest {
   private static final Level ONE = new Level("one", Duration.ofSeconds(5));
 

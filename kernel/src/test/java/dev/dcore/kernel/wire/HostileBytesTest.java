@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Bytes from outside are hostile: the same mutations of good inputs on every run. The search that
 /// learns from the code is [DecodersFuzzIT].
+@Tag("slow")
 class HostileBytesTest {
   private static final int MUTATIONS = Soak.size("dcore.mutations", 500, 10_000);
 
