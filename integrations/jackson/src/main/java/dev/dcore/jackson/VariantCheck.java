@@ -99,16 +99,11 @@ final class VariantCheck extends ValueDeserializerModifier {
     return build == null ? builder.getBeanClass() : build.getRawReturnType();
   }
 
-  /// See [Variants#namesAnother].
   private static boolean fits(JsonNode object, List<BeanPropertyDefinition> properties) {
-    int known = 1; // The type's name.
-    for (BeanPropertyDefinition property : properties) {
-      if (object.has(property.getName()) || object.has(property.getInternalName())) {
-        known++;
-      } else if (property.couldDeserialize() && property.getRawPrimaryType().isPrimitive()) {
-        return false;
-      }
-    }
-    return known == object.size();
+    return Variants.fits(
+        object.size(),
+        properties,
+        each -> object.has(each.getName()) || object.has(each.getInternalName()),
+        each -> each.couldDeserialize() && each.getRawPrimaryType().isPrimitive());
   }
 }

@@ -71,6 +71,9 @@ class RawTypesTest {
     List<Paid> batch = List.of(new Paid(1));
     byte[] plain = payloads.encode(batch);
     assertArrayEquals(plain, payloads.encodeFor(batch, List.class, plain.length));
+
+    byte[] lone = payloads.encodeAs(new Paid(1), Paid.class);
+    assertArrayEquals(lone, payloads.encodeFor(new Paid(1), Paid.class, lone.length));
   }
 
   private static void assertArrives(Codec codec, Object value, Class<?> raw, TypeReference<?> as)

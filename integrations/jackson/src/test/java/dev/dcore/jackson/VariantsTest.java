@@ -122,7 +122,7 @@ class VariantsTest {
 
   private static void assertSkipped(Codec codec, Object message, Class<?> type) throws IOException {
     Payloads payloads = new Payloads(codec);
-    byte[] bytes = payloads.encodeFor(message, message.getClass());
+    byte[] bytes = payloads.encodeFor(message, message.getClass(), 1_000);
     assertThrows(Payloads.OtherVariant.class, () -> payloads.decodePublished(bytes, type));
     assertEquals(message, payloads.decodePublished(bytes, message.getClass()));
   }

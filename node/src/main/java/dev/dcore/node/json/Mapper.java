@@ -242,17 +242,12 @@ public final class Mapper {
     }
   }
 
-  /// See [Variants#namesAnother].
   private static boolean fits(Map<?, ?> fields, Shape shape) {
-    int known = 1; // The type's name.
-    for (Part part : shape.parts) {
-      if (fields.containsKey(part.name)) {
-        known++;
-      } else if (part.type.isPrimitive()) {
-        return false;
-      }
-    }
-    return known == fields.size();
+    return Variants.fits(
+        fields.size(),
+        shape.parts,
+        part -> fields.containsKey(part.name),
+        part -> part.type.isPrimitive());
   }
 
   private @Nullable Object readField(Map<?, ?> fields, Part part, Declared type)

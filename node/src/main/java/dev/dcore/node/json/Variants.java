@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// The concrete classes of an application's sealed type. JSON names one by its simple name, in the
 /// field [#FIELD]. A reader finds only the classes that the declared type permits, so stored bytes
@@ -14,6 +15,21 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
   public static final String FIELD = "@type";
 
   private static final Variants CACHE = new Variants();
+
+  private static final ClassValue<List<Class<?>>> SEALED_ABOVE =
+      new ClassValue<>() {
+        @Override
+        protected List<Class<?>> computeValue(Class<?> type) {
+          List<Class<?>> sealed = new ArrayList<>();
+          for (Class<?> parent : parentsOf(type)) {
+            if (parent.isSealed() && !CheckedFormat.isOfJdk(parent)) {
+              sealed.add(parent);
+            }
+            sealed.addAll(get(parent));
+          }
+          return List.copyOf(sealed);
+        }
+      };
 
   private Variants() {}
 
@@ -35,14 +51,7 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
 
   /// Returns the application's sealed types above a class, at any distance.
   public static List<Class<?>> sealedAbove(Class<?> type) {
-    List<Class<?>> sealed = new ArrayList<>();
-    for (Class<?> parent : parentsOf(type)) {
-      if (parent.isSealed() && !CheckedFormat.isOfJdk(parent)) {
-        sealed.add(parent);
-      }
-      sealed.addAll(sealedAbove(parent));
-    }
-    return sealed;
+    return SEALED_ABOVE.get(type);
   }
 
   /// Whether an object with this name in its [#FIELD] is of another variant than the class.
@@ -50,8 +59,7 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
   /// A name that this program lacks is that of a newer variant, or the class's former name. Only
   /// the fields tell these apart.
   ///
-  /// @param fits whether the class has all of the object's fields, and the object has all of the
-  ///   class's primitive ones. Writers may omit the others
+  /// @param fits see [#fits]
   public static boolean namesAnother(String name, Class<?> type, boolean fits) {
     if (name.equals(type.getSimpleName())) {
       return false;
@@ -64,6 +72,21 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
       }
     }
     return !parents.isEmpty() && !fits;
+  }
+
+  /// Whether a class has all of a named object's fields, and the object has all of the class's
+  /// primitive ones. Writers may omit the others.
+  public static <P> boolean fits(
+      int fieldCount, List<P> properties, Predicate<P> isPresent, Predicate<P> isPrimitive) {
+    int known = 1; // The type's name.
+    for (P property : properties) {
+      if (isPresent.test(property)) {
+        known++;
+      } else if (isPrimitive.test(property)) {
+        return false;
+      }
+    }
+    return known == fieldCount;
   }
 
   private static List<Class<?>> parentsOf(Class<?> type) {

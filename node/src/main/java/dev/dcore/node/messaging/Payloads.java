@@ -63,25 +63,30 @@ public final class Payloads {
 
   /// Encodes a value for a queue or topic of this type. A producer that declares `Object` leaves
   /// the type to the consumers, as the sender of a message does. One that declares a variant of a
-  /// sealed type names it, because other variants may share the queue or topic.
-  public byte[] encodeFor(@Nullable Object value, Class<?> type) throws IOException {
+  /// sealed type names it, because other variants may share the queue or topic. Names are omitted
+  /// if they would exceed the size limit.
+  public byte[] encodeFor(@Nullable Object value, Class<?> type, int bytesMax) throws IOException {
+    byte[] plain = encodeOuter(value, type, bytesMax);
+    return value == null ? plain : withInnerNames(plain, value, type, bytesMax);
+  }
+
+  private byte[] encodeOuter(@Nullable Object value, Class<?> type, int bytesMax)
+      throws IOException {
     if (value != null && value.getClass() == type && Variants.parentOf(type) != type) {
       try {
-        return encode(value);
+        return encode(value, bytesMax);
       } catch (IOException _) {
-        // Its own format may have no room for a name.
+        // The limit or the variant's own format has no room for a name.
       }
     }
     return type == Object.class ? encode(value) : encodeAs(value, type);
   }
 
-  /// Also names the variants inside a generic value, unless the names would exceed the size limit
-  /// or change the format.
-  public byte[] encodeFor(@Nullable Object value, Class<?> type, int bytesMax) throws IOException {
-    byte[] plain = encodeFor(value, type);
+  /// Names the variants inside a generic value. Only a comparison of both encodings shows that an
+  /// application's codec keeps the format that older consumers read.
+  private byte[] withInnerNames(byte[] plain, Object value, Class<?> type, int bytesMax) {
     try {
-      if (value != null
-          && SealedArguments.infer(value, type) instanceof ParameterizedType generic) {
+      if (SealedArguments.infer(value, type) instanceof ParameterizedType generic) {
         byte[] named = forType(generic).encodeAs(value, classOf(generic));
         if (named.length <= bytesMax
             && !Arrays.equals(named, plain)
