@@ -473,10 +473,14 @@
     <profile>
       <id>lint</id>
       <properties>
+        <!-- A pattern for the paths that Error Prone skips. NullAway runs apart, on all main code,
+             because a change in one file can break its rules in another. -->
+        <dcore.lint.skipped>none</dcore.lint.skipped>
+        <dcore.lint.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*[/\\]generated-(test-)?sources[/\\].*</dcore.lint.plugin>
         <!-- MissingSummary: it wants a sentence before every `@return`, which would be a tautology. -->
         <!-- ArrayRecordComponent: messages carry bytes that are moved and never compared. -->
         <!-- InvalidBlockTag: it rejects the standard tag @hidden on members. -->
-        <dcore.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*[/\\]generated-(test-)?sources[/\\].* -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:InvalidBlockTag:OFF</dcore.errorprone>
+        <dcore.errorprone>${dcore.lint.plugin}|${dcore.lint.skipped} -Xep:NullAway:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:InvalidBlockTag:OFF</dcore.errorprone>
         <dcore.warnings>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-classfile,-missing-explicit-ctor</dcore.warnings>
         <maven.compiler.showWarnings>true</maven.compiler.showWarnings>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
@@ -510,7 +514,7 @@
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                      <arg>${dcore.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.dcore -XepOpt:NullAway:JSpecifyMode=true</arg>
+                      <arg>${dcore.errorprone}</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
@@ -522,7 +526,23 @@
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                      <arg>${dcore.errorprone} -Xep:NullAway:OFF</arg>
+                      <arg>${dcore.errorprone}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>nullaway</id>
+                  <goals>
+                    <goal>compile</goal>
+                  </goals>
+                  <configuration>
+                    <outputDirectory>${project.build.directory}/nullaway</outputDirectory>
+                    <compilerArgs>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                      <arg>${dcore.warnings}</arg>
+                      <arg>${dcore.lint.plugin} -XepDisableAllChecks -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.dcore -XepOpt:NullAway:JSpecifyMode=true</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>

@@ -83,6 +83,14 @@
               </compilerArgs>
             </configuration>
           </execution>
+          <execution>
+            <id>nullaway</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>--add-reads=dev.dcore.cli=ALL-UNNAMED</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -69,6 +69,10 @@
               </compilerArgs>
             </configuration>
           </execution>
+          <execution>
+            <id>nullaway</id>
+            <phase>none</phase>
+          </execution>
         </executions>
       </plugin>
     </plugins>

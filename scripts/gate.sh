@@ -8,6 +8,9 @@ source "$root/scripts/summary.sh"
 # The phases of `check`, in the order in which they run.
 phases='quick static computing real-time'
 
+# Every file of this commit has passed the formatter and the linter.
+last_release=c7e1ce69
+
 parts_table=$root/scripts/soak-parts.txt
 
 # ----------------------------------------------------------------------------------------- commands
@@ -73,12 +76,14 @@ read_arguments() {
   local command=$1 noun=$2 names=$3 others=() argument word before=--install install=''
   shift 3
   named=()
+  all_files=''
   for argument in "$@"; do
     word=$(printf %s "$argument" | tr '[:upper:]' '[:lower:]')
     if [[ $argument == --install ]]; then
       install=yes
     elif [[ $argument == --all ]]; then
       [[ $command == check ]] || usage_error "--all goes with check; $command runs all its parts unless you name one"
+      all_files=yes
     elif [[ $argument == -* || ($before == -* && $before != --install && $before != --all && $before != *=* && " $names " != *" $word "*) ]]; then
       others+=("$argument")
     elif [[ " $names " == *" $word "* ]]; then
@@ -136,6 +141,14 @@ phase_quick() {
 }
 
 phase_static() {
+  local changed='.*' unchanged=none names
+  if [[ -z $all_files ]] && names=$(changed_files 2>/dev/null | java_names); then
+    changed=$(path_pattern <<<"$names")
+    unchanged=$(git -C "$root" ls-files | java_names | comm -23 - <(echo "$names") | path_pattern)
+  else
+    # Maven would skip the modules that an earlier run has checked in part.
+    rm -rf "$root"/{,integrations/}*/target/lint
+  fi
   # Ctrl-C would not reach a job in the background, so both run in a pipeline that carries nothing.
   { { check_format && run_tests static 'static & !soak-only'; } >&3 | lint; } 3>&1
 }
@@ -209,8 +222,22 @@ show_progress() {
   done
 }
 
+# The files that differ from the last release. Fails in a clone without its history.
+changed_files() {
+  git -C "$root" diff --name-only "$last_release" -- && git -C "$root" ls-files --others --exclude-standard
+}
+
+# Whole paths would exceed the size limit of an argument.
+java_names() {
+  sed -n 's|.*/\(.*\)\.java$|\1|p' | sort -u
+}
+
+path_pattern() {
+  echo ".*/($(paste -s -d '|'))[.]java"
+}
+
 check_format() {
-  step format run_maven -Pbench --fail-never spotless:check && return
+  step format run_maven -Pbench --fail-never spotless:check "-DspotlessFiles=$changed" && return
   echo 'dcore: to format: ./dcore fmt' >&2
   return 1
 }
@@ -218,7 +245,7 @@ check_format() {
 lint() {
   # With the default initial heap, the compiler's growing trees cause one full collection after another.
   # Error Prone runs long enough for C2 to pay off.
-  MAVEN_OPTS="-Xms2g -XX:TieredStopAtLevel=4 -XX:ReservedCodeCacheSize=400m ${MAVEN_OPTS:-}" step lint run_maven -Plint,bench --threads 2 --fail-at-end test-compile
+  MAVEN_OPTS="-Xms2g -XX:TieredStopAtLevel=4 -XX:ReservedCodeCacheSize=400m ${MAVEN_OPTS:-}" step lint run_maven -Plint,bench --threads 2 --fail-at-end test-compile "-Ddcore.lint.skipped=$unchanged"
 }
 
 # Packages all modules with their tests, once for all phases or parts.

@@ -75,4 +75,5 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - run: sudo --preserve-env=JAVA_HOME ./dcore check --install --all static
       - run: sudo --preserve-env=JAVA_HOME ./dcore soak --install

@@ -205,6 +205,33 @@ class GateTest {
   }
 
   @Test
+  void theLinterSkipsFilesOnlyIfTheHistoryShowsThemUnchanged() throws Exception {
+    write(
+        "bin/git",
+        """
+        #!/bin/sh
+        case "$*" in
+          *diff*) [ -z "$SHALLOW" ] && printf 'io/Edited.java\\nREADME.md\\n' ;;
+          *others*) echo io/Twin.java ;;
+          *) printf 'kernel/%s.java\\n' Edited Twin Old Older ;;
+        esac
+        """);
+
+    dcore(Map.of(), "check", "static").is(0);
+    assertTrue(read("calls").contains("-DspotlessFiles=.*/(Edited|Twin)[.]java"));
+    dcore(Map.of(), "check", "static", "--all").is(0);
+    dcore(Map.of("SHALLOW", "yes"), "check", "static").is(0);
+
+    assertEquals(
+        List.of(".*/(Old|Older)[.]java", "none", "none"),
+        read("calls")
+            .lines()
+            .filter(call -> call.contains("-Plint"))
+            .map(call -> call.replaceFirst(".*lint.skipped=(\\S*).*", "$1"))
+            .toList());
+  }
+
+  @Test
   void onlySoakDrawsFreshSeeds() throws Exception {
     report("io.BTest", 1, PASSES);
 
