@@ -137,7 +137,12 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
     public void traced(SimProcess process, TraceEvent event) {
       if (event instanceof ApplicationFailure(String words)) {
         applicationFailures.add(words);
-      } else if (event instanceof Caveat(String words)) {
+      }
+    }
+
+    @Override
+    public void noted(TraceEvent event) {
+      if (event instanceof Caveat(String words)) {
         warnings.add(words);
       }
     }

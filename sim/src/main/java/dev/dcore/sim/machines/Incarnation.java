@@ -14,6 +14,7 @@ import dev.dcore.sim.threads.JdkStatics;
 import dev.dcore.sim.threads.Jvm;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -232,6 +233,15 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     }
   }
 
+  /// A node's bytes are left out, because its trace describes them.
+  @Override
+  public void emitted(String verb, byte[] bytes, int offset, int length) {
+    if (jvm != null || machine == null) {
+      world.onContent(
+          name(), verb, () -> new String(bytes, offset, length, StandardCharsets.ISO_8859_1));
+    }
+  }
+
   private void printLines(String text, boolean error) {
     StringBuilder line = error ? errors : output;
     for (int start = 0; start < text.length() && alive; ) {
@@ -250,6 +260,9 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   private void onLine(String line, boolean error) {
     if (jvm != null) {
       noteComplaint(line);
+    }
+    if (error || jvm != null) {
+      world.onContent(name(), "prints", () -> line);
     }
     world.onLine(machine == null ? null : machine.process, line, !error && jvm == null);
   }

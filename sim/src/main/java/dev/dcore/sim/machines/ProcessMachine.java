@@ -270,8 +270,11 @@ public final class ProcessMachine extends Machine {
     public void onUncaught(String thread, Throwable thrown) {
       uncaught = thrown;
       own.print("Exception in thread \"" + thread + "\" " + Stacks.of(thrown) + "\n", true);
-      if (!own.isAlive() || thrown instanceof AssertionError) {
-        return; // An assertion has failed the run already.
+      if (thrown instanceof AssertionError) {
+        own.failed(thrown);
+        return;
+      } else if (!own.isAlive()) {
+        return;
       }
       if (thread.equals("main")) {
         // Usually the process exits first, and is reported for that.

@@ -24,6 +24,7 @@ import dev.dcore.sim.sockets.HostHooks;
 import dev.dcore.sim.sockets.IpNetwork;
 import dev.dcore.sim.sockets.SocketHooks;
 import dev.dcore.sim.story.Caveat;
+import dev.dcore.sim.story.Content;
 import dev.dcore.sim.story.Traffic;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SimThread;
@@ -188,8 +189,8 @@ public final class World {
 
   /// Notes something that can hide a mistake from this run.
   public void warn(String sentence) {
-    if (warnings.add(sentence) && !machines.isEmpty()) {
-      simulation.observer().traced(machines.getFirst().process, new Caveat(sentence));
+    if (warnings.add(sentence)) {
+      simulation.observer().noted(new Caveat(sentence));
     }
   }
 
@@ -229,6 +230,18 @@ public final class World {
 
   public Duration waitLimit() {
     return waitLimit;
+  }
+
+  public void allowCaughtAssertions() {
+    carrier.allowCaughtAssertions();
+  }
+
+  /// Where the threads of the processes wait.
+  public String stacks() {
+    return Stacks.of(
+        carrier.threads().stream()
+            .filter(each -> !each.isFrozen() && each.home().jvm() != null)
+            .toList());
   }
 
   /// Sets how many turns all threads may take together.
@@ -370,11 +383,19 @@ public final class World {
     simulation.observer().traced(process, new Traffic(from, to, sentNanos, lost, words, level));
   }
 
+  void onContent(String machine, String verb, Supplier<String> text) {
+    simulation.observer().noted(new Content(machine, verb, () -> repeatable(text.get())));
+  }
+
+  private static String repeatable(String text) {
+    return IDENTITY.matcher(text).replaceAll("@…");
+  }
+
   /// @param process null for `main`
   /// @param counts whether it is part of the trace; logs are not, since they name the JVM's threads
   void onLine(@Nullable SimProcess process, String line, boolean counts) {
     if (counts) {
-      String repeatable = IDENTITY.matcher(line).replaceAll("@…");
+      String repeatable = repeatable(line);
       simulation.fact(repeatable.hashCode());
       diary.output(repeatable);
     }

@@ -1,5 +1,7 @@
 package dev.dcore.sim.program;
 
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.campaign.Assumption;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.LoaderPool;
@@ -22,10 +24,14 @@ final class ProgramRun {
   /// The seeds of a test would repeat each warning.
   private static final Set<String> PRINTED = new ConcurrentSkipListSet<>();
 
+  private static final String CAUGHT =
+      "An AssertionError fails the run even if it is caught. To allow that, call Simulated.allowCaughtAssertions().";
+
   private final Trial trial;
   private final Simulated.Program main;
   private final Function<Simulation, World.Diary> diaries;
   private final Carrier carrier = new Carrier(this::simulate, World.HOOKS);
+  private volatile String evidence = "";
   private volatile List<String> warnings = List.of();
   private volatile Simulated.@Nullable Outcome outcome;
 
@@ -53,6 +59,8 @@ final class ProgramRun {
     World world = new World(simulation, trial.faults(), diaries.apply(simulation));
     world.run(this::runMain);
     warn(world);
+    warnings = world.warnings();
+    evidence = evidence(world);
     String why = simulation.named(why());
     if (!why.isEmpty()) {
       simulation.observer().violated(why);
@@ -61,7 +69,7 @@ final class ProgramRun {
     outcome =
         new Simulated.Outcome(
             why,
-            thrown == null ? stacks() : Stacks.of(thrown),
+            thrown == null ? evidence : withEvidence(Stacks.of(thrown)),
             simulation.traceHash(),
             simulation.queue().nowNanos(),
             simulation.queue().executed(),
@@ -81,7 +89,6 @@ final class ProgramRun {
     if (!statics.isEmpty()) {
       world.warn(statics);
     }
-    warnings = world.warnings();
   }
 
   private boolean runMain() throws Exception {
@@ -91,7 +98,7 @@ final class ProgramRun {
 
   private String why() {
     Carrier.Failure failure = carrier.failure();
-    if (failure == null) {
+    if (failure == null || Assumption.hasFailed(failure.thrown())) {
       return "";
     }
     if (!failure.why().isEmpty()) {
@@ -99,15 +106,29 @@ final class ProgramRun {
     }
     return switch (failure.thrown()) {
       case null -> "";
-      case AssertionError broken when broken.getMessage() != null ->
+      case AssertionError broken
+          when broken.getMessage() != null && !broken.getMessage().isBlank() ->
           broken.getMessage() + " (" + Stacks.line(broken.getStackTrace()) + ")";
       case Throwable other -> Stacks.line(other.getStackTrace()) + " throws " + other;
     };
   }
 
-  private String stacks() {
+  /// What explains the failure, apart from the stack of its exception.
+  private String evidence(World world) {
     Carrier.Failure failure = carrier.failure();
-    return failure == null ? "" : failure.stacks();
+    if (failure == null) {
+      return "";
+    } else if (carrier.hasFailedEarly()) {
+      return CAUGHT;
+    }
+    Throwable thrown = failure.thrown();
+    // Without an exception, a run that is over already has been stopped in real time.
+    boolean hangs = thrown == null ? carrier.isOver() : Stacks.isTimeout(thrown);
+    return hangs && failure.stacks().isEmpty() ? world.stacks() : failure.stacks();
+  }
+
+  private String withEvidence(String text) {
+    return evidence.isEmpty() ? text : text + "\n" + evidence;
   }
 
   private @Nullable Throwable thrown() {
@@ -126,11 +147,14 @@ final class ProgramRun {
   void requirePassed() {
     warnings.stream()
         .filter(PRINTED::add)
-        .forEach(each -> System.err.println("dcore: warning: " + each));
+        .forEach(each -> System.err.println("dcore: warning: " + ShownText.of(each)));
     Simulated.Outcome end = outcome();
+    if (end.skipped() && thrown() instanceof RuntimeException assumption) {
+      throw assumption;
+    }
     if (!end.why().isEmpty()) {
       String report = Story.report(trial.seed(), end.nanos(), end.why(), end.lately());
-      throw new AssertionError(stacks().isEmpty() ? report : report + "\n" + stacks(), thrown());
+      throw new AssertionError(withEvidence(report), thrown());
     }
   }
 }

@@ -40,9 +40,10 @@ import java.util.function.Supplier;
 /// }
 /// ```
 ///
-/// A run fails when any of its threads makes an [AssertionError], when a thread outside a process
-/// ends with an exception, when something escapes the simulation, and when threads are deadlocked
-/// or the program passes [#waitLimit] or [#turnLimit]. Several runs may go on at once.
+/// A run fails when any of its threads throws an [AssertionError], even one that is
+/// [caught][#allowCaughtAssertions], when a thread outside a process ends with an exception, when
+/// something escapes the simulation, and when threads are deadlocked or the program passes
+/// [#waitLimit] or [#turnLimit]. Several runs may go on at once.
 @Api
 public final class Simulated {
   /// A program's `main`.
@@ -62,7 +63,7 @@ public final class Simulated {
   /// The end of a run.
   ///
   /// @param why the failure in one sentence; empty when the run has passed
-  /// @param details stacks that belong to the failure; may be empty
+  /// @param details stacks that belong to the failure, or why the run was skipped; may be empty
   /// @param traceHash equal for runs that did the same
   /// @param nanos its virtual time
   /// @param faults those that had an effect, by kind
@@ -75,6 +76,11 @@ public final class Simulated {
       long events,
       Map<FaultKind, Integer> faults,
       List<String> lately) {
+    /// Returns whether a failed assumption has ended the run, which is no failure.
+    public boolean skipped() {
+      return why.isEmpty() && !details.isEmpty();
+    }
+
     /// Returns this outcome as the result of a scenario, which ends at its first violation.
     ///
     /// @hidden
@@ -231,6 +237,15 @@ public final class Simulated {
   /// @throws IllegalStateException outside a run
   public static <T> T shared(String name, Class<T> type) {
     return World.current().shares().get(name, type);
+  }
+
+  /// Lets the calling run catch [AssertionError]s from now on: one then fails the run only if it
+  /// ends a thread. By default it fails the run when it is thrown or completes a future, because
+  /// servers and thread pools swallow errors. Awaitility and Mockito's `timeout` need no such call.
+  ///
+  /// @throws IllegalStateException outside a run
+  public static void allowCaughtAssertions() {
+    World.current().allowCaughtAssertions();
   }
 
   /// Sets how long `main` may wait without a timeout while nodes run, in virtual time: 30 minutes

@@ -1,6 +1,7 @@
 package dev.dcore.sim.program;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.machines.ProcessMachine;
 import dev.dcore.sim.machines.World;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +133,8 @@ public final class SimulatedMachine {
     if (!machine.listensAt(port)) {
       String why = machine.hasEnded() ? "no process runs there" : machine.lastFailure();
       throw new IllegalStateException(
-          name + " does not listen at port " + port + (why.isEmpty() ? "" : ": " + why));
+          name + " does not listen at port " + port + (why.isEmpty() ? "" : ": " + why),
+          machine.hasEnded() ? null : expired(PORT_WAIT));
     }
     return this;
   }
@@ -145,8 +148,16 @@ public final class SimulatedMachine {
     if (!machine.hasEnded()) {
       throw new IllegalStateException(
           name
-              + " has not exited within the wait limit: if it needs longer, raise Simulated.waitLimit");
+              + " has not exited within the wait limit: if it needs longer, raise Simulated.waitLimit",
+          expired(World.current().waitLimit()));
     }
+  }
+
+  /// A run that fails with this cause shows where its processes wait.
+  private static TimeoutException expired(Duration wait) {
+    var timeout = new TimeoutException("after " + TypedSpan.text(wait.toMillis()));
+    timeout.setStackTrace(new StackTraceElement[0]);
+    return timeout;
   }
 
   /// Sends TERM, and waits until the shutdown hooks have run, for at most 30 seconds. The process

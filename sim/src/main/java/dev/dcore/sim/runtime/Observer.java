@@ -24,6 +24,9 @@ public interface Observer {
   /// A simulated program's `main` has printed a line. What its nodes print is [#traced].
   default void printed(String line) {}
 
+  /// An event of a simulated program that is no part of its trace, and needs no process.
+  default void noted(TraceEvent event) {}
+
   /// A fault begins.
   default void struck(Fault fault) {}
 
@@ -80,6 +83,12 @@ public interface Observer {
       public void printed(String line) {
         first.printed(line);
         second.printed(line);
+      }
+
+      @Override
+      public void noted(TraceEvent event) {
+        first.noted(event);
+        second.noted(event);
       }
 
       @Override

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import dev.dcore.sim.campaign.Debugger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -74,6 +75,10 @@ public final class Carrier extends Thread {
   private boolean unwindsWait;
   int clockReads;
   boolean preemptsSharedClasses;
+  boolean allowsCaughtAssertions;
+
+  /// An assertion that has failed, and has not ended its thread.
+  volatile @Nullable Throwable mayBeCaught;
 
   /// Read by the [Bridge].
   @Nullable Object furtherHooks;
@@ -108,7 +113,8 @@ public final class Carrier extends Thread {
       start();
       Standstill standstill = new Standstill();
       while (!join(WATCH)) {
-        if (standstill.after(WATCH, steps(), shifts.processorNanos()).compareTo(STEP_MAX) >= 0) {
+        if (standstill.after(WATCH, steps(), shifts.processorNanos()).compareTo(STEP_MAX) >= 0
+            && !Debugger.isEnabled()) {
           abandon(
               "runs for "
                   + STEP_MAX.toSeconds()
@@ -206,6 +212,17 @@ public final class Carrier extends Thread {
   /// Lets the points of classes that outlive a run count too.
   public void preemptSharedClasses() {
     preemptsSharedClasses = true;
+  }
+
+  /// From now on, an `AssertionError` fails the run only if it ends a thread.
+  public void allowCaughtAssertions() {
+    allowsCaughtAssertions = true;
+  }
+
+  /// Whether the run has failed for an assertion that the program may have caught.
+  public boolean hasFailedEarly() {
+    Failure first = failure();
+    return first != null && first.thrown != null && first.thrown.equals(mayBeCaught);
   }
 
   /// Takes events until the step returns false.
@@ -353,6 +370,9 @@ public final class Carrier extends Thread {
   }
 
   public void fail(Throwable thrown) {
+    if (thrown.equals(mayBeCaught)) {
+      mayBeCaught = null;
+    }
     fail(new Failure("", "", thrown));
   }
 

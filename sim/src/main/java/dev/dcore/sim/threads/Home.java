@@ -37,11 +37,24 @@ public interface Home {
   /// Runs the action between two steps, when the delay has passed on this process's clock.
   Future<?> schedule(long delayNanos, Runnable action);
 
-  /// One of its threads has made an `AssertionError`, or has ended with this.
+  /// One of its threads has thrown an `AssertionError`, or has ended with this.
   void failed(Throwable thrown);
 
   /// Text for standard output or standard error.
   void print(String text, boolean error);
+
+  /// The calling thread passes these bytes to a socket or a file.
+  ///
+  /// @param verb such as `sends`
+  void emitted(String verb, byte[] bytes, int offset, int length);
+
+  /// Calls [#emitted] on the process of the calling thread, if it has one.
+  static void onEmitted(String verb, byte[] bytes, int offset, int length) {
+    Carrier carrier = Carrier.current();
+    if (carrier != null && carrier.hasHome() && !carrier.isOver()) {
+      carrier.home().emitted(verb, bytes, offset, length);
+    }
+  }
 
   /// Null if the process shares its static state with the test: `main` and the nodes of a
   /// `LocalCluster`.

@@ -39,6 +39,7 @@ public final class Installation implements ClassFileTransformer {
           ThreadHooks.class,
           SourceHooks.class,
           OutsideHooks.class,
+          AssertionHooks.class,
           JvmHooks.class,
           PreemptionHooks.class,
           JdkMonitors.class,

@@ -10,14 +10,6 @@ import org.jspecify.annotations.Nullable;
 final class OutsideHooks {
   private OutsideHooks() {}
 
-  /// A node catches what a handler throws, so an assertion counts as soon as it has failed.
-  @Patch("java/lang/Throwable.fillInStackTrace()")
-  static void thrown(Carrier carrier, Throwable thrown) {
-    if (thrown instanceof AssertionError && carrier.hasHome()) {
-      carrier.home().failed(thrown);
-    }
-  }
-
   @Patch("java/lang/ProcessBuilder.start([Ljava/lang/ProcessBuilder$Redirect;)")
   static void process(Carrier carrier) {
     refuse(carrier, "starts a real process, which cannot be simulated");

@@ -1,7 +1,10 @@
 package dev.dcore.sim.threads;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +26,10 @@ public final class Stacks {
           "org.bouncycastle.",
           "org.junit.",
           "org.opentest4j.",
+          "org.assertj.",
+          "org.awaitility.",
+          "org.hamcrest.",
+          "org.mockito.",
           "org.apache.maven.");
 
   private static final List<String> PRODUCT =
@@ -138,11 +145,27 @@ public final class Stacks {
         .allMatch(frame -> isLibrary(frame) || frame.getClassName().startsWith(OWN));
   }
 
-  /// Each thread with its name and its stack.
+  /// Each thread with its machine, its name and its stack. Threads that wait alike are counted.
   public static String of(List<SimThread> threads) {
-    return threads.stream()
-        .map(thread -> "\"" + thread.name() + "\" waits" + frames(thread.stack()))
+    Map<List<String>, List<SimThread>> alike = new LinkedHashMap<>();
+    for (SimThread thread : threads) {
+      List<String> place = List.of(thread.home.name(), frames(thread.stack()));
+      alike.computeIfAbsent(place, _ -> new ArrayList<>()).add(thread);
+    }
+    return alike.entrySet().stream()
+        .map(each -> heading(each.getValue()) + each.getKey().getLast())
         .collect(Collectors.joining("\n"));
+  }
+
+  private static String heading(List<SimThread> alike) {
+    SimThread first = alike.getFirst();
+    String others = alike.size() == 1 ? "" : ", with " + (alike.size() - 1) + " more";
+    return first.home.name() + ": \"" + first.name() + "\" waits" + others;
+  }
+
+  /// Whether it or a cause says that a wait has expired. Libraries have no common type for that.
+  public static boolean isTimeout(Throwable thrown) {
+    return causes(thrown).anyMatch(each -> each.getClass().getName().endsWith("TimeoutException"));
   }
 
   /// The throwable itself comes first.

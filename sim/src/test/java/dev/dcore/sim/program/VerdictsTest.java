@@ -184,7 +184,9 @@ final class VerdictsTest {
                     }));
 
     assertMatches(
-        "seed 7, .* expected: <1> but was: <2> \\(" + LINE + "\\).*main counting",
+        "seed 7, .* expected: <1> but was: <2> \\("
+            + LINE
+            + "\\).*main counting\n.*allowCaughtAssertions.*",
         failure.getMessage());
   }
 

@@ -1,0 +1,66 @@
+package dev.dcore.sim.threads;
+
+import java.lang.StackWalker.StackFrame;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Fails a run as soon as an `AssertionError` is thrown or completes a future, because servers and
+/// thread pools would swallow it. See [Patch].
+// Only generated code calls hooks, with the arguments before those that they need.
+@SuppressWarnings("UnusedVariable")
+final class AssertionHooks {
+  /// Code that retries an assertion until it holds, and reports the last failure itself.
+  private static final List<String> POLLERS =
+      List.of(
+          "org.awaitility.core.",
+          "org.testcontainers.shaded.org.awaitility.core.",
+          "org.mockito.internal.verification.VerificationOverTimeImpl");
+
+  private AssertionHooks() {}
+
+  @Patch("java/lang/Throwable.fillInStackTrace()")
+  static void errorCreated(Carrier carrier, Throwable error) {
+    if (error instanceof AssertionError) {
+      judge(carrier, error, false);
+    }
+  }
+
+  /// Rewritten code also calls this before it throws an error that was created elsewhere.
+  @Patch({
+    "java/util/concurrent/CompletableFuture.failedFuture(Ljava/lang/Throwable;)",
+    "java/util/concurrent/CompletableFuture.failedStage(Ljava/lang/Throwable;)",
+    "java/util/concurrent/CompletableFuture.encodeThrowable(Ljava/lang/Throwable;)"
+  })
+  static void errorRaised(Carrier carrier, @Nullable Object error) {
+    if (error instanceof AssertionError broken) {
+      judge(carrier, broken, true);
+    }
+  }
+
+  @Patch({
+    "java/util/concurrent/CompletableFuture.completeExceptionally(Ljava/lang/Throwable;)",
+    "java/util/concurrent/FutureTask.setException(Ljava/lang/Throwable;)"
+  })
+  static void futureFailed(Carrier carrier, Object future, @Nullable Throwable error) {
+    errorRaised(carrier, error);
+  }
+
+  private static void judge(Carrier carrier, Throwable error, boolean raised) {
+    if (carrier.hasHome()
+        && !carrier.allowsCaughtAssertions
+        && !carrier.isOver()
+        && carrier.failure() == null
+        && carrier.really(() -> counts(error, raised))) {
+      carrier.home().failed(error);
+      carrier.mayBeCaught = error;
+    }
+  }
+
+  private static boolean counts(Throwable error, boolean raised) {
+    List<StackFrame> stack =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+            .walk(frames -> frames.toList());
+    return stack.stream().noneMatch(frame -> Stacks.isAmong(POLLERS, frame.getClassName()))
+        && (raised || ErrorFlow.isRaised(error.getClass(), stack));
+  }
+}

@@ -1,0 +1,175 @@
+package dev.dcore.sim.threads;
+
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.INIT_NAME;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.StackWalker.StackFrame;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.Label;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.ExceptionCatch;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LabelTarget;
+import java.lang.classfile.instruction.LineNumber;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.lang.constant.ClassDesc;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/// Tells whether an error that is being constructed is about to be thrown, or to fail a future.
+///
+/// The JVM has no hook for `throw`, and the classes of the JDK and of a JUnit test are not
+/// rewritten. So this reads the methods on the stack, and follows the error in one forward pass
+/// through return values, the top of the operand stack and local variables. It does not follow the
+/// error into a field or a collection.
+final class ErrorFlow {
+  /// The error's class, and then its superclasses.
+  private final List<ClassDesc> types = new ArrayList<>();
+
+  /// The line of the call that yields the error; negative without debug information.
+  private final int callLine;
+
+  private final BitSet variables = new BitSet();
+
+  /// The targets of jumps that have the error on top of the stack.
+  private final List<Label> joins = new ArrayList<>();
+
+  private final List<Label> handlers = new ArrayList<>();
+  private int line = -1;
+  private boolean onTop;
+  private boolean atHandler;
+
+  /// Whether the current expression has had the error as an operand.
+  private boolean inExpression;
+
+  private ErrorFlow(Class<?> error, int callLine) {
+    this.callLine = callLine;
+    for (Class<?> type = error; type != null; type = type.getSuperclass()) {
+      type.describeConstable().ifPresent(types::add);
+    }
+  }
+
+  /// @param stack of the thread that is in the error's constructor, innermost frame first
+  static boolean isRaised(Class<?> error, List<StackFrame> stack) {
+    List<StackFrame> callers =
+        stack.stream()
+            .dropWhile(frame -> !constructs(frame, error))
+            .dropWhile(frame -> constructs(frame, error))
+            .toList();
+    for (StackFrame frame : callers) {
+      try {
+        for (CodeModel code : codeOf(frame)) {
+          if (new ErrorFlow(error, frame.getLineNumber()).raises(code)) {
+            return true;
+          }
+        }
+      } catch (IOException | IllegalArgumentException _) {
+        return true; // In doubt, an assertion counts.
+      }
+      if (!frame.getDescriptor().endsWith(";")) {
+        return false; // The method cannot return the error.
+      }
+    }
+    return false;
+  }
+
+  private static boolean constructs(StackFrame frame, Class<?> error) {
+    return frame.getMethodName().equals(INIT_NAME)
+        && frame.getDeclaringClass().isAssignableFrom(error);
+  }
+
+  /// Returns all methods of the class if the simulator has renamed the frame's, so the line
+  /// decides.
+  private static List<CodeModel> codeOf(StackFrame frame) throws IOException {
+    String name = "/" + frame.getClassName().replace('.', '/') + ".class";
+    try (InputStream file = frame.getDeclaringClass().getResourceAsStream(name)) {
+      if (file == null) {
+        throw new IOException(name + " is generated");
+      }
+      List<MethodModel> all = ClassFile.of().parse(file.readAllBytes()).methods();
+      List<MethodModel> named =
+          all.stream().filter(it -> it.methodName().equalsString(frame.getMethodName())).toList();
+      return (named.isEmpty() ? all : named).stream().flatMap(it -> it.code().stream()).toList();
+    }
+  }
+
+  private boolean raises(CodeModel code) {
+    for (CodeElement element : code) {
+      switch (element) {
+        case ExceptionCatch range -> handlers.add(range.handler());
+        case LineNumber number -> line = number.line();
+        case LabelTarget target -> {
+          onTop |= joins.contains(target.label());
+          atHandler = handlers.contains(target.label());
+        }
+        case Instruction instruction -> {
+          if (onTop && (instruction.opcode() == Opcode.ATHROW || passesOn(instruction))) {
+            return true;
+          }
+          onTop = leavesOnTop(instruction);
+          inExpression |= onTop;
+          atHandler = false;
+        }
+        default -> {}
+      }
+    }
+    return false;
+  }
+
+  /// Whether it is a call such as `promise.setFailure(error)` or `sneakyThrow(error)`.
+  private boolean passesOn(Instruction instruction) {
+    return instruction instanceof InvokeInstruction call
+        && call.typeSymbol().parameterList().stream().anyMatch(this::isThrowable)
+        && (call.owner().asInternalName().matches(".*(Future|Promise|Task|Mono|Flux|Sink)")
+            || call.name().stringValue().matches("(re)?throw.*|sneaky.*|fail.*|onError|onFailure"));
+  }
+
+  private boolean isThrowable(ClassDesc type) {
+    return types.contains(type) && !type.equals(CD_Object);
+  }
+
+  private boolean leavesOnTop(Instruction instruction) {
+    return switch (instruction) {
+      case InvokeInstruction call -> yields(call);
+      case LoadInstruction load -> variables.get(load.slot());
+      case StoreInstruction store -> {
+        // Any other store may be on a branch that the error does not take.
+        if (onTop || atHandler) {
+          variables.set(store.slot(), onTop);
+        }
+        inExpression = false;
+        yield false;
+      }
+      case BranchInstruction jump -> {
+        if (onTop && jump.opcode() == Opcode.GOTO) {
+          joins.add(jump.target());
+        }
+        inExpression = false;
+        yield false;
+      }
+      default ->
+          onTop && (instruction.opcode() == Opcode.CHECKCAST || instruction.opcode() == Opcode.DUP);
+    };
+  }
+
+  /// A later call can return the error again, as `initCause` does.
+  private boolean yields(InvokeInstruction call) {
+    boolean onLine = line == callLine || callLine < 0;
+    if (call.name().equalsString(INIT_NAME)) {
+      // An exception that wraps the error stands for it.
+      return (onLine && call.owner().asSymbol().equals(types.getFirst()))
+          || (onTop && call.owner().asInternalName().matches(".*(Exception|Error)"));
+    }
+    ClassDesc result = call.typeSymbol().returnType();
+    return onLine ? types.contains(result) : inExpression && isThrowable(result);
+  }
+}

@@ -1,0 +1,114 @@
+package dev.dcore.sim.processes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import dev.dcore.sim.program.Simulated;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/// Which `AssertionError`s fail a run, in the test's own code and in a process.
+final class AssertionsTest {
+  private static final String OPT_OUT = "Simulated.allowCaughtAssertions";
+
+  static final class Swallows {
+    static void main(String... way) {
+      try {
+        raise(way[0]);
+      } catch (Throwable e) {
+        IO.println("ignored " + e);
+      }
+    }
+
+    private static void raise(String way) throws Throwable {
+      switch (way) {
+        case "thrown" -> throw new AssertionError(way);
+        case "junit" -> fail(way);
+        case "chosen" -> throw !way.isEmpty() ? create(way) : new IllegalStateException();
+        case "supplied" -> IO.println(Optional.empty().orElseThrow(() -> create(way)));
+        case "wrapped" -> throw new IllegalStateException(create(way));
+        case "variable" -> {
+          AssertionError error = create(way);
+          throw error.initCause(new IllegalStateException());
+        }
+        case "future" -> new CompletableFuture<>().completeExceptionally(table(way).getFirst());
+        default -> IO.println(table(way));
+      }
+    }
+
+    private static AssertionError create(String message) {
+      return new AssertionError(message);
+    }
+
+    private static List<Throwable> table(String message) {
+      List<Throwable> errors = new ArrayList<>();
+      register(errors, AssertionError::new, message);
+      return errors;
+    }
+
+    private static void register(List<Throwable> to, Function<String, Error> maker, String text) {
+      if (!to.add(maker.apply(text))) {
+        throw new IllegalStateException();
+      }
+    }
+  }
+
+  static final class Dies {
+    static void main() throws InterruptedException {
+      Thread.ofPlatform().start(() -> fail("dies")).join();
+    }
+  }
+
+  private static void inProcess(String way) throws InterruptedException {
+    Simulated.machine("one").start(Swallows.class, way).awaitExit();
+  }
+
+  private static void assertCounts(String way, Trials.Test test) {
+    Simulated.Outcome end = Trials.calmly(test);
+    assertEquals(way, end.why().replaceFirst(" .*", ""));
+    assertTrue(end.details().contains(OPT_OUT), end.details());
+  }
+
+  @Test
+  void swallowedErrorFailsAndNamesTheOptOut() {
+    for (String way :
+        List.of("thrown", "junit", "chosen", "supplied", "wrapped", "variable", "future")) {
+      assertCounts(way, _ -> Swallows.main(way));
+      assertCounts(way, _ -> inProcess(way));
+    }
+  }
+
+  @Test
+  void errorThatIsOnlyCreatedFailsNothing() {
+    Trials.passes(_ -> Swallows.main("created"));
+    Trials.passes(_ -> inProcess("created"));
+  }
+
+  @Test
+  void uncaughtErrorDoesNotNameTheOptOut() {
+    Simulated.Outcome end = Trials.calmly(_ -> Dies.main());
+
+    assertTrue(end.why().startsWith("dies"), end.why());
+    assertFalse(end.details().contains(OPT_OUT), end.details());
+  }
+
+  @Test
+  void optOutExcusesOnlyCaughtErrors() {
+    Simulated.Outcome end =
+        Trials.calmly(
+            _ -> {
+              Simulated.allowCaughtAssertions();
+              Swallows.main("thrown");
+              inProcess("future");
+              Simulated.machine("two").start(Dies.class).awaitExit();
+            });
+
+    assertTrue(end.why().startsWith("dies"), end.why());
+  }
+}
