@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,20 +35,6 @@ class PublishedBugsIT {
   private static final String JVM_FLAGS =
       "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
           + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
-
-  private static final String POM =
-      """
-      <project>
-        <modelVersion>4.0.0</modelVersion>
-        <groupId>com.example</groupId>
-        <artifactId>published</artifactId>
-        <version>1</version>
-        <dependencies>%s</dependencies>
-      </project>
-      """;
-
-  private static final String DEPENDENCY =
-      "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>";
 
   @TempDir private Path scratch;
 
@@ -80,15 +65,7 @@ class PublishedBugsIT {
   /// Runs the seeds from the first to the bug's own.
   private Dcore.Ended simulate(PublishedBug bug, List<String> release, int first) throws Exception {
     OutsideProject project = OutsideProject.in(scratch);
-    String dependencies =
-        release.stream()
-            .map(each -> each.replaceFirst("(.+):(.+):(.+)", DEPENDENCY))
-            .collect(Collectors.joining());
-    var _ = project.write("pom.xml", POM.replace("%s", dependencies));
-    var _ =
-        project.maven(
-            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
-            "-DoutputDirectory=lib");
+    project.fetch(release, project.directory().resolve("lib"));
 
     List<String> words = new ArrayList<>(List.of("sim", "run", bug.source().toString(), "--json"));
     words.addAll(List.of("--class-path", "lib/*", "--limit", "10m"));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A Maven project in a directory outside the checkout. It sees our libraries as `./dcore install`
@@ -25,6 +26,21 @@ public final class OutsideProject {
   private static final Pattern ARTIFACT =
       Pattern.compile("<artifactId>(dcore-(?!parent).+?)</artifactId>");
   private static final Pattern VERSION = Pattern.compile("<version>(.+?)</version>");
+
+  private static final String POM =
+      """
+      <project>
+        <modelVersion>4.0.0</modelVersion>
+        <groupId>com.example</groupId>
+        <artifactId>libraries</artifactId>
+        <version>1</version>
+        <dependencies>%s</dependencies>
+      </project>
+      """;
+
+  private static final String DEPENDENCY =
+      "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version>"
+          + "<classifier>$4</classifier></dependency>";
 
   private final Path scratch;
 
@@ -103,6 +119,22 @@ public final class OutsideProject {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
     }
+  }
+
+  /// Copies jars and their dependencies into a directory. It replaces the project's `pom.xml`.
+  ///
+  /// @param artifacts each as `group:artifact:version`, optionally with `:classifier`
+  public void fetch(List<String> artifacts, Path target)
+      throws IOException, InterruptedException, TestbedFailed {
+    String dependencies =
+        artifacts.stream()
+            .map(each -> each.replaceFirst("([^:]+):([^:]+):([^:]+):?(.*)", DEPENDENCY))
+            .collect(Collectors.joining());
+    var _ = write("pom.xml", POM.replace("%s", dependencies));
+    var _ =
+        maven(
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
+            "-DoutputDirectory=" + target.toAbsolutePath());
   }
 
   private Path repository() {
