@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,11 +42,14 @@ public final class Carrier extends Thread {
   private final Set<SimThread> threads = new LinkedHashSet<>();
   private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
 
-  /// The simulated stand-in of each platform thread.
-  private final Map<Thread, SimThread> standIns = new LinkedHashMap<>();
+  /// By process; the key of the test and its nodes is null.
+  private final Map<@Nullable Jvm, PlatformThreads> platformThreads = new LinkedHashMap<>();
 
   /// The processes that made pools, by the JDK's containers of their workers.
-  private final Map<Object, Home> pools = new LinkedHashMap<>();
+  final Map<Object, Home> pools = new LinkedHashMap<>();
+
+  /// By the containers of pools from outside the run. See [ForkJoinHooks].
+  final Map<Object, ForkJoinPool> substitutes = new LinkedHashMap<>();
 
   /// The containers of the pools that have started a worker in this run.
   final Set<Object> staffedPools = new LinkedHashSet<>();
@@ -253,6 +257,9 @@ public final class Carrier extends Thread {
     }
     if (Internals.state(thread.virtual) == Internals.TERMINATED) {
       threads.remove(thread);
+      if (thread.isListed()) {
+        platformThreads(thread.home).live.remove(thread);
+      }
       Jvm jvm = thread.home.jvm();
       if (jvm != null && !over) {
         jvm.onEnded(thread);
@@ -410,7 +417,17 @@ public final class Carrier extends Thread {
   }
 
   @Nullable SimThread standIn(Thread platform) {
-    return standIns.get(platform);
+    SimThread own = platform.isVirtual() ? null : Internals.simulated(SimThread.actual(platform));
+    return own != null && equals(own.carrier) ? own : null;
+  }
+
+  PlatformThreads platformThreads(Home home) {
+    PlatformThreads own = platformThreads.get(home.jvm());
+    if (own == null) {
+      own = new PlatformThreads();
+      platformThreads.put(home.jvm(), own);
+    }
+    return own;
   }
 
   void notePool(Object pool) {
@@ -432,14 +449,15 @@ public final class Carrier extends Thread {
   }
 
   void startStandIn(Thread platform, @Nullable Object pool) {
-    if (standIns.containsKey(platform)) {
+    if (standIn(platform) != null) {
       throw new IllegalThreadStateException();
     }
+    boolean interrupted = platform.isInterrupted();
     SimThread thread = new SimThread(this, platform, pool, platform.getName(), 0, platform);
-    if (platform.isInterrupted()) {
+    if (interrupted) {
       thread.virtual.interrupt();
     }
-    standIns.put(platform, thread);
+    keep(thread);
     thread.virtual.start();
   }
 
@@ -559,6 +577,9 @@ public final class Carrier extends Thread {
     if (thread.number == 0) {
       thread.number = ++started;
       threads.add(thread);
+      if (thread.isListed()) {
+        platformThreads(thread.home).onStarted(thread);
+      }
     }
     thread.continuation = continuation;
     if (!over && !thread.frozen) {

@@ -87,7 +87,7 @@ final class Deadlocks {
     Object blocker = LockSupport.getBlocker(thread.virtual);
     return blocker instanceof AbstractQueuedSynchronizer.ConditionObject
             && Privates.get(LOCK_OF_CONDITION, blocker) instanceof AbstractQueuedSynchronizer lock
-            && lock.isQueued(thread.virtual)
+            && lock.isQueued(thread.known)
         ? lock
         : blocker;
   }

@@ -37,6 +37,9 @@ public final class Installation implements ClassFileTransformer {
   private static final List<Class<?>> OWN_HOOKS =
       List.of(
           ThreadHooks.class,
+          StandInHooks.class,
+          ThreadListHooks.class,
+          ForkJoinHooks.class,
           SourceHooks.class,
           OutsideHooks.class,
           AssertionHooks.class,
@@ -149,6 +152,7 @@ public final class Installation implements ClassFileTransformer {
     needed.addAll(List.of(Descriptors.class, Monitors.class, Locking.class, Stacks.class));
     needed.add(PreemptedThreads.class);
     needed.addAll(List.of(Mirrors.class, Initialization.class, RewritingLoader.class));
+    needed.add(PlatformThreads.class);
     for (Class<?> type : needed) {
       MethodHandles.lookup().ensureInitialized(type);
     }

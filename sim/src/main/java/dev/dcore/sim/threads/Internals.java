@@ -9,7 +9,6 @@ import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// The private parts of the JDK that the simulator calls. [Installation] opens them first.
 final class Internals {
   private static final Class<?> VIRTUAL = Privates.type("java.lang.VirtualThread");
-  private static final Class<?> DELAYED =
-      Privates.type("java.util.concurrent.DelayScheduler$ScheduledForkJoinTask");
 
   private static final List<String> REFERENCES_OF_THREADS =
       List.of(
@@ -51,8 +48,6 @@ final class Internals {
   private static final MethodHandle REMOVE;
   private static final MethodHandle WORKERS;
   private static final MethodHandle OWNER;
-  private static final MethodHandle EXECUTE;
-  private static final MethodHandle PERIOD;
   private static final MethodHandle PERMIT;
   private static final VarHandle INHERITED;
   static final Executor DEFAULT_SCHEDULER;
@@ -104,9 +99,6 @@ final class Internals {
       OWNER =
           in(ReentrantLock.class)
               .findVirtual(ReentrantLock.class, "getOwner", methodType(Thread.class));
-      EXECUTE =
-          in(ForkJoinTask.class).findVirtual(ForkJoinTask.class, "doExec", methodType(void.class));
-      PERIOD = in(DELAYED).findGetter(DELAYED, "nextDelay", long.class);
     } catch (Throwable e) {
       throw new LinkageError(e.toString(), e);
     }
@@ -121,7 +113,7 @@ final class Internals {
     Thread unstarted = newThread(DEFAULT_SCHEDULER, null, 0, () -> {});
     Object monitor = new Object();
     for (int i = 0; i < CALLS_TO_COMPILE; i++) {
-      SimThread _ = simulated(unstarted);
+      SimThread _ = simulated(SimThread.actual(unstarted));
       int _ = state(unstarted);
       unblock(unstarted);
       unparkCarrier(carrier());
@@ -243,22 +235,6 @@ final class Internals {
   static @Nullable Thread owner(ReentrantLock lock) {
     try {
       return (Thread) OWNER.invokeExact(lock);
-    } catch (Throwable e) {
-      throw unchecked(e);
-    }
-  }
-
-  static void execute(ForkJoinTask<?> task) {
-    try {
-      EXECUTE.invokeExact(task);
-    } catch (Throwable e) {
-      throw unchecked(e);
-    }
-  }
-
-  static boolean isPeriodic(ForkJoinTask<?> delayed) {
-    try {
-      return (long) PERIOD.invoke(delayed) != 0;
     } catch (Throwable e) {
       throw unchecked(e);
     }

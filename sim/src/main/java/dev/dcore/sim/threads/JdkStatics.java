@@ -65,6 +65,19 @@ public final class JdkStatics {
               "poolNumber",
               (_, _) -> new AtomicInteger(1),
               "java/util/concurrent/Executors$DefaultThreadFactory"),
+          ofAll(
+              "common",
+              (_, home) -> ForkJoinHooks.newCommonPool(home),
+              ForkJoinHooks.POOL,
+              ForkJoinHooks.TASK),
+          ofAll(
+              "ASYNC_POOL",
+              (_, _) -> ForkJoinHooks.asyncCommonPool(),
+              "java/util/concurrent/CompletableFuture"),
+          ofAll(
+              "innocuousThreadGroup",
+              (_, _) -> ForkJoinHooks.newCommonGroup(),
+              ForkJoinHooks.COMMON_WORKER),
           own("manager", (_, _) -> logManager(), LOG_MANAGER, LOG_MANAGER + "$LoggerContext"),
           own(
               "global",

@@ -39,6 +39,14 @@ public final class Privates {
     return only(Stream.of(type(type).getDeclaredConstructors()), type, parameters);
   }
 
+  static Constructor<?> constructor(Class<?> type, Class<?>... parameters) {
+    try {
+      return opened(type.getDeclaredConstructor(parameters));
+    } catch (NoSuchMethodException e) {
+      throw new LinkageError(e.toString(), e);
+    }
+  }
+
   private static <E extends Executable> E only(Stream<E> all, String name, int parameters) {
     return opened(
         all.filter(each -> each.getName().equals(name) && each.getParameterCount() == parameters)
@@ -80,7 +88,7 @@ public final class Privates {
     }
   }
 
-  public static Object create(Constructor<?> constructor, Object... arguments) {
+  public static Object create(Constructor<?> constructor, @Nullable Object... arguments) {
     try {
       return constructor.newInstance(arguments);
     } catch (ReflectiveOperationException e) {

@@ -26,8 +26,9 @@ final class Redirects {
   private static final List<Call> CLOCKS =
       with(HASHES, new Call(SYSTEM, "nanoTime"), new Call(SYSTEM, "currentTimeMillis"));
 
-  private static final List<Call> THREADS =
-      with(CLOCKS, new Call(THREAD, "currentThread"), new Call(THREAD, "onSpinWait"));
+  private static final List<Call> IDENTITIES = with(CLOCKS, new Call(THREAD, "currentThread"));
+
+  private static final List<Call> THREADS = with(IDENTITIES, new Call(THREAD, "onSpinWait"));
 
   private static final List<Call> OF_PROGRAMS =
       with(
@@ -54,6 +55,18 @@ final class Redirects {
           "jdk/internal/net/http/",
           "sun/net/httpserver/",
           "sun/net/www/http/KeepAliveCache");
+
+  /// The parts of the JDK that show the current thread to programs, or call its methods.
+  private static final List<String> JDK_WITH_IDENTITIES =
+      List.of("java/util/concurrent/", "java/util/logging/LogRecord");
+
+  /// The exceptions, which need the thread that really runs. See [StandInHooks].
+  private static final List<String> JDK_WITH_STAND_INS =
+      List.of(
+          "java/util/concurrent/ConcurrentHashMap",
+          "java/util/concurrent/StructuredTaskScope",
+          "java/util/concurrent/ThreadLocalRandom",
+          "java/util/concurrent/locks/LockSupport");
 
   /// The parts of the JDK that wait, or tell the time to programs.
   private static final List<String> JDK_WITH_CLOCKS =
@@ -111,6 +124,9 @@ final class Redirects {
     }
     if (beginsWithAny(name, JDK_WITH_THREADS)) {
       return THREADS;
+    }
+    if (beginsWithAny(name, JDK_WITH_IDENTITIES) && !beginsWithAny(name, JDK_WITH_STAND_INS)) {
+      return IDENTITIES;
     }
     if (beginsWithAny(name, JDK_WITH_CLOCKS)) {
       return CLOCKS;

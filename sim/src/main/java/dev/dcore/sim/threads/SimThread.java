@@ -1,18 +1,26 @@
 package dev.dcore.sim.threads;
 
+import java.lang.ref.WeakReference;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
 import org.jspecify.annotations.Nullable;
 
 /// One thread of a simulation: a virtual thread, whose scheduler this is.
 public final class SimThread implements Executor {
+  private static final Memory MEMORY = Memory.raw();
+
+  /// A platform thread that never really runs has no use for this field, so it refers to the
+  /// stand-in. The reference is weak, because a static field may keep that thread after the run.
+  private static final long STAND_IN =
+      MEMORY.objectFieldOffset(Thread.class, "scopedValueBindings");
+
   final Carrier carrier;
   final Thread virtual;
 
   /// The thread that the program knows: a platform thread that this one stands in for, or itself.
   final Thread known;
 
-  private final boolean ofProduct;
+  final boolean ofProduct;
   final Home home;
 
   /// Threads are numbered from 1 in the order of their starts; 0 until then.
@@ -57,8 +65,11 @@ public final class SimThread implements Executor {
 
   @Nullable Delay delay;
 
-  /// The pool whose task this thread runs.
-  @Nullable ForkJoinPool forkJoinPool;
+  /// True while the handlers of its uncaught exception run.
+  boolean dying;
+
+  /// Whether a thread waits for its end at the monitor of [#known].
+  boolean notifiesAtEnd;
 
   /// @param pool the JDK's container of a pool's workers
   SimThread(
@@ -70,13 +81,23 @@ public final class SimThread implements Executor {
       Runnable task) {
     this.carrier = carrier;
     this.ofProduct =
-        carrier.isVisiting() || (carrier.home().jvm() == null && !Stacks.isCalledByUser());
+        !(platform instanceof ForkJoinWorkerThread)
+            && (carrier.isVisiting() || (carrier.home().jvm() == null && !Stacks.isCalledByUser()));
     this.home = ofProduct ? carrier.home() : carrier.owner(pool);
     this.virtual = Internals.newThread(this, name, characteristics, () -> run(task));
     this.known = platform == null ? virtual : platform;
     if (platform != null) {
       Internals.inherit(platform, virtual);
+      MEMORY.putReference(platform, STAND_IN, new WeakReference<>(virtual));
     }
+  }
+
+  /// The stand-in of a thread, in whichever run; the thread itself if it has none.
+  static Thread actual(Thread thread) {
+    return MEMORY.getReference(thread, STAND_IN) instanceof WeakReference<?> reference
+            && reference.get() instanceof Thread virtual
+        ? virtual
+        : thread;
   }
 
   private void run(Runnable task) {
@@ -85,15 +106,36 @@ public final class SimThread implements Executor {
     } catch (Throwable thrown) {
       onUncaught(thrown);
     }
+    if (notifiesAtEnd && !carrier.isOver()) {
+      synchronized (known) {
+        known.notifyAll();
+      }
+    }
   }
 
   void onUncaught(Throwable thrown) {
     Thread.UncaughtExceptionHandler handler = known.getUncaughtExceptionHandler();
-    boolean unhandled = carrier.isOver() || handler == null || handler instanceof ThreadGroup;
-    Jvm jvm = home.jvm();
-    if (!unhandled) {
+    if (carrier.isOver() || handler == null) {
+      onUnhandled(thrown);
+      return;
+    }
+    dying = true;
+    try {
       handler.uncaughtException(known, thrown);
-    } else if (jvm != null && !carrier.isOver()) {
+    } catch (RuntimeException | Error ofHandler) {
+      // The JVM only prints this too.
+      if (!carrier.isOver()) {
+        home.print(ofHandler + " thrown by the exception handler of \"" + name() + "\"\n", true);
+      }
+    } finally {
+      dying = false;
+    }
+  }
+
+  /// Neither the thread nor one of its groups has a handler.
+  void onUnhandled(Throwable thrown) {
+    Jvm jvm = home.jvm();
+    if (jvm != null && !carrier.isOver()) {
       jvm.uncaught(known, thrown);
     } else {
       home.failed(thrown);
@@ -118,6 +160,18 @@ public final class SimThread implements Executor {
   /// Whether the program takes it for a platform thread, whose I/O no interrupt ends.
   public boolean isStandIn() {
     return !known.isVirtual();
+  }
+
+  /// Whether it counts among the [PlatformThreads], as the test's first thread does.
+  boolean isListed() {
+    return isStandIn() || number == 1;
+  }
+
+  /// A thread stays blocked while it waits for its next try at a monitor.
+  Thread.State state() {
+    return blocked != null && !equals(carrier.running())
+        ? Thread.State.BLOCKED
+        : virtual.getState();
   }
 
   /// Called by the JDK when the thread can continue.

@@ -1,14 +1,10 @@
 package dev.dcore.sim.threads;
 
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -23,12 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Hooks that make every thread of a run a virtual thread on its carrier, with virtual timers. A
 /// platform thread is never started: a virtual one stands in for it. See [Patch].
 // Only generated code calls hooks, with the arguments before those that they need.
-@SuppressWarnings({
-  "ReferenceEquality",
-  "UnusedVariable",
-  "DoNotCallSuggester",
-  "FutureReturnValueIgnored"
-})
+@SuppressWarnings({"ReferenceEquality", "UnusedVariable", "DoNotCallSuggester"})
 final class ThreadHooks {
   private static final String TREE_BIN = "java/util/concurrent/ConcurrentHashMap$TreeBin";
 
@@ -128,7 +119,7 @@ final class ThreadHooks {
     }
     for (int tries = 0; !lock.tryLock(); tries++) {
       Thread owner = Internals.owner(lock);
-      if (owner != null && isOf(carrier, owner)) {
+      if (owner != null && isOf(carrier, SimThread.actual(owner))) {
         return null;
       }
       if (tries == Monitors.TRIES_MAX) {
@@ -141,13 +132,8 @@ final class ThreadHooks {
 
   @Patch("java/util/concurrent/locks/LockSupport.unpark(Ljava/lang/Thread;)")
   static @Nullable Object unpark(Carrier carrier, @Nullable Thread thread) {
-    if (thread == null || isOf(carrier, thread)) {
+    if (thread == null || isOf(carrier, SimThread.actual(thread))) {
       return null;
-    }
-    SimThread standIn = carrier.standIn(thread);
-    if (standIn != null) {
-      LockSupport.unpark(standIn.virtual);
-      return Patch.DONE;
     }
     if (SharedState.isSimulated(carrier) && thread.isAlive()) {
       StackTraceElement[] stack = Thread.currentThread().getStackTrace();
@@ -218,7 +204,7 @@ final class ThreadHooks {
 
   @Patch("jdk/internal/vm/ThreadContainers.registerContainer(Ljdk/internal/vm/ThreadContainer;)")
   static void newPool(Carrier carrier, Object pool) {
-    if (carrier.hasHome()) {
+    if (SharedState.isSimulated(carrier)) {
       carrier.notePool(pool);
     }
   }
@@ -301,8 +287,18 @@ final class ThreadHooks {
       }
       return null;
     }
+    if (Thread.holdsLock(thread)) {
+      // The JDK's own code releases that monitor while it waits.
+      standIn.notifiesAtEnd = true;
+      return null;
+    }
     standIn.virtual.join(millis);
     return Patch.DONE;
+  }
+
+  @Patch(value = "java/lang/System.nanoTime()", callsIn = "java/lang/Thread")
+  static Long clockOfJoin(Carrier carrier) {
+    return SourceHooks.nanoTime(carrier);
   }
 
   @Patch("java/lang/Thread.interrupt()")
@@ -358,112 +354,6 @@ final class ThreadHooks {
   @Patch("java/lang/Thread.threadState()")
   static Thread.@Nullable State state(Carrier carrier, Thread thread) {
     SimThread standIn = carrier.standIn(thread);
-    return standIn == null ? null : standIn.virtual.getState();
-  }
-
-  // ------------------------------------------------------------------------------- fork-join pools
-
-  @Patch("java/util/concurrent/ForkJoinPool.poolSubmit(ZLjava/util/concurrent/ForkJoinTask;)")
-  static @Nullable Object submit(
-      Carrier carrier, ForkJoinPool pool, boolean signals, ForkJoinTask<?> task) {
-    return submitFromOutside(carrier, pool, task);
-  }
-
-  @Patch("java/util/concurrent/ForkJoinPool.externalSubmit(Ljava/util/concurrent/ForkJoinTask;)")
-  static @Nullable Object submitFromOutside(
-      Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
-    return pool.equals(Internals.DEFAULT_SCHEDULER) ? null : startTask(carrier, pool, task);
-  }
-
-  @Patch("java/util/concurrent/ForkJoinTask.fork()")
-  static @Nullable Object fork(Carrier carrier, ForkJoinTask<?> task) {
-    SimThread running = carrier.running();
-    ForkJoinPool pool = running == null ? null : running.forkJoinPool;
-    return startTask(carrier, pool == null ? ForkJoinPool.commonPool() : pool, task);
-  }
-
-  private static @Nullable Object startTask(
-      Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
-    if (!SharedState.isSimulated(carrier)) {
-      return null;
-    }
-    threadFor(carrier, pool, task).start();
-    return task;
-  }
-
-  /// The timers of `CompletableFuture` come here.
-  @Patch(
-      "java/util/concurrent/ForkJoinPool.scheduleDelayedTask(Ljava/util/concurrent/DelayScheduler$ScheduledForkJoinTask;)")
-  static @Nullable Object delay(Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
-    if (!SharedState.isSimulated(carrier)) {
-      return null;
-    }
-    if (Internals.isPeriodic(task)) {
-      throw carrier.refuse(
-          "repeats a task on a ForkJoinPool, which the simulator cannot: use"
-              + " Executors.newScheduledThreadPool");
-    }
-    Thread thread = threadFor(carrier, pool, task);
-    Runnable start =
-        () -> {
-          if (!task.isDone()) {
-            thread.start();
-          }
-        };
-    var _ = carrier.home().schedule(((Delayed) task).getDelay(TimeUnit.NANOSECONDS), start);
-    return task;
-  }
-
-  private static Thread threadFor(Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
-    SimThread thread =
-        new SimThread(carrier, null, null, "fork-join", 0, () -> Internals.execute(task));
-    thread.forkJoinPool = pool;
-    return thread.virtual;
-  }
-
-  /// The pool itself has never seen the tasks, and would not wait for them.
-  @Patch("java/util/concurrent/ForkJoinPool.awaitQuiescence(JLjava/util/concurrent/TimeUnit;)")
-  static @Nullable Boolean awaitQuiescence(
-      Carrier carrier, ForkJoinPool pool, long timeout, TimeUnit unit) {
-    if (!SharedState.isSimulated(carrier)) {
-      return null;
-    }
-    long end = carrier.home().nanoTime() + unit.toNanos(timeout);
-    try {
-      for (Thread task = taskOf(carrier, pool); task != null; task = taskOf(carrier, pool)) {
-        if (!task.join(Duration.ofNanos(end - carrier.home().nanoTime()))) {
-          return false;
-        }
-      }
-      return true;
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
-  @Patch("java/util/concurrent/ForkJoinPool.awaitTermination(JLjava/util/concurrent/TimeUnit;)")
-  static @Nullable Boolean awaitTermination(
-      Carrier carrier, ForkJoinPool pool, long timeout, TimeUnit unit) throws InterruptedException {
-    Boolean quiet = awaitQuiescence(carrier, pool, timeout, unit);
-    if (quiet != null && Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    return quiet == null ? null : Boolean.valueOf(quiet && pool.isShutdown());
-  }
-
-  @Patch("java/util/concurrent/ForkJoinPool.close()")
-  static void close(Carrier carrier, ForkJoinPool pool) {
-    if (pool != ForkJoinPool.commonPool()) {
-      var _ = awaitQuiescence(carrier, pool, Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-    }
-  }
-
-  private static @Nullable Thread taskOf(Carrier carrier, ForkJoinPool pool) {
-    return carrier.threads().stream()
-        .filter(each -> each.forkJoinPool == pool && !each.frozen && each != carrier.running())
-        .map(SimThread::thread)
-        .findFirst()
-        .orElse(null);
+    return standIn == null ? null : standIn.state();
   }
 }

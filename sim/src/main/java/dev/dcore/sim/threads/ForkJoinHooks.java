@@ -1,0 +1,290 @@
+package dev.dcore.sim.threads;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Hooks that let the JDK's own `ForkJoinPool` run on simulated workers. See [Patch].
+///
+/// Each process has its own common pool, see [JdkStatics]. A pool from outside the run cannot have
+/// simulated workers, so its tasks and its shutdown go to a *substitute* inside the run.
+// Only generated code calls hooks, with the arguments before those that they need.
+@SuppressWarnings({"ReferenceEquality", "UnusedVariable", "FutureReturnValueIgnored"})
+final class ForkJoinHooks {
+  static final String POOL = "java/util/concurrent/ForkJoinPool";
+  static final String TASK = "java/util/concurrent/ForkJoinTask";
+  static final String WORKER = "java/util/concurrent/ForkJoinWorkerThread";
+  static final String COMMON_WORKER = WORKER + "$InnocuousForkJoinWorkerThread";
+  static final String DELAYS = "java/util/concurrent/DelayScheduler";
+
+  private static final String TYPE = ForkJoinPool.class.getName();
+  private static final String DELAYED = "java.util.concurrent.DelayScheduler$ScheduledForkJoinTask";
+
+  /// The JDK's distance between the probes of successive threads.
+  private static final int PROBE_INCREMENT = 0x9e3779b9;
+
+  private static final Constructor<?> COMMON = Privates.constructor(ForkJoinPool.class, byte.class);
+  private static final Field CONTAINER = Privates.field(TYPE, "container");
+
+  /// Null in a common pool.
+  private static final Field NAME_PREFIX = Privates.field(TYPE, "workerNamePrefix");
+
+  private static final Method ASYNC = Privates.method(TYPE, "asyncCommonPool", 0);
+  private static final Method SUBMIT = Privates.method(TYPE, "poolSubmit", 2);
+  private static final Method SCHEDULE = Privates.method(TYPE, "scheduleDelayedTask", 1);
+  private static final Method TERMINATE = Privates.method(TYPE, "tryTerminate", 2);
+  private static final Field POOL_OF_DELAYED = Privates.field(DELAYED, "pool");
+  private static final Field DEADLINE = Privates.field(DELAYED, "when");
+
+  /// True for the timers of `CompletableFuture`.
+  private static final Field IMMEDIATE = Privates.field(DELAYED, "isImmediate");
+
+  private ForkJoinHooks() {}
+
+  // ------------------------------------------------------------------------------- the common pool
+
+  /// The JDK's constructor reads the properties of the calling process.
+  static Object newCommonPool(Home home) {
+    Object pool = Privates.create(COMMON, (byte) 0);
+    Objects.requireNonNull(Carrier.current()).pools.put(containerOf(pool), home);
+    return pool;
+  }
+
+  static Object newCommonGroup() {
+    ThreadGroup root = PlatformThreads.of(Objects.requireNonNull(Carrier.current())).system;
+    return new ThreadGroup(root, "InnocuousForkJoinWorkerThreadGroup");
+  }
+
+  static @Nullable Object asyncCommonPool() {
+    return Privates.call(ASYNC, null);
+  }
+
+  @Patch(
+      value = "java/lang/Runtime.availableProcessors()",
+      callsIn = {POOL, "java/util/concurrent/Executors"})
+  static @Nullable Integer processorsOfPool(Carrier carrier, Runtime runtime) {
+    return SharedState.isSimulated(carrier) ? JvmHooks.availableProcessors(carrier, runtime) : null;
+  }
+
+  /// The JDK computes this and the next number only once, from the real common pool.
+  @Patch("java/util/stream/AbstractTask.getLeafTarget()")
+  static @Nullable Integer partsOfStream(Carrier carrier) {
+    return SharedState.isSimulated(carrier) ? parallelism() << 2 : null;
+  }
+
+  @Patch("java/math/BigInteger$RecursiveOp.getParallelForkDepthThreshold()")
+  static @Nullable Integer depthOfProduct(Carrier carrier) {
+    return SharedState.isSimulated(carrier)
+        ? Integer.SIZE - Integer.numberOfLeadingZeros(parallelism())
+        : null;
+  }
+
+  private static int parallelism() {
+    ForkJoinPool pool = ForkJoinTask.getPool();
+    return pool != null ? pool.getParallelism() : ForkJoinPool.getCommonPoolParallelism();
+  }
+
+  // --------------------------------------------------------------------------------------- workers
+
+  @Patch(POOL + ".getAndAddPoolIds(I)")
+  static @Nullable Integer numberOfPool(Carrier carrier) {
+    return SharedState.isSimulated(carrier) ? PlatformThreads.of(carrier).forkJoinPools++ : null;
+  }
+
+  @Patch(value = "jdk/internal/access/JavaLangAccess.currentCarrierThread()", callsIn = POOL)
+  static Thread submitter(Carrier carrier) {
+    return ThreadHooks.currentThread(carrier);
+  }
+
+  /// These numbers select a queue. The JDK takes them from counters that all runs share.
+  @Patch(
+      value = {
+        "java/util/concurrent/ThreadLocalRandom.getProbe()",
+        "java/util/concurrent/ThreadLocalRandom.nextSecondarySeed()"
+      },
+      callsIn = POOL)
+  static Integer queueProbe(Carrier carrier) {
+    SimThread thread = carrier.running();
+    return (thread == null ? 1 : thread.number) * PROBE_INCREMENT;
+  }
+
+  @Patch(value = "java/lang/Thread.threadId()", callsIn = POOL)
+  static Long firstQueueToCancel(Carrier carrier) {
+    return queueProbe(carrier).longValue();
+  }
+
+  /// The original call would park the carrier. [StandInHooks#wakeStandIn] is the counterpart.
+  @Patch(
+      value = "jdk/internal/misc/Unsafe.park(ZJ)",
+      callsIn = {POOL, DELAYS})
+  static Object parkWorker(Carrier carrier, Object unsafe, boolean absolute, long time) {
+    if (absolute) {
+      LockSupport.parkUntil(time);
+    } else if (time == 0) {
+      LockSupport.park();
+    } else {
+      LockSupport.parkNanos(time);
+    }
+    return Patch.DONE;
+  }
+
+  @Patch(WORKER + ".resetThreadLocals()")
+  static void resetThreadLocals(Carrier carrier) {
+    StandInHooks.clearThreadLocals();
+  }
+
+  /// A task catches the error that unwinds its worker. The worker must neither report that error
+  /// nor run the next task.
+  @Patch({
+    TASK + ".doExec()",
+    TASK + "$RunnableExecuteAction.onAuxExceptionSet(Ljava/lang/Throwable;)"
+  })
+  static void unwindWorker(Carrier carrier) {
+    if (carrier.isOver() && SharedState.isSimulated(carrier)) {
+      throw new RunOver();
+    }
+  }
+
+  // ---------------------------------------------------------------------------------------- delays
+
+  @Patch(POOL + ".scheduleDelayedTask(L" + DELAYS + "$ScheduledForkJoinTask;)")
+  static @Nullable Object delay(Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
+    if (!SharedState.isSimulated(carrier)) {
+      return null;
+    } else if (startsTimerOfNode(carrier, task)) {
+      return task;
+    }
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    if (substitute != null) {
+      Privates.set(POOL_OF_DELAYED, task, substitute);
+      return Privates.call(SCHEDULE, substitute, task);
+    }
+    // A deadline counts by the clock of the pool's workers, whichever process sets it.
+    long ahead = carrier.owner(containerOf(pool)).nanoTime() - carrier.home().nanoTime();
+    if (ahead != 0 && Privates.get(DEADLINE, task) instanceof Long deadline) {
+      Privates.set(DEADLINE, task, deadline + ahead);
+    }
+    return null;
+  }
+
+  /// In a `LocalCluster`, a crash ends the threads of a node's pool. The node's own timeouts must
+  /// still fail the test's calls, so each of them gets a thread.
+  private static boolean startsTimerOfNode(Carrier carrier, ForkJoinTask<?> task) {
+    if (carrier.home().jvm() != null || !Objects.equals(Privates.get(IMMEDIATE, task), true)) {
+      return false;
+    }
+    SimThread thread = new SimThread(carrier, null, null, "fork-join", 0, task::quietlyInvoke);
+    if (thread.ofProduct) {
+      Runnable start =
+          () -> {
+            if (!task.isDone()) {
+              thread.virtual.start();
+            }
+          };
+      var _ = carrier.home().schedule(((Delayed) task).getDelay(TimeUnit.NANOSECONDS), start);
+    }
+    return thread.ofProduct;
+  }
+
+  // ----------------------------------------------------------------------------------- substitutes
+
+  @Patch(POOL + ".poolSubmit(ZL" + TASK + ";)")
+  static @Nullable Object submit(
+      Carrier carrier, ForkJoinPool pool, boolean signals, ForkJoinTask<?> task) {
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    return substitute == null ? null : Privates.call(SUBMIT, substitute, signals, task);
+  }
+
+  @Patch(POOL + ".externalSubmit(L" + TASK + ";)")
+  static @Nullable ForkJoinTask<?> submitFromOutside(
+      Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    return substitute == null ? null : substitute.externalSubmit(task);
+  }
+
+  @Patch(POOL + ".getParallelism()")
+  static @Nullable Integer parallelismOfCommonPool(Carrier carrier, ForkJoinPool pool) {
+    ForkJoinPool substitute = isCommon(pool) ? substituteOf(carrier, pool) : null;
+    return substitute == null ? null : substitute.getParallelism();
+  }
+
+  @Patch(POOL + ".isQuiescent()")
+  static @Nullable Boolean isQuiescent(Carrier carrier, ForkJoinPool pool) {
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    return substitute == null ? null : substitute.isQuiescent();
+  }
+
+  @Patch(POOL + ".awaitQuiescence(JLjava/util/concurrent/TimeUnit;)")
+  static @Nullable Boolean awaitQuiescence(
+      Carrier carrier, ForkJoinPool pool, long timeout, TimeUnit unit) {
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    return substitute == null ? null : substitute.awaitQuiescence(timeout, unit);
+  }
+
+  /// `shutdown`, `shutdownNow` and `isTerminated` come here.
+  @Patch(POOL + ".tryTerminate(ZZ)")
+  static @Nullable Long terminate(Carrier carrier, ForkJoinPool pool, boolean now, boolean enable) {
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    return substitute == null ? null : (Long) Privates.call(TERMINATE, substitute, now, enable);
+  }
+
+  @Patch(POOL + ".isShutdown()")
+  static @Nullable Boolean isShutdown(Carrier carrier, ForkJoinPool pool) {
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    return substitute == null ? null : substitute.isShutdown();
+  }
+
+  @Patch(POOL + ".awaitTermination(JLjava/util/concurrent/TimeUnit;)")
+  static @Nullable Boolean awaitTermination(
+      Carrier carrier, ForkJoinPool pool, long timeout, TimeUnit unit) throws InterruptedException {
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    return substitute == null ? null : substitute.awaitTermination(timeout, unit);
+  }
+
+  @Patch(POOL + ".close()")
+  static @Nullable Object close(Carrier carrier, ForkJoinPool pool) {
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    if (substitute != null) {
+      substitute.close();
+    }
+    return substitute;
+  }
+
+  /// Null if the pool itself serves the caller. Any common pool stands for that of the caller.
+  private static @Nullable ForkJoinPool substituteOf(Carrier carrier, ForkJoinPool pool) {
+    if (pool == Internals.DEFAULT_SCHEDULER || !SharedState.isSimulated(carrier)) {
+      return null;
+    } else if (isCommon(pool)) {
+      ForkJoinPool own = ForkJoinPool.commonPool();
+      return own == pool ? null : own;
+    }
+    Object container = containerOf(pool);
+    ForkJoinPool substitute = carrier.substitutes.get(container);
+    if (substitute == null && !carrier.pools.containsKey(container)) {
+      substitute =
+          new ForkJoinPool(
+              pool.getParallelism(),
+              pool.getFactory(),
+              pool.getUncaughtExceptionHandler(),
+              pool.getAsyncMode());
+      carrier.substitutes.put(container, substitute);
+      carrier.pools.put(containerOf(substitute), carrier.owner(container));
+    }
+    return substitute;
+  }
+
+  private static boolean isCommon(ForkJoinPool pool) {
+    return Privates.get(NAME_PREFIX, pool) == null;
+  }
+
+  private static Object containerOf(Object pool) {
+    return Objects.requireNonNull(Privates.get(CONTAINER, pool));
+  }
+}

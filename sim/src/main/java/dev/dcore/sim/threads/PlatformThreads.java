@@ -1,0 +1,35 @@
+package dev.dcore.sim.threads;
+
+import java.lang.reflect.Constructor;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The platform threads and the thread groups that one process sees. The test and the nodes of a
+/// `LocalCluster` share theirs, as they share a JVM.
+final class PlatformThreads {
+  private static final Constructor<?> ROOT = Privates.constructor(ThreadGroup.class);
+
+  final ThreadGroup system = (ThreadGroup) Privates.create(ROOT);
+  final ThreadGroup main = new ThreadGroup(system, "main");
+  final ThreadGroup ofVirtualThreads = new ThreadGroup(system, "VirtualThreads");
+
+  /// Oldest first.
+  final List<SimThread> live = new ArrayList<>();
+
+  int peak;
+  long started;
+
+  /// Numbers the pools in the names of their workers.
+  int forkJoinPools;
+
+  /// Those of the calling process.
+  static PlatformThreads of(Carrier carrier) {
+    return carrier.platformThreads(carrier.home());
+  }
+
+  void onStarted(SimThread thread) {
+    live.add(thread);
+    started++;
+    peak = Math.max(peak, live.size());
+  }
+}

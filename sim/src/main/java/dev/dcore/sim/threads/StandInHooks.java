@@ -1,0 +1,130 @@
+package dev.dcore.sim.threads;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Hooks that make a platform thread and its virtual stand-in look like one thread. See [Patch].
+///
+/// Programs and `java.util.concurrent` know only the platform thread, see [Redirects]. Parking,
+/// thread-locals and I/O know only the stand-in.
+// Only generated code calls hooks, with the arguments before those that they need.
+@SuppressWarnings({"ReferenceEquality", "UnusedVariable"})
+final class StandInHooks {
+  private static final String PARKING = "java/util/concurrent/locks/LockSupport";
+
+  private static final Memory MEMORY = Memory.raw();
+  private static final long ID = offset("tid");
+  private static final long NAME = offset("name");
+  private static final long LOCALS = offset("threadLocals");
+  private static final long INHERITED_LOCALS = offset("inheritableThreadLocals");
+
+  private StandInHooks() {}
+
+  private static long offset(String field) {
+    return MEMORY.objectFieldOffset(Thread.class, field);
+  }
+
+  /// Also runs outside the stand-in's run, which then fails with the line of the caller.
+  @Patch(
+      value = "jdk/internal/misc/Unsafe.unpark(Ljava/lang/Object;)",
+      callsIn = {PARKING, ForkJoinHooks.POOL, ForkJoinHooks.DELAYS})
+  static @Nullable Object wakeStandIn(Thread carrier, Object unsafe, @Nullable Object parked) {
+    Thread actual = parked instanceof Thread thread ? SimThread.actual(thread) : null;
+    if (actual == parked) {
+      return null;
+    }
+    LockSupport.unpark(actual);
+    return Patch.DONE;
+  }
+
+  @Patch(PARKING + ".getBlocker(Ljava/lang/Thread;)")
+  static @Nullable Object blockerOfStandIn(Carrier carrier, Thread thread) {
+    Thread actual = SimThread.actual(Objects.requireNonNull(thread));
+    return actual == thread ? null : LockSupport.getBlocker(actual);
+  }
+
+  @Patch("java/lang/Thread.setName(Ljava/lang/String;)")
+  static void renameStandIn(Carrier carrier, Thread thread, @Nullable String name) {
+    if (name != null) {
+      MEMORY.putReference(SimThread.actual(thread), NAME, name);
+    }
+  }
+
+  static void clearThreadLocals() {
+    MEMORY.putReference(Thread.currentThread(), LOCALS, null);
+    MEMORY.putReference(Thread.currentThread(), INHERITED_LOCALS, null);
+  }
+
+  /// Covers the calls that [Redirects] cannot see: those of the JDK, and those on a subclass.
+  @Patch("java/lang/Thread.threadId()")
+  static @Nullable Long idInProcess(Carrier carrier, Thread thread) {
+    Jvm jvm = thread.isVirtual() || Carrier.of(thread) != null ? null : Jvm.current(carrier);
+    return jvm == null ? null : jvm.idOf(thread);
+  }
+
+  /// A read lock tells its holders apart by this, and they may be of several processes.
+  @Patch(PARKING + ".getThreadId(Ljava/lang/Thread;)")
+  static Long idOfReader(Carrier carrier, Thread thread) {
+    return MEMORY.getLong(thread, ID);
+  }
+
+  // -------------------------------------------------------------------- what a new thread inherits
+
+  @Patch("java/lang/Thread.getPriority()")
+  static @Nullable Integer priorityOfStandIn(Carrier carrier, Thread thread) {
+    SimThread own = carrier.isVisiting() ? null : Internals.simulated(thread);
+    return own != null && own.isStandIn() ? own.known.getPriority() : null;
+  }
+
+  @Patch("java/lang/Thread.getThreadGroup()")
+  static @Nullable ThreadGroup groupInProcess(Carrier carrier, Thread thread) {
+    if (!SharedState.isSimulated(carrier)) {
+      return null;
+    } else if (carrier.isVisiting() && thread == Thread.currentThread()) {
+      return PlatformThreads.of(carrier).main;
+    }
+    SimThread own = Internals.simulated(thread);
+    if (own == null || Internals.state(thread) == Internals.TERMINATED) {
+      return null;
+    } else if (own.isStandIn()) {
+      return own.known.getThreadGroup();
+    }
+    PlatformThreads threads = carrier.platformThreads(own.home);
+    return own.isListed() ? threads.main : threads.ofVirtualThreads;
+  }
+
+  /// The context class loader of a thread that does not inherit one.
+  @Patch(
+      value = "java/lang/ClassLoader.getSystemClassLoader()",
+      callsIn = {
+        "java/lang/Thread",
+        ForkJoinHooks.POOL,
+        ForkJoinHooks.WORKER,
+        ForkJoinHooks.COMMON_WORKER
+      })
+  static @Nullable ClassLoader loaderOfProgram(Carrier carrier) {
+    if (!SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    Jvm jvm = carrier.home().jvm();
+    if (jvm != null) {
+      return jvm.command.loader();
+    }
+    List<SimThread> ofTest = PlatformThreads.of(carrier).live;
+    return ofTest.isEmpty() ? null : ofTest.getFirst().known.getContextClassLoader();
+  }
+
+  /// An exception that reaches the root group has found no handler of its thread or its groups.
+  @Patch("java/lang/ThreadGroup.uncaughtException(Ljava/lang/Thread;Ljava/lang/Throwable;)")
+  static @Nullable Object uncaughtInGroup(
+      Carrier carrier, ThreadGroup group, Thread thread, Throwable thrown) {
+    SimThread running = carrier.running();
+    if (running == null || !running.dying || group.getParent() != null) {
+      return null;
+    }
+    running.onUnhandled(thrown);
+    return Patch.DONE;
+  }
+}

@@ -1,0 +1,162 @@
+package dev.dcore.sim.threads;
+
+import java.lang.management.ThreadInfo;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.AbstractOwnableSynchronizer;
+import org.jspecify.annotations.Nullable;
+
+/// Describes the threads of a process at one instant, as the JVM does for a `ThreadMXBean`.
+@SuppressWarnings("ReferenceEquality") // A lock belongs to an object's identity.
+final class ThreadDump {
+  private static final String SNAPSHOT = "jdk.internal.vm.ThreadSnapshot";
+  private static final Method TAKE = Privates.method(SNAPSHOT, "create", 1);
+  private static final Field STACK = Privates.field(SNAPSHOT, "stackTrace");
+  private static final Field BLOCKER = Privates.field(SNAPSHOT, "blockerObject");
+  private static final Field MONITORS = Privates.field(SNAPSHOT, "locks");
+  private static final Field LOCKED = Privates.field(SNAPSHOT + "$ThreadLock", "obj");
+  private static final Field DEPTH = Privates.field(SNAPSHOT + "$ThreadLock", "depth");
+  private static final Field OWNER =
+      Privates.field(AbstractOwnableSynchronizer.class.getName(), "exclusiveOwnerThread");
+  private static final Constructor<?> INFO = Privates.constructor(ThreadInfo.class.getName(), 12);
+
+  /// @param depth of the frame that has entered it
+  private record Monitor(Object object, int depth) {}
+
+  /// @param awaited a monitor or the blocker of a parked thread
+  private record Snapshot(
+      List<StackTraceElement> stack, @Nullable Object awaited, List<Monitor> held) {}
+
+  private final List<SimThread> threads;
+  private final Map<SimThread, Snapshot> snapshots = new LinkedHashMap<>();
+
+  ThreadDump(List<SimThread> threads) {
+    this.threads = threads;
+  }
+
+  /// An element is null if no thread has its ID.
+  Object[] describe(long[] ids, boolean monitors, boolean locks, int depth) {
+    ThreadInfo[] infos = new ThreadInfo[ids.length];
+    for (SimThread thread : threads) {
+      long id = thread.known.threadId();
+      for (int i = 0; i < ids.length; i++) {
+        if (ids[i] == id) {
+          infos[i] = describe(thread, monitors, locks, depth);
+        }
+      }
+    }
+    return infos;
+  }
+
+  private ThreadInfo describe(SimThread thread, boolean monitors, boolean locks, int depth) {
+    Snapshot snapshot = snapshotOf(thread);
+    List<Monitor> held = snapshot.held.stream().filter(it -> monitors && it.depth < depth).toList();
+    SimThread owner = awaitedBy(thread);
+    return (ThreadInfo)
+        Privates.create(
+            INFO,
+            thread.known,
+            flagsOf(thread.state()),
+            snapshot.awaited,
+            owner == null ? null : owner.known,
+            /* blockedCount */ 0L,
+            /* blockedTime */ -1L,
+            /* waitedCount */ 0L,
+            /* waitedTime */ -1L,
+            snapshot.stack.stream().limit(depth).toArray(StackTraceElement[]::new),
+            held.stream().map(Monitor::object).toArray(),
+            held.stream().mapToInt(Monitor::depth).toArray(),
+            locks ? contendedLocksOf(thread) : null);
+  }
+
+  /// The threads that are part of a cycle.
+  Thread[] deadlocked() {
+    return threads.stream().filter(this::awaitsItself).map(it -> it.known).toArray(Thread[]::new);
+  }
+
+  private boolean awaitsItself(SimThread first) {
+    SimThread next = awaitedBy(first);
+    for (int i = 0; i < threads.size() && next != null && next != first; i++) {
+      next = awaitedBy(next);
+    }
+    return next == first;
+  }
+
+  private @Nullable SimThread awaitedBy(SimThread thread) {
+    Object lock = snapshotOf(thread).awaited;
+    boolean atMonitor = thread.state() == Thread.State.BLOCKED;
+    for (SimThread other : threads) {
+      if (atMonitor
+          ? snapshotOf(other).held.stream().anyMatch(each -> each.object == lock)
+          : owns(other, lock)) {
+        return other;
+      }
+    }
+    return null;
+  }
+
+  /// Finding the other locks would take a walk of the heap.
+  private Object[] contendedLocksOf(SimThread owner) {
+    List<Object> locks = new ArrayList<>();
+    for (SimThread thread : threads) {
+      Object lock = snapshotOf(thread).awaited;
+      if (lock != null && owns(owner, lock) && !locks.contains(lock)) {
+        locks.add(lock);
+      }
+    }
+    return locks.toArray();
+  }
+
+  private static boolean owns(SimThread thread, @Nullable Object lock) {
+    return lock instanceof AbstractOwnableSynchronizer && Privates.get(OWNER, lock) == thread.known;
+  }
+
+  private Snapshot snapshotOf(SimThread thread) {
+    return snapshots.computeIfAbsent(thread, ThreadDump::take);
+  }
+
+  private static Snapshot take(SimThread thread) {
+    Object taken = Privates.call(TAKE, null, thread.virtual);
+    if (taken == null || !(Privates.get(STACK, taken) instanceof StackTraceElement[] stack)) {
+      return new Snapshot(List.of(), null, List.of());
+    }
+    Object awaited = thread.state() == Thread.State.RUNNABLE ? null : awaited(thread, taken, stack);
+    List<Monitor> held = new ArrayList<>();
+    if (Privates.get(MONITORS, taken) instanceof Object[] monitors) {
+      for (Object each : monitors) {
+        Object locked = Privates.get(LOCKED, each);
+        if (locked != null && locked != awaited) {
+          held.add(new Monitor(locked, (int) Objects.requireNonNull(Privates.get(DEPTH, each))));
+        }
+      }
+    }
+    return new Snapshot(Arrays.asList(stack), awaited, held);
+  }
+
+  private static @Nullable Object awaited(
+      SimThread thread, Object taken, StackTraceElement[] stack) {
+    if (stack.length > 0 && stack[0].getClassName().equals(Object.class.getName())) {
+      return thread.lastWait;
+    }
+    return thread.blocked != null ? thread.blocked.wanted() : Privates.get(BLOCKER, taken);
+  }
+
+  /// The thread state flags of JVM TI.
+  private static int flagsOf(Thread.State state) {
+    return switch (state) {
+      case NEW -> 0;
+      case TERMINATED -> 0x2;
+      case RUNNABLE -> 0x4;
+      case WAITING -> 0x10;
+      case TIMED_WAITING -> 0x20;
+      case BLOCKED -> 0x400;
+    };
+  }
+}
