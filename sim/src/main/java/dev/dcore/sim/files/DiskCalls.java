@@ -5,6 +5,7 @@ import dev.dcore.sim.persistence.DiskFault;
 import dev.dcore.sim.threads.Carrier;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,9 @@ final class DiskCalls {
     return user != null && user.feelsDisk();
   }
 
-  long wallMillis() {
+  FileTime now() {
     DiskUser user = caller();
-    return user != null ? user.wallMillis() : 0;
+    return FileTime.fromMillis(user != null ? user.wallMillis() : 0);
   }
 
   void note(String words, boolean failure) {

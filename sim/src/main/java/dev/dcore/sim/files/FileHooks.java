@@ -11,19 +11,29 @@ import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.Stacks;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessMode;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.WatchEvent;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -45,6 +55,8 @@ public final class FileHooks {
   private static final String ATTRIBUTES = "[Ljava/nio/file/attribute/FileAttribute;";
   private static final String CHECK_ACCESS =
       "FileSystemProvider.checkAccess(Ljava/nio/file/Path;[Ljava/nio/file/AccessMode;)";
+  private static final String LIST =
+      "FileSystemProvider.newDirectoryStream(Ljava/nio/file/Path;Ljava/nio/file/DirectoryStream$Filter;)";
   private static final String REAL_PATH = "Path.toRealPath([Ljava/nio/file/LinkOption;)";
   private static final String WATCH =
       "Path.register(Ljava/nio/file/WatchService;[Ljava/nio/file/WatchEvent$Kind;[Ljava/nio/file/WatchEvent$Modifier;)";
@@ -55,6 +67,11 @@ public final class FileHooks {
   private static final int REGULAR = 2;
   private static final int DIRECTORY = 4;
   private static final int HIDDEN = 8;
+
+  /// The bits of a mode, and of `java.io.FileSystem.checkAccess`.
+  private static final int EXECUTABLE = 1;
+
+  private static final int WRITABLE = 2;
 
   /// The flags of open(2) that ask for writing.
   private static final int WRITING = 3;
@@ -137,39 +154,94 @@ public final class FileHooks {
 
   /// `Files` has no method for this, so the zip file system and libraries ask the provider.
   @Patch({UNIX + CHECK_ACCESS, WINDOWS + CHECK_ACCESS})
-  public static @Nullable Object checkAccess(Carrier carrier, FileSystemProvider real, Path path)
-      throws IOException {
+  public static @Nullable Object checkAccess(
+      Carrier carrier, FileSystemProvider real, Path path, AccessMode[] modes) throws IOException {
     SimFiles files = filesOf(carrier, path.toString(), false);
     if (files == null) {
       return null;
     }
-    files.checkAccess(path);
+    files.checkAccess(path, modes);
     return Patch.DONE;
   }
 
-  /// A simulated file has only the name by which it was made, even below a real link, such as
-  /// macOS's `/tmp` and `/var`. So no link is resolved for a process.
-  @Patch({UNIX + REAL_PATH, WINDOWS + REAL_PATH})
-  public static @Nullable Path realPath(Carrier carrier, Path path) throws IOException {
-    if (!(provider(carrier, path) instanceof SimFiles files)) {
-      return null;
-    }
-    files.checkAccess(path);
-    return path.toAbsolutePath().normalize();
+  /// `Files` asks the provider itself for a listing with a glob.
+  @Patch({UNIX + LIST, WINDOWS + LIST})
+  public static @Nullable DirectoryStream<Path> listing(
+      Carrier carrier,
+      FileSystemProvider real,
+      Path path,
+      DirectoryStream.Filter<? super Path> filter)
+      throws IOException {
+    return provider(carrier, path) instanceof SimFiles files
+        ? files.newDirectoryStream(path, filter)
+        : null;
   }
 
-  @Patch({
-    "java/nio/channels/AsynchronousFileChannel.open(Ljava/nio/file/Path;Ljava/util/Set;Ljava/util/concurrent/ExecutorService;"
-        + ATTRIBUTES
-        + ")",
-    UNIX + WATCH,
-    WINDOWS + WATCH
-  })
+  @Patch({UNIX + REAL_PATH, WINDOWS + REAL_PATH})
+  public static @Nullable Path realPath(Carrier carrier, Path path, LinkOption[] options)
+      throws IOException {
+    return provider(carrier, path) instanceof SimFiles files ? files.realPath(path, options) : null;
+  }
+
+  @Patch({UNIX + "Path.toUri()", WINDOWS + "Path.toUri()"})
+  public static @Nullable URI pathUri(Carrier carrier, Path path) {
+    SimFiles files = filesOf(carrier, path.toString(), false);
+    return files == null
+        ? null
+        : files.withFinalSlash(carrier.really(path.toAbsolutePath()::toUri), path);
+  }
+
+  @Patch(
+      "java/nio/channels/AsynchronousFileChannel.open(Ljava/nio/file/Path;Ljava/util/Set;Ljava/util/concurrent/ExecutorService;"
+          + ATTRIBUTES
+          + ")")
   public static void asynchronously(Carrier carrier, Path path) {
     if (provider(carrier, path) != null) {
-      throw carrier.refuse(
-          "watches " + path + " or opens it asynchronously, which cannot be simulated");
+      throw carrier.refuse("opens " + path + " asynchronously, which cannot be simulated");
     }
+  }
+
+  @Patch("java/nio/file/FileSystem.newWatchService()")
+  public static @Nullable WatchService watchService(Carrier carrier) {
+    return SharedState.isSimulated(carrier) ? new SimWatchService((DiskUser) carrier.home()) : null;
+  }
+
+  @Patch({UNIX + WATCH, WINDOWS + WATCH})
+  public static @Nullable WatchKey watch(
+      Carrier carrier,
+      Path path,
+      WatchService watcher,
+      WatchEvent.Kind<?>[] events,
+      WatchEvent.Modifier[] modifiers)
+      throws IOException {
+    SimFiles files = filesToSee(carrier, path.toString());
+    if (!(Objects.requireNonNull(watcher) instanceof SimWatchService service)) {
+      if (files != null) {
+        throw carrier.refuse("uses a watch service from outside the run: create it inside the run");
+      }
+      return null;
+    } else if (files != null) {
+      return service.register(path, files.directory(path), events, modifiers);
+    } else if (!Files.readAttributes(path, BasicFileAttributes.class).isDirectory()) {
+      throw new NotDirectoryException(path.toString());
+    }
+    carrier
+        .home()
+        .warn(
+            Stacks.line(Thread.currentThread().getStackTrace())
+                + " watches a real directory, which reports no events: use a temporary directory,"
+                + " or start the code as a process with Simulated.machine");
+    return service.register(path, new Metadata(Metadata.DIRECTORY), events, modifiers);
+  }
+
+  /// Libraries unmap a buffer in this way.
+  @Patch("sun/misc/Unsafe.invokeCleaner(Ljava/nio/ByteBuffer;)")
+  public static @Nullable Object unmap(Carrier carrier, Object unsafe, ByteBuffer buffer) {
+    return carrier.hasHome()
+            && buffer.isDirect()
+            && ((DiskUser) carrier.home()).files().maps.unmap(buffer)
+        ? Patch.DONE
+        : null;
   }
 
   /// A process's files have modes and no access control lists, on Windows too.
@@ -257,18 +329,21 @@ public final class FileHooks {
     }
   }
 
-  private static Metadata.@Nullable Attributes attributes(SimFiles files, File file) {
+  private static @Nullable BasicFileAttributes attributes(SimFiles files, File file) {
     try {
-      return files.exists(file.toPath()) ? files.attributes(file.toPath()) : null;
+      return files.exists(file.toPath())
+          ? files.readAttributes(file.toPath(), BasicFileAttributes.class)
+          : null;
     } catch (IOException _) {
       return null;
     }
   }
 
-  /// See [#realPath].
   @Patch(value = IO + "canonicalize(" + NAME + ")", callsIn = CALLER)
-  public static @Nullable String canonical(Carrier carrier, Object system, String absolute) {
-    return filesToSee(carrier, absolute) == null ? null : Path.of(absolute).normalize().toString();
+  public static @Nullable String canonical(Carrier carrier, Object system, String absolute)
+      throws IOException {
+    SimFiles files = filesToSee(carrier, absolute);
+    return files == null ? null : files.canonical(Path.of(absolute)).toString();
   }
 
   @Patch(value = IO + "hasBooleanAttributes(" + FILE + "I)", callsIn = CALLER)
@@ -277,25 +352,44 @@ public final class FileHooks {
     if (files == null) {
       return null;
     }
-    Metadata.Attributes found = attributes(files, file);
+    BasicFileAttributes found = attributes(files, file);
     int bits =
-        (found == null ? 0 : EXISTS | (found.isRegularFile() ? REGULAR : DIRECTORY))
+        (found == null
+                ? 0
+                : EXISTS | (found.isRegularFile() ? REGULAR : found.isDirectory() ? DIRECTORY : 0))
             | (file.getName().startsWith(".") ? HIDDEN : 0);
     return (bits & wanted) == wanted;
   }
 
   @Patch(value = IO + "checkAccess(" + FILE + "I)", callsIn = CALLER)
-  public static @Nullable Boolean isAccessible(Carrier carrier, Object system, File file) {
+  public static @Nullable Boolean isAccessible(
+      Carrier carrier, Object system, File file, int access) {
+    if (access == EXECUTABLE) {
+      return filesOf(carrier, file.getPath(), false) != null
+          ? Files.isExecutable(file.toPath())
+          : null;
+    }
     return Jvm.current(carrier) != null
         ? Boolean.valueOf(file.exists())
         : isOfKind(carrier, system, file, EXISTS);
   }
 
-  @Patch(
-      value = {IO + "setPermission(" + FILE + "IZZ)", IO + "setReadOnly(" + FILE + ")"},
-      callsIn = CALLER)
-  public static @Nullable Boolean permit(Carrier carrier, Object system, File file) {
-    return filesOf(carrier, file.getPath(), true) == null ? null : file.exists();
+  @Patch(value = IO + "setPermission(" + FILE + "IZZ)", callsIn = CALLER)
+  public static @Nullable Boolean permit(
+      Carrier carrier, Object system, File file, int access, boolean grants, boolean ownerOnly) {
+    SimFiles files = filesOf(carrier, file.getPath(), true);
+    if (files == null) {
+      return null;
+    }
+    int bits = access * (ownerOnly ? 0100 : 0111);
+    SimAttributeView view = files.view(file.toPath(), "posix");
+    return succeeds(
+        () -> view.change(own -> own.mode = grants ? own.mode | bits : own.mode & ~bits));
+  }
+
+  @Patch(value = IO + "setReadOnly(" + FILE + ")", callsIn = CALLER)
+  public static @Nullable Boolean makeReadOnly(Carrier carrier, Object system, File file) {
+    return permit(carrier, system, file, WRITABLE, false, false);
   }
 
   @Patch(value = IO + "getLength(" + FILE + ")", callsIn = CALLER)
@@ -304,18 +398,20 @@ public final class FileHooks {
     if (files == null) {
       return null;
     }
-    Metadata.Attributes found = attributes(files, file);
+    BasicFileAttributes found = attributes(files, file);
     return found != null ? found.size() : 0L;
   }
 
   @Patch(value = IO + "getLastModifiedTime(" + FILE + ")", callsIn = CALLER)
   public static @Nullable Long modified(Carrier carrier, Object system, File file) {
-    SimFiles files = filesOf(carrier, file.getPath(), false);
-    if (files == null) {
+    if (filesToSee(carrier, file.getPath()) == null) {
       return null;
     }
-    Metadata.Attributes found = attributes(files, file);
-    return found != null ? found.lastModifiedTime().toMillis() : 0L;
+    try {
+      return Files.getLastModifiedTime(file.toPath()).toMillis();
+    } catch (IOException _) {
+      return 0L;
+    }
   }
 
   @Patch(value = IO + "setLastModifiedTime(" + FILE + "J)", callsIn = CALLER)

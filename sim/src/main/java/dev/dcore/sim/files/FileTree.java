@@ -16,6 +16,7 @@ interface FileTree {
   /// @param changes whether the caller is about to change it
   boolean covers(String key, boolean changes);
 
+  /// Whether it exists and is not a directory.
   boolean isFile(String key);
 
   boolean isDirectory(String key);
@@ -28,6 +29,28 @@ interface FileTree {
   SortedSet<String> children(String directory);
 
   DirectFiles.@Nullable Open find(String key) throws IOException;
+
+  /// Of a name that exists.
+  Metadata metadata(String key) throws IOException;
+
+  /// Whether the name's attributes are simulated, as those of a real directory can be.
+  default boolean hasMetadata(String key) {
+    return covers(key, false);
+  }
+
+  /// Whether the name may resolve to something other than its [#key].
+  default boolean needsWalk(String name) {
+    return false;
+  }
+
+  /// Null unless it is a symbolic link.
+  default @Nullable String target(String key) {
+    return null;
+  }
+
+  default int linkCount(Metadata file) {
+    return 1;
+  }
 
   DirectFiles disk(String key);
 
@@ -51,7 +74,11 @@ interface FileTree {
     return key.substring(0, Math.max(0, key.lastIndexOf('/')));
   }
 
+  static String name(String key) {
+    return key.substring(key.lastIndexOf('/') + 1);
+  }
+
   static String prefix(String directory) {
-    return directory.isEmpty() ? "" : directory + "/";
+    return directory.isEmpty() ? "" : directory.concat("/");
   }
 }

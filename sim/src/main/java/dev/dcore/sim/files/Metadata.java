@@ -1,171 +1,190 @@
 package dev.dcore.sim.files;
 
+import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
+
 import dev.dcore.sim.threads.Carrier;
 import java.io.IOException;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.WatchEvent;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.GroupPrincipal;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What a file or a directory has beside its content. Permissions are kept but never checked, as
-/// for root.
+/// What an inode has besides its content. Permissions are checked as for root: only to execute.
 final class Metadata {
-  private static final GroupPrincipal OWNER = () -> System.getProperty("user.name", "root");
+  /// The types of stat(2).
+  static final int FILE = 0100000;
+
+  static final int DIRECTORY = 0040000;
+  static final int LINK = 0120000;
+  static final int DEVICE = 0020000;
+
+  static final int UMASK = 022;
+
+  private static final GroupPrincipal OWNER = new ProcessUser();
 
   /// That of the user's real files.
-  private static final Object USER_ID = Carrier.outside(Metadata::userId);
+  private static final int USER_ID = Carrier.outside(Metadata::userId);
+
+  final int type;
+  int mode;
+  UserPrincipal owner = OWNER;
+  GroupPrincipal group = OWNER;
+  int userId = USER_ID;
+  int groupId;
+
+  /// 0 until a program asks for it.
+  long inodeNumber;
+
+  FileTime created = FileTime.fromMillis(0);
+  FileTime modified = created;
+
+  /// Reading does not change it, as with the mount option `noatime`.
+  FileTime accessed = created;
+
+  /// When the content or an attribute last changed.
+  FileTime changed = created;
+
+  final Set<String> dosFlags = new TreeSet<>();
+  final Map<String, byte[]> extended = new TreeMap<>();
+
+  /// What a symbolic link points to.
+  @Nullable String target;
+
+  /// What a device returns for a read of so many bytes. It discards writes.
+  @Nullable IntFunction<byte[]> device;
 
   /// The locks that have been taken, and their processes.
   final Map<FileLock, @Nullable DiskUser> locks = new LinkedHashMap<>();
 
-  Set<PosixFilePermission> permissions;
-  long modifiedMillis;
+  /// The watches of a directory.
+  final List<SimWatchService.Key> watches = new ArrayList<>();
 
-  /// The end of what has been mapped into memory.
-  long mappedBytes;
+  /// The directory and the name under which watches report its changes.
+  private @Nullable Metadata parent;
 
-  Metadata(boolean directory) {
-    permissions = PosixFilePermissions.fromString(directory ? "rwxr-xr-x" : "rw-r--r--");
+  private String name = "";
+
+  private record ProcessUser() implements GroupPrincipal {
+    @Override
+    public String getName() {
+      return System.getProperty("user.name", "root");
+    }
+
+    @Override
+    public String toString() {
+      return getName();
+    }
   }
 
-  private static Object userId() {
+  Metadata(int type) {
+    this.type = type;
+    this.mode =
+        switch (type) {
+          case FILE -> 0666 & ~UMASK;
+          case DIRECTORY -> 0777 & ~UMASK;
+          case DEVICE -> 0666;
+          default -> 0777;
+        };
+  }
+
+  private static int userId() {
     try {
-      return Files.getAttribute(Path.of(System.getProperty("user.home")), "unix:uid");
+      return (Integer) Files.getAttribute(Path.of(System.getProperty("user.home")), "unix:uid");
     } catch (IOException | UnsupportedOperationException _) {
       return 0;
     }
   }
 
-  /// @param size negative for a directory
-  Attributes attributes(long size) {
-    return new Attributes(this, size >= 0, Math.max(0, size), FileTime.fromMillis(modifiedMillis));
+  static Metadata ofDevice(IntFunction<byte[]> reads) {
+    Metadata own = new Metadata(DEVICE);
+    own.device = reads;
+    return own;
   }
 
-  record Attributes(Metadata fileKey, boolean isRegularFile, long size, FileTime lastModifiedTime)
-      implements PosixFileAttributes {
-    /// As `Files.readAttributes` names them.
-    Map<String, Object> byName() {
-      Map<String, Object> all = new TreeMap<>();
-      all.put("size", size);
-      all.put("lastModifiedTime", lastModifiedTime);
-      all.put("lastAccessTime", lastModifiedTime);
-      all.put("creationTime", lastModifiedTime);
-      all.put("isRegularFile", isRegularFile);
-      all.put("isDirectory", isDirectory());
-      all.put("isSymbolicLink", false);
-      all.put("isOther", false);
-      all.put("fileKey", fileKey);
-      all.put("permissions", permissions());
-      all.put("owner", OWNER);
-      all.put("group", OWNER);
-      all.put("uid", USER_ID);
-      all.put("gid", 0);
-      all.put("nlink", 1);
-      all.put("ctime", lastModifiedTime);
-      all.put("mode", mode());
-      return all;
+  /// Copies the attributes of a real file or directory. Call it outside the run.
+  static Metadata ofReal(Path real) {
+    Metadata own = new Metadata(Files.isDirectory(real) ? DIRECTORY : FILE);
+    try {
+      own.onCreated(Files.getLastModifiedTime(real));
+      PosixFileAttributes posix = Files.readAttributes(real, PosixFileAttributes.class);
+      own.created = posix.creationTime();
+      own.owner = posix.owner();
+      own.group = posix.group();
+      own.mode = (Integer) Files.getAttribute(real, "unix:mode") & 07777;
+      own.userId = (Integer) Files.getAttribute(real, "unix:uid");
+      own.groupId = (Integer) Files.getAttribute(real, "unix:gid");
+    } catch (IOException | UnsupportedOperationException _) {
+      // The defaults stand in for what this system does not report.
     }
+    return own;
+  }
 
-    /// As stat(2) has it.
-    private int mode() {
-      int mode = isRegularFile ? 0100000 : 040000;
-      String letters = PosixFilePermissions.toString(permissions());
-      for (int i = 0; i < letters.length(); i++) {
-        mode |= letters.charAt(i) == '-' ? 0 : 0400 >> i;
-      }
-      return mode;
-    }
+  /// Takes what `COPY_ATTRIBUTES` copies.
+  void copyFrom(Metadata source) {
+    mode = source.mode;
+    owner = source.owner;
+    group = source.group;
+    userId = source.userId;
+    groupId = source.groupId;
+    modified = source.modified;
+    accessed = source.accessed;
+    dosFlags.addAll(source.dosFlags);
+    extended.putAll(source.extended);
+  }
 
-    @Override
-    public boolean isDirectory() {
-      return !isRegularFile;
-    }
+  void locate(Metadata parent, String name) {
+    this.parent = parent;
+    this.name = name;
+  }
 
-    @Override
-    public FileTime lastAccessTime() {
-      return lastModifiedTime;
-    }
+  void onCreated(FileTime now) {
+    created = now;
+    modified = now;
+    accessed = now;
+    changed = now;
+  }
 
-    @Override
-    public FileTime creationTime() {
-      return lastModifiedTime;
-    }
+  void onWritten(FileTime now) {
+    modified = now;
+    onChanged(now);
+  }
 
-    @Override
-    public boolean isSymbolicLink() {
-      return false;
-    }
-
-    @Override
-    public boolean isOther() {
-      return false;
-    }
-
-    @Override
-    public UserPrincipal owner() {
-      return OWNER;
-    }
-
-    @Override
-    public GroupPrincipal group() {
-      return OWNER;
-    }
-
-    @Override
-    public Set<PosixFilePermission> permissions() {
-      Set<PosixFilePermission> copy = EnumSet.noneOf(PosixFilePermission.class);
-      copy.addAll(fileKey.permissions);
-      return copy;
+  void onChanged(FileTime now) {
+    changed = now;
+    if (parent != null) {
+      parent.signal(ENTRY_MODIFY, name);
     }
   }
 
-  /// Reads a file's attributes at each call.
-  @FunctionalInterface
-  interface View extends PosixFileAttributeView {
-    @Override
-    Attributes readAttributes() throws IOException;
+  /// This directory has gained or lost an entry.
+  void onEntry(WatchEvent.Kind<Path> kind, String entry, FileTime now) {
+    modified = now;
+    changed = now;
+    signal(kind, entry);
+  }
 
-    @Override
-    default String name() {
-      return "posix";
+  private void signal(WatchEvent.Kind<Path> kind, String entry) {
+    for (SimWatchService.Key watch : List.copyOf(watches)) {
+      watch.onEvent(kind, entry);
     }
+  }
 
-    @Override
-    default void setTimes(
-        @Nullable FileTime modified, @Nullable FileTime accessed, @Nullable FileTime created)
-        throws IOException {
-      Metadata own = readAttributes().fileKey;
-      own.modifiedMillis = modified == null ? own.modifiedMillis : modified.toMillis();
+  void onDeleted() {
+    for (SimWatchService.Key watch : List.copyOf(watches)) {
+      watch.onDirectoryDeleted();
     }
-
-    @Override
-    default void setPermissions(Set<PosixFilePermission> permissions) throws IOException {
-      Set<PosixFilePermission> copy = EnumSet.noneOf(PosixFilePermission.class);
-      copy.addAll(permissions);
-      readAttributes().fileKey.permissions = copy;
-    }
-
-    @Override
-    default UserPrincipal getOwner() throws IOException {
-      return readAttributes().owner();
-    }
-
-    @Override
-    default void setOwner(UserPrincipal owner) {}
-
-    @Override
-    default void setGroup(GroupPrincipal group) {}
   }
 }

@@ -5,6 +5,7 @@ import static dev.dcore.sim.files.FileTree.prefix;
 
 import dev.dcore.sim.persistence.DirectFiles;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -26,6 +27,9 @@ final class Mounts implements FileTree {
 
   /// The data directories and the temporary files. The root does not count: it has the classes too.
   private final Set<String> simulated = new TreeSet<>();
+
+  /// By a file's handle, or by a directory's key.
+  private final Map<Object, Metadata> metadata = new LinkedHashMap<>();
 
   /// @param name on that disk
   private record Place(DirectFiles disk, String name) {
@@ -72,6 +76,14 @@ final class Mounts implements FileTree {
   @Override
   public DirectFiles.@Nullable Open find(String key) {
     return place(key).find();
+  }
+
+  @Override
+  public Metadata metadata(String key) {
+    DirectFiles.Open file = find(key);
+    return metadata.computeIfAbsent(
+        file == null ? key : file,
+        _ -> new Metadata(file == null ? Metadata.DIRECTORY : Metadata.FILE));
   }
 
   @Override
@@ -124,6 +136,7 @@ final class Mounts implements FileTree {
   public void delete(String key) {
     place(key).disk.delete(place(key).name);
     directories.remove(key);
+    metadata.remove(key);
     directories.add(parent(key));
   }
 
@@ -142,7 +155,10 @@ final class Mounts implements FileTree {
     for (String directory : List.copyOf(directories)) {
       if (prefix(directory).startsWith(prefix(from))) {
         directories.remove(directory);
-        directories.add(to + directory.substring(from.length()));
+        String moved = to + directory.substring(from.length());
+        directories.add(moved);
+        metadata.put(moved, metadata(directory));
+        metadata.remove(directory);
       }
     }
     directories.add(parent(from));

@@ -1,7 +1,6 @@
 package dev.dcore.sim.files;
 
 import static java.nio.file.StandardOpenOption.APPEND;
-import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.SYNC;
@@ -10,6 +9,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.DiskFault;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Home;
 import java.io.IOException;
 import java.nio.file.OpenOption;
 import java.util.Collection;
@@ -23,12 +23,12 @@ final class OpenFile {
   final boolean appends;
   final Metadata metadata;
   final DiskCalls calls;
+  final MemoryMaps maps;
   private final FileTree tree;
   private final String key;
   private final DirectFiles disk;
   private final DirectFiles.@Nullable Open file;
   private final boolean syncs;
-  private final boolean deletes;
   private boolean closed;
   private long position;
   private LongConsumer moved = _ -> {};
@@ -36,12 +36,14 @@ final class OpenFile {
   OpenFile(
       FileTree tree,
       DiskCalls calls,
+      MemoryMaps maps,
       String key,
       Metadata metadata,
       Collection<? extends OpenOption> options)
       throws IOException {
     this.tree = tree;
     this.calls = calls;
+    this.maps = maps;
     this.key = key;
     this.metadata = metadata;
     this.disk = tree.disk(key);
@@ -50,7 +52,6 @@ final class OpenFile {
     this.writes = appends || options.contains(WRITE);
     this.reads = options.contains(READ) || !writes;
     this.syncs = options.contains(SYNC) || options.contains(DSYNC);
-    this.deletes = options.contains(DELETE_ON_CLOSE);
   }
 
   private DirectFiles.Open file() throws IOException {
@@ -67,8 +68,8 @@ final class OpenFile {
   }
 
   void position(long next) {
-    position = next;
-    moved.accept(next);
+    position = metadata.device == null ? next : 0;
+    moved.accept(position);
   }
 
   void onMoved(LongConsumer action) {
@@ -82,7 +83,11 @@ final class OpenFile {
   /// @return empty at the end of the file
   byte[] read(long offset, int most) throws IOException {
     int count = Math.clamp(size() - offset, 0, most);
-    if (count > 0 && calls.feels() && disk.fails(DiskFault.READ_FAILED)) {
+    if (!reads) {
+      throw new IOException("Bad file descriptor");
+    } else if (metadata.device != null) {
+      return metadata.device.apply(most);
+    } else if (count > 0 && calls.feels() && disk.fails(DiskFault.READ_FAILED)) {
       calls.note("cannot read " + Keys.name(key), true);
       throw new IOException("Input/output error");
     }
@@ -100,12 +105,13 @@ final class OpenFile {
     DirectFiles.Open target = file();
     if (!writes) {
       throw new IOException("Bad file descriptor");
-    } else if (bytes.length == 0) {
+    } else if (bytes.length == 0 || metadata.device != null) {
       return;
     }
     boolean mayFail = calls.beforeChange();
+    Home.onEmitted("writes", bytes, 0, bytes.length);
     long at = appends ? target.length() : offset < 0 ? position : offset;
-    onChange(target, at);
+    onChange(target, at, at + bytes.length);
     try {
       if (mayFail) {
         target.writeOrFail(at, bytes);
@@ -126,23 +132,23 @@ final class OpenFile {
     DirectFiles.Open target = file();
     if (!writes) {
       throw new IOException("Invalid argument");
-    } else if (length != target.length()) {
+    } else if (length != target.length() && metadata.device == null) {
       calls.change(disk, Keys.name(key));
-      onChange(target, length);
+      onChange(target, length, Long.MAX_VALUE);
       target.resize(length);
     }
     position(Math.min(position, length));
   }
 
-  private void onChange(DirectFiles.Open target, long from) {
+  private void onChange(DirectFiles.Open target, long from, long to) {
     Carrier carrier = Carrier.current();
-    if (from < metadata.mappedBytes && carrier != null) {
+    if (maps.overlap(metadata, from, to) && carrier != null) {
       throw carrier.refuse(
           "changes "
               + Keys.name(key)
               + " while it is mapped into memory, which cannot be simulated");
     }
-    metadata.modifiedMillis = calls.wallMillis();
+    metadata.onWritten(calls.now());
     tree.onChanged(target);
   }
 
@@ -181,12 +187,7 @@ final class OpenFile {
     return closed;
   }
 
-  void close() throws IOException {
-    boolean deleted = deletes && !closed && tree.isFile(key);
+  void close() {
     closed = true;
-    if (deleted) {
-      calls.change(disk, Keys.name(key));
-      tree.delete(key);
-    }
   }
 }

@@ -27,7 +27,7 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The file system of a process's machine: what it has written, on top of the real files, which it
@@ -40,23 +40,28 @@ public final class Overlay implements FileTree {
   /// Linux's `dirty_expire_centisecs`.
   private static final long WRITEBACK_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private static final int RANDOM_BYTES = 64 << 10;
-
   private sealed interface Entry {}
 
   private enum Marker implements Entry {
-    /// Made here, so it hides all real files below it.
-    DIRECTORY,
     DELETED
   }
 
-  /// The disk knows it by its number.
+  /// Made here, so it hides all real files below it.
+  private record Directory(Metadata metadata) implements Entry {
+    Directory() {
+      this(new Metadata(Metadata.DIRECTORY));
+    }
+  }
+
+  /// A file, a symbolic link or a device. The disk knows it by its number.
   private static final class Inode implements Entry {
     final String number;
     final DirectFiles.Open content;
+    final Metadata metadata;
     int durableNames;
 
-    Inode(String number, DirectFiles.Open content) {
+    Inode(String number, DirectFiles.Open content, Metadata metadata) {
+      this.metadata = metadata;
       this.number = number;
       this.content = content;
     }
@@ -64,7 +69,7 @@ public final class Overlay implements FileTree {
 
   private final EventQueue queue;
   private final DirectFiles disk;
-  private final Choices choices;
+  final Choices choices;
   private final NavigableMap<String, Entry> visible = new TreeMap<>();
   private final NavigableMap<String, Entry> durable = new TreeMap<>();
 
@@ -72,7 +77,11 @@ public final class Overlay implements FileTree {
   private final List<Map<String, Entry>> journal = new ArrayList<>();
 
   private final Set<DirectFiles.Open> dirty = new LinkedHashSet<>();
-  private Consumer<DirectFiles.Open> freed = _ -> {};
+
+  /// The attributes of the real directories that the machine has changed or watched.
+  private final Map<String, Metadata> realDirectories = new TreeMap<>();
+
+  private boolean hasSymbolicLinks;
   private boolean writesBack;
   private long inodes;
 
@@ -93,20 +102,29 @@ public final class Overlay implements FileTree {
         throw new IllegalArgumentException(
             Keys.name(key.substring(0, end)) + " is not a directory");
       } else if (!isDirectory(key.substring(0, end))) {
-        settle(key.substring(0, end), Marker.DIRECTORY);
+        settle(key.substring(0, end), new Directory());
       }
     }
     if (isDirectory(key)) {
       throw new IllegalArgumentException(name + " is a directory");
     }
-    settle(key, newInode(content));
+    settle(key, newInode(content, new Metadata(Metadata.FILE)));
   }
 
   /// Fills the devices from which programs read entropy.
   public void seedDevices(long seed) {
-    byte[] bytes = new byte[RANDOM_BYTES];
-    new SplittableRandom(seed).nextBytes(bytes);
-    List.of("dev/random", "dev/urandom").forEach(key -> settle(key, newInode(bytes)));
+    SplittableRandom random = new SplittableRandom(seed);
+    IntFunction<byte[]> reads =
+        count -> {
+          byte[] bytes = new byte[count];
+          random.nextBytes(bytes);
+          return bytes;
+        };
+    List.of("dev/random", "dev/urandom").forEach(key -> settle(key, newDevice(reads)));
+  }
+
+  private Inode newDevice(IntFunction<byte[]> reads) {
+    return newInode(new byte[0], Metadata.ofDevice(reads));
   }
 
   private void settle(String key, Entry entry) {
@@ -114,10 +132,10 @@ public final class Overlay implements FileTree {
     persist(Collections.singletonMap(key, entry));
   }
 
-  private Inode newInode(byte[] content) {
+  private Inode newInode(byte[] content, Metadata metadata) {
     String number = String.valueOf(++inodes);
     disk.load(number, content);
-    return new Inode(number, disk.findOrCreate(number));
+    return new Inode(number, disk.findOrCreate(number), metadata);
   }
 
   // --------------------------------------------------------------------------------------- reading
@@ -157,7 +175,7 @@ public final class Overlay implements FileTree {
   @Override
   public boolean isDirectory(String key) {
     Entry own = entry(key);
-    return own == null ? Carrier.outside(real(key)::isDirectory) : own == Marker.DIRECTORY;
+    return own == null ? Carrier.outside(real(key)::isDirectory) : own instanceof Directory;
   }
 
   @Override
@@ -184,7 +202,7 @@ public final class Overlay implements FileTree {
   public DirectFiles.@Nullable Open find(String key) throws IOException {
     if (entry(key) == null && isFile(key)) {
       try {
-        settle(key, newInode(Carrier.outside(() -> content(real(key)))));
+        settle(key, copyOfReal(key));
       } catch (UncheckedIOException e) {
         throw Objects.requireNonNull(e.getCause());
       }
@@ -192,13 +210,59 @@ public final class Overlay implements FileTree {
     return entry(key) instanceof Inode file ? file.content : null;
   }
 
-  /// A device is an empty file.
+  private Inode copyOfReal(String key) {
+    return switch (key) {
+      case "dev/null" -> newDevice(_ -> new byte[0]);
+      case "dev/zero" -> newDevice(byte[]::new);
+      default -> newInode(Carrier.outside(() -> content(real(key))), realMetadata(key));
+    };
+  }
+
+  static Metadata realMetadata(String key) {
+    return Carrier.outside(() -> Metadata.ofReal(real(key).toPath()));
+  }
+
+  /// Any other device is an empty file.
   private static byte[] content(File real) {
     try {
       return real.isFile() ? Files.readAllBytes(real.toPath()) : new byte[0];
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Override
+  public Metadata metadata(String key) throws IOException {
+    if (entry(key) instanceof Directory directory) {
+      return directory.metadata;
+    } else if (find(key) != null && entry(key) instanceof Inode file) {
+      return file.metadata;
+    }
+    return realDirectories.computeIfAbsent(key, Overlay::realMetadata);
+  }
+
+  @Override
+  public boolean hasMetadata(String key) {
+    return covers(key, false) || realDirectories.containsKey(key);
+  }
+
+  @Override
+  public boolean needsWalk(String name) {
+    return hasSymbolicLinks || name.contains("..");
+  }
+
+  @Override
+  public @Nullable String target(String key) {
+    return visible.get(key) instanceof Inode file ? file.metadata.target : null;
+  }
+
+  @Override
+  public int linkCount(Metadata file) {
+    int count = 0;
+    for (Entry each : visible.values()) {
+      count += each instanceof Inode inode && inode.metadata.equals(file) ? 1 : 0;
+    }
+    return Math.max(1, count);
   }
 
   @Override
@@ -210,12 +274,27 @@ public final class Overlay implements FileTree {
 
   @Override
   public void createFile(String key) {
-    change(Collections.singletonMap(key, newInode(new byte[0])));
+    change(Collections.singletonMap(key, newInode(new byte[0], new Metadata(Metadata.FILE))));
+  }
+
+  void createSymbolicLink(String key, String target) {
+    Metadata link = new Metadata(Metadata.LINK);
+    link.target = target;
+    hasSymbolicLinks = true;
+    change(Collections.singletonMap(key, newInode(new byte[0], link)));
+  }
+
+  void createLink(String key, String existing) throws IOException {
+    change(Collections.singletonMap(key, ownEntry(existing)));
+  }
+
+  private Entry ownEntry(String key) throws IOException {
+    return find(key) == null ? new Directory(metadata(key)) : Objects.requireNonNull(entry(key));
   }
 
   @Override
   public void createDirectory(String key) {
-    change(Collections.singletonMap(key, Marker.DIRECTORY));
+    change(Collections.singletonMap(key, new Directory()));
   }
 
   @Override
@@ -231,8 +310,7 @@ public final class Overlay implements FileTree {
   }
 
   private void collectMove(String from, String to, Map<String, Entry> changes) throws IOException {
-    changes.put(
-        to, find(from) == null ? Marker.DIRECTORY : visible.getOrDefault(from, Marker.DELETED));
+    changes.put(to, ownEntry(from));
     for (String child : children(from)) {
       collectMove(prefix(from) + child, prefix(to) + child, changes);
     }
@@ -296,13 +374,7 @@ public final class Overlay implements FileTree {
         });
   }
 
-  /// Calls the action for each deleted file, once no power loss can undo its deletion.
-  void whenFreed(Consumer<DirectFiles.Open> action) {
-    freed = action;
-  }
-
   private void free(Inode file) {
-    freed.accept(file.content);
     disk.delete(file.number);
     disk.syncDirectory("");
   }

@@ -1,6 +1,7 @@
 package dev.dcore.sim.files;
 
 import dev.dcore.sim.threads.Carrier;
+import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -25,6 +26,9 @@ final class SimChannel extends FileChannel {
 
   final OpenFile file;
   private final boolean interruptible;
+
+  /// The open stream that closes with this channel.
+  @Nullable Closeable stream;
 
   /// @param interruptible false below the methods of `Files`, which the JDK makes uninterruptible
   SimChannel(OpenFile file, boolean interruptible) {
@@ -66,12 +70,19 @@ final class SimChannel extends FileChannel {
 
   @Override
   public int read(ByteBuffer into, long offset) throws IOException {
-    return put(readable().read(natural(offset), into.remaining()), into);
+    return put(readable().read(natural(offset), room(into)), into);
   }
 
   @Override
   public int read(ByteBuffer into) throws IOException {
-    return put(readable().read(into.remaining()), into);
+    return put(readable().read(room(into)), into);
+  }
+
+  private static int room(ByteBuffer into) {
+    if (into.isReadOnly()) {
+      throw new IllegalArgumentException("Read-only buffer");
+    }
+    return into.remaining();
   }
 
   private static int put(byte[] bytes, ByteBuffer into) {
@@ -151,14 +162,16 @@ final class SimChannel extends FileChannel {
 
   @Override
   public long transferTo(long offset, long count, WritableByteChannel target) throws IOException {
-    byte[] bytes = readable().read(natural(offset), Math.clamp(count, 0, TRANSFER_BYTES_MAX));
+    byte[] bytes =
+        readable().read(natural(offset), Math.clamp(natural(count), 0, TRANSFER_BYTES_MAX));
     return bytes.length == 0 ? 0 : target.write(ByteBuffer.wrap(bytes));
   }
 
   @Override
   public long transferFrom(ReadableByteChannel source, long offset, long count) throws IOException {
+    OpenFile _ = writable();
     long done = 0;
-    while (done < count) {
+    while (done < natural(count)) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(count - done, 0, TRANSFER_BYTES_MAX));
       if (source.read(bytes) <= 0) {
         break;
@@ -170,29 +183,31 @@ final class SimChannel extends FileChannel {
 
   @Override
   public MappedByteBuffer map(MapMode mode, long offset, long size) throws IOException {
-    byte[] bytes = mapped(mode, offset, size);
-    ByteBuffer copy = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
-    return (MappedByteBuffer) (mode.equals(MapMode.READ_ONLY) ? copy.asReadOnlyBuffer() : copy);
+    if (size > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException("Size exceeds Integer.MAX_VALUE");
+    }
+    return file.maps.buffer(
+        file, offset, mapped(mode, offset, size), mode.equals(MapMode.READ_ONLY));
   }
 
   @Override
   public MemorySegment map(MapMode mode, long offset, long size, Arena arena) throws IOException {
-    byte[] bytes = mapped(mode, offset, size);
-    // The arena of a map need not be able to allocate.
-    MemorySegment copy =
-        Arena.ofAuto().allocate(bytes.length).copyFrom(MemorySegment.ofArray(bytes));
+    MemorySegment copy = file.maps.segment(file, offset, mapped(mode, offset, size), arena);
     return mode.equals(MapMode.READ_ONLY) ? copy.asReadOnly() : copy;
   }
 
-  /// A map is a copy. That is exact while nobody changes the file, and a change fails the run.
   private byte[] mapped(MapMode mode, long offset, long size) throws IOException {
-    if (mode.equals(MapMode.READ_WRITE)) {
+    if (!mode.equals(MapMode.READ_ONLY) && !file().writes) {
+      throw new NonWritableChannelException();
+    } else if (mode.equals(MapMode.READ_WRITE)) {
       throw Objects.requireNonNull(Carrier.current())
           .refuse("maps a file into memory for writing, which cannot be simulated");
-    } else if (natural(offset) + natural(size) > size()) {
-      throw new IOException("Channel not open for writing - cannot extend file to required size");
+    } else if (natural(offset) + natural(size) > readable().size()) {
+      if (!file.writes) {
+        throw new IOException("Channel not open for writing - cannot extend file to required size");
+      }
+      file.resize(offset + size);
     }
-    file.metadata.mappedBytes = Math.max(file.metadata.mappedBytes, offset + size);
     return readable().read(offset, Math.toIntExact(size));
   }
 
@@ -229,6 +244,9 @@ final class SimChannel extends FileChannel {
   @Override
   protected void implCloseChannel() throws IOException {
     file.close();
+    if (stream != null) {
+      stream.close();
+    }
   }
 
   private final class Lock extends FileLock {

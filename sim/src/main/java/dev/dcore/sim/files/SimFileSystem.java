@@ -1,5 +1,6 @@
 package dev.dcore.sim.files;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.SimDisk;
 import java.nio.file.FileStore;
@@ -23,9 +24,13 @@ public final class SimFileSystem extends FileSystem {
 
   /// @param root holds the files of no machine
   /// @param caller gives the calling thread's process; null outside a run
-  public SimFileSystem(SimDisk root, Supplier<@Nullable DiskUser> caller) {
+  public SimFileSystem(SimDisk root, Choices choices, Supplier<@Nullable DiskUser> caller) {
     this.mounts = new Mounts(new DirectFiles(root));
-    this.provider = new SimFiles(mounts, caller);
+    this.provider = new SimFiles(mounts, choices, caller);
+  }
+
+  public SimFileSystem(SimDisk root, Supplier<@Nullable DiskUser> caller) {
+    this(root, Choices.seeded(1, "files"), caller);
   }
 
   /// The path of this file system with the same name, absolute.
@@ -99,6 +104,6 @@ public final class SimFileSystem extends FileSystem {
 
   @Override
   public WatchService newWatchService() {
-    throw SimFiles.lacks("watches");
+    return new SimWatchService(provider.calls.caller());
   }
 }

@@ -1,6 +1,8 @@
 package dev.dcore.sim.files;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -9,8 +11,11 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 
-import dev.dcore.sim.persistence.DirectFiles;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.threads.Stacks;
 import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,41 +24,39 @@ import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.NotLinkException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The operations on a [FileTree]: files and directories, without links. It also takes real paths,
-/// and leaves reading to the real file system where the tree does not cover them.
+/// The operations on a [FileTree]. It also takes real paths, and leaves reading to the real file
+/// system where the tree does not cover them.
 public final class SimFiles extends FileSystemProvider {
   static final String SCHEME = "simulated";
 
@@ -62,22 +65,25 @@ public final class SimFiles extends FileSystemProvider {
   /// The open files of `java.io`.
   final Map<FileDescriptor, SimChannel> streams = new LinkedHashMap<>();
 
-  /// By a file's handle, or by a directory's key.
-  final Map<Object, Metadata> metadata = new LinkedHashMap<>();
-
+  final MemoryMaps maps = new MemoryMaps();
+  final DiskCalls calls;
   private final FileTree tree;
-  private final DiskCalls calls;
+  private final Names names;
+  private final Choices choices;
 
-  SimFiles(FileTree tree, Supplier<@Nullable DiskUser> caller) {
+  /// The order of listings, drawn at the first one.
+  private @Nullable Comparator<String> order;
+
+  SimFiles(FileTree tree, Choices choices, Supplier<@Nullable DiskUser> caller) {
     this.tree = tree;
+    this.choices = choices;
     this.calls = new DiskCalls(caller);
+    this.names = new Names(tree, calls);
   }
 
   /// @param caller gives the calling thread's process
   public static SimFiles of(Overlay tree, Supplier<@Nullable DiskUser> caller) {
-    SimFiles files = new SimFiles(tree, caller);
-    tree.whenFreed(files.metadata::remove);
-    return files;
+    return new SimFiles(tree, tree.choices, caller);
   }
 
   static UnsupportedOperationException lacks(String what) {
@@ -86,6 +92,15 @@ public final class SimFiles extends FileSystemProvider {
 
   /// Whether a real path of this name means a simulated file.
   boolean covers(String name, boolean changes) {
+    if (tree.needsWalk(name)) {
+      // The real file system cannot find the parent of a simulated directory.
+      String text = Keys.text(name).concat("/");
+      for (int at = text.indexOf("/../"); at >= 0; at = text.indexOf("/../", at + 1)) {
+        if (tree.covers(tree.key(name.substring(0, at)), false)) {
+          return true;
+        }
+      }
+    }
     return tree.covers(tree.key(name), changes);
   }
 
@@ -93,51 +108,52 @@ public final class SimFiles extends FileSystemProvider {
     return !(path instanceof SimPath) && !covers(path.toString(), false);
   }
 
-  private String key(Path path) {
-    return tree.key(path.toString());
-  }
-
-  private String existing(Path path) throws IOException {
-    String key = key(path);
-    if (!tree.exists(key)) {
-      throw missing(path, key);
+  private Overlay overlay() {
+    if (tree instanceof Overlay overlay) {
+      return overlay;
     }
-    return key;
+    throw new UnsupportedOperationException(
+        "links are simulated only in a process: start the code with Simulated.machine");
   }
 
-  private IOException missing(Path path, String key) {
-    for (String above = FileTree.parent(key); !above.isEmpty(); above = FileTree.parent(above)) {
-      if (tree.isFile(above)) {
-        return new FileSystemException(path.toString(), null, "Not a directory");
-      }
-    }
-    return new NoSuchFileException(path.toString());
+  private static boolean follows(CopyOption[] options) {
+    return !List.of(options).contains(NOFOLLOW_LINKS);
   }
 
-  /// The key of a name that is about to be made.
-  private String fresh(Path path, boolean replaces) throws IOException {
-    String key = key(path);
-    if (!tree.isDirectory(FileTree.parent(key))) {
-      throw missing(path, key);
-    } else if (tree.exists(key) && !replaces) {
-      throw new FileAlreadyExistsException(path.toString());
-    }
-    return key;
-  }
-
-  private Metadata metadataOf(String key) throws IOException {
-    DirectFiles.Open file = tree.find(key);
-    return metadata.computeIfAbsent(file == null ? key : file, _ -> new Metadata(file == null));
-  }
-
-  private void onCreated(String key, FileAttribute<?>... attributes) throws IOException {
-    Metadata own = metadataOf(key);
-    own.modifiedMillis = calls.wallMillis();
+  private static int initialMode(int usual, FileAttribute<?>[] attributes) {
+    int mode = usual;
     for (FileAttribute<?> each : attributes) {
-      if (each.value() instanceof Set<?> permissions) {
-        own.permissions.clear();
-        permissions.forEach(permission -> own.permissions.add((PosixFilePermission) permission));
+      if (!each.name().matches("(posix|unix):permissions")) {
+        throw new UnsupportedOperationException(
+            "'" + each.name() + "' not supported as initial attribute");
       }
+      mode = Stat.modeOf((Set<?>) each.value());
+    }
+    return mode & ~Metadata.UMASK;
+  }
+
+  private void onCreated(String key, int mode) throws IOException {
+    Metadata own = tree.metadata(key);
+    own.mode = mode;
+    own.onCreated(calls.now());
+    names.onEntry(ENTRY_CREATE, key);
+  }
+
+  /// As [Overlay#load], but a process that watches or polls the file notices it.
+  public void load(String name, byte[] content) {
+    try {
+      String key = names.key(Path.of(name).normalize(), true);
+      List<String> created = new ArrayList<>();
+      for (String each = key; !each.isEmpty() && !tree.exists(each); each = FileTree.parent(each)) {
+        created.addFirst(each);
+      }
+      overlay().load(Keys.name(key), content);
+      for (String each : created) {
+        onCreated(each, tree.metadata(each).mode);
+      }
+      names.locate(key).onWritten(calls.now());
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
     }
   }
 
@@ -145,26 +161,43 @@ public final class SimFiles extends FileSystemProvider {
 
   OpenFile open(Path path, Collection<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
-    if (options.contains(APPEND)
-        && (options.contains(READ) || options.contains(TRUNCATE_EXISTING))) {
-      throw new IllegalArgumentException("APPEND goes with neither READ nor TRUNCATE_EXISTING");
+    options.forEach(Objects::requireNonNull);
+    if (options.contains(APPEND) && options.contains(READ)) {
+      throw new IllegalArgumentException("READ + APPEND not allowed");
+    } else if (options.contains(APPEND) && options.contains(TRUNCATE_EXISTING)) {
+      throw new IllegalArgumentException("APPEND + TRUNCATE_EXISTING not allowed");
     }
+    int mode = initialMode(0666, attributes);
     boolean writes = options.contains(WRITE) || options.contains(APPEND);
-    String key = key(path);
-    boolean exclusive = options.contains(CREATE_NEW);
-    if (writes && (exclusive || (options.contains(CREATE) && !tree.exists(key)))) {
+    boolean exclusive = writes && options.contains(CREATE_NEW);
+    boolean follows =
+        !exclusive && !options.contains(NOFOLLOW_LINKS) && !options.contains(DELETE_ON_CLOSE);
+    String key = names.key(path, follows);
+    boolean creates = exclusive || (writes && options.contains(CREATE) && !tree.exists(key));
+    if (creates) {
       calls.change(tree.disk(key), path.toString());
-      if (!tree.exists(fresh(path, !exclusive))) {
+      key = exclusive ? names.fresh(path) : names.creatable(path, follows);
+      if (!tree.exists(key)) {
         tree.createFile(key);
-        onCreated(key, attributes);
+        onCreated(key, mode);
       }
     }
-    if (!tree.isFile(existing(path)) && writes) {
-      throw new FileSystemException(path.toString(), null, "Is a directory");
+    if (!tree.isFile(names.existing(path, follows)) && writes) {
+      throw Names.failure(path, "Is a directory");
+    } else if (tree.target(key) != null) {
+      throw new IOException(Names.LOOP + " (NOFOLLOW_LINKS specified)");
     }
-    OpenFile file = new OpenFile(tree, calls, key, metadataOf(key), options);
+    Metadata own = writes ? names.locate(key) : tree.metadata(key);
+    OpenFile file = new OpenFile(tree, calls, maps, key, own, options);
     if (writes && options.contains(TRUNCATE_EXISTING)) {
+      if (file.size() == 0 && !creates) {
+        own.onWritten(calls.now());
+      }
       file.resize(0);
+    }
+    // As on Unix, the name goes at once, so a crash leaves no file behind.
+    if (options.contains(DELETE_ON_CLOSE) && tree.isFile(key)) {
+      delete(path);
     }
     return file;
   }
@@ -183,7 +216,7 @@ public final class SimFiles extends FileSystemProvider {
       FileAttribute<?>... attributes)
       throws IOException {
     boolean changes = List.of(WRITE, APPEND, DELETE_ON_CLOSE).stream().anyMatch(options::contains);
-    return !changes && isReal(path) && !tree.isDirectory(key(path))
+    return !changes && isReal(path) && !tree.isDirectory(tree.key(path.toString()))
         ? REAL.newFileChannel(path, options, attributes)
         : new SimChannel(open(path, options, attributes), interruptible);
   }
@@ -197,6 +230,11 @@ public final class SimFiles extends FileSystemProvider {
 
   @Override
   public InputStream newInputStream(Path path, OpenOption... options) throws IOException {
+    for (OpenOption each : options) {
+      if (each.equals(WRITE) || each.equals(APPEND)) {
+        throw new UnsupportedOperationException("'" + each + "' not allowed");
+      }
+    }
     return isReal(path) && options.length == 0
         ? REAL.newInputStream(path)
         : Channels.newInputStream(new SimChannel(open(path, List.of(options)), false));
@@ -207,88 +245,116 @@ public final class SimFiles extends FileSystemProvider {
     List<OpenOption> all =
         new ArrayList<>(
             options.length == 0 ? List.of(CREATE, TRUNCATE_EXISTING) : List.of(options));
+    if (all.contains(READ)) {
+      throw new IllegalArgumentException("READ not allowed");
+    }
     all.add(WRITE);
     return Channels.newOutputStream(new SimChannel(open(path, all), false));
   }
 
   @Override
   public void copy(Path source, Path target, CopyOption... options) throws IOException {
-    String from = existing(source);
-    if (isSameFile(source, target)) {
+    reject(ATOMIC_MOVE, options);
+    String from = names.visible(source, follows(options));
+    String to = names.creatable(target, false);
+    if (isSame(from, to)) {
       return;
     }
-    if (tree.exists(fresh(target, List.of(options).contains(REPLACE_EXISTING)))) {
+    // Asking the tree would put a second copy of a real file on the disk.
+    Metadata original =
+        hasRealAttributes(source, false) ? Overlay.realMetadata(from) : tree.metadata(from);
+    if (tree.exists(to) && List.of(options).contains(REPLACE_EXISTING)) {
       delete(target);
     }
-    if (tree.isDirectory(from)) {
-      createDirectory(target);
+    String _ = names.fresh(target);
+    if (original.target != null) {
+      createSymbolicLink(target, Path.of(original.target));
       return;
+    } else if (tree.isDirectory(from)) {
+      createDirectory(target);
+    } else {
+      try (InputStream in = newInputStream(source);
+          OutputStream out = newOutputStream(target)) {
+        out.write(in.readAllBytes());
+      }
     }
-    try (InputStream in = newInputStream(source);
-        OutputStream out = newOutputStream(target)) {
-      out.write(in.readAllBytes());
+    tree.metadata(to).mode = original.mode & ~Metadata.UMASK;
+    if (List.of(options).contains(COPY_ATTRIBUTES)) {
+      tree.metadata(to).copyFrom(original);
+    }
+  }
+
+  private static void reject(CopyOption unsupported, CopyOption[] options) {
+    if (List.of(options).contains(unsupported)) {
+      throw new UnsupportedOperationException("Unsupported copy option: " + unsupported);
     }
   }
 
   // ----------------------------------------------------------------------------------------- names
 
+  /// The nodes of a `LocalCluster` list their own files alphabetically.
   @Override
   public DirectoryStream<Path> newDirectoryStream(
       Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
-    String key = existing(directory);
-    if (tree.isFile(key)) {
-      throw new NotDirectoryException(directory.toString());
+    List<String> entries = new ArrayList<>(tree.children(names.directory(directory)));
+    if (entries.size() > 1
+        && (tree instanceof Overlay || (calls.caller() != null && Stacks.isUsedByUser()))) {
+      order = order != null ? order : Listing.order(choices.choice("listing-order").bits());
+      entries.sort(order);
     }
-    List<Path> entries = new ArrayList<>();
-    for (String name : tree.children(key)) {
-      if (filter.accept(directory.resolve(name))) {
-        entries.add(directory.resolve(name));
-      }
-    }
-    return new DirectoryStream<>() {
-      @Override
-      public Iterator<Path> iterator() {
-        return entries.iterator();
-      }
+    return new Listing(entries.stream().map(directory::resolve).toList(), filter);
+  }
 
-      @Override
-      public void close() {}
-    };
+  Metadata directory(Path path) throws IOException {
+    return tree.metadata(names.directory(path));
+  }
+
+  /// Takes the time of a change, after which the name must still be unused.
+  private String beforeCreation(Path path) throws IOException {
+    calls.change(tree.disk(names.fresh(path)), path.toString());
+    return names.fresh(path);
   }
 
   @Override
   public void createDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
-    calls.change(tree.disk(fresh(directory, false)), directory.toString());
-    String key = fresh(directory, false);
+    int mode = initialMode(0777, attributes);
+    String key = beforeCreation(directory);
     tree.createDirectory(key);
-    metadata.remove(key);
-    onCreated(key, attributes);
+    onCreated(key, mode);
   }
 
   @Override
   public void delete(Path path) throws IOException {
-    calls.change(tree.disk(existing(path)), path.toString());
-    String key = existing(path);
+    calls.change(tree.disk(names.existing(path, false)), path.toString());
+    String key = names.existing(path, false);
     if (!tree.children(key).isEmpty()) {
       throw new DirectoryNotEmptyException(path.toString());
+    } else if (!tree.isFile(key)) {
+      tree.metadata(key).onDeleted();
     }
     tree.delete(key);
+    names.onEntry(ENTRY_DELETE, key);
   }
 
   /// As the JDK, it first deletes a target that it may replace, unless the move is atomic.
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
-    String from = existing(source);
+    reject(COPY_ATTRIBUTES, options);
+    String from = names.visible(source, false);
+    String to = names.creatable(target, false);
     boolean atomic = List.of(options).contains(ATOMIC_MOVE);
-    if (isSameFile(source, target)) {
+    if (isSame(from, to)) {
       return;
+    } else if (!atomic && !List.of(options).contains(REPLACE_EXISTING)) {
+      String _ = names.fresh(target);
     }
-    String to = fresh(target, atomic || List.of(options).contains(REPLACE_EXISTING));
     String refusal = "";
     if (to.startsWith(FileTree.prefix(from))) {
       refusal = "Invalid argument";
     } else if (atomic && tree.exists(to) && tree.isFile(to) != tree.isFile(from)) {
-      refusal = tree.isFile(to) ? "Not a directory" : "Is a directory";
+      refusal = tree.isFile(to) ? Names.NOT_A_DIRECTORY : "Is a directory";
+    } else if (atomic && !tree.children(to).isEmpty()) {
+      refusal = "Directory not empty";
     }
     if (!refusal.isEmpty()) {
       throw new FileSystemException(source.toString(), target.toString(), refusal);
@@ -297,17 +363,45 @@ public final class SimFiles extends FileSystemProvider {
       delete(target);
     }
     calls.change(tree.disk(to), source.toString());
-    tree.move(existing(source), to);
+    tree.move(names.existing(source, false), to);
+    names.locate(to).changed = calls.now();
+    names.onEntry(ENTRY_DELETE, from);
+    names.onEntry(ENTRY_CREATE, to);
+  }
+
+  /// Keeps a final slash exactly if the path is a directory.
+  URI withFinalSlash(URI uri, Path path) {
+    String bare = uri.toASCIIString().replaceFirst("/$", "");
+    return URI.create(Files.isDirectory(path) ? bare.concat("/") : bare);
+  }
+
+  // ----------------------------------------------------------------------------------------- links
+
+  @Override
+  public void createSymbolicLink(Path link, Path target, FileAttribute<?>... attributes)
+      throws IOException {
+    Overlay overlay = overlay();
+    if (attributes.length > 0) {
+      throw lacks("initial attributes for symbolic links");
+    } else if (target.toString().isEmpty()) {
+      throw new NoSuchFileException(link.toString());
+    }
+    String key = beforeCreation(link);
+    overlay.createSymbolicLink(key, target.toString());
+    onCreated(key, 0777);
   }
 
   @Override
-  public void createSymbolicLink(Path link, Path target, FileAttribute<?>... attributes) {
-    createLink(link, target);
-  }
-
-  @Override
-  public void createLink(Path link, Path existing) {
-    throw new UnsupportedOperationException("a simulated disk has no links: " + link);
+  public void createLink(Path link, Path existing) throws IOException {
+    Overlay overlay = overlay();
+    String key = beforeCreation(link);
+    String file = names.existing(existing, false);
+    if (tree.isDirectory(file)) {
+      throw new FileSystemException(
+          link.toString(), existing.toString(), "Operation not permitted");
+    }
+    overlay.createLink(key, file);
+    names.onEntry(ENTRY_CREATE, key);
   }
 
   @Override
@@ -315,41 +409,103 @@ public final class SimFiles extends FileSystemProvider {
     if (isReal(link)) {
       return REAL.readSymbolicLink(link);
     }
-    String _ = existing(link);
-    throw new NotLinkException(link.toString());
+    String target = tree.target(names.existing(link, false));
+    if (target == null) {
+      throw new NotLinkException(link.toString());
+    }
+    return Path.of(target);
+  }
+
+  /// A simulated file has only the name by which it was made, even below a real link, such as
+  /// macOS's `/tmp` and `/var`. So only simulated links are resolved.
+  Path realPath(Path path, LinkOption... options) throws IOException {
+    String key = names.existing(path, follows(options));
+    boolean resolves = follows(options) && tree.needsWalk(path.toString());
+    return (resolves ? Path.of(Keys.name(key)) : path).toAbsolutePath().normalize();
+  }
+
+  /// Resolves as much of an absolute path as exists.
+  Path canonical(Path path) throws IOException {
+    Path parent = path.getParent();
+    if (parent == null || !covers(path.toString(), false)) {
+      return path.normalize();
+    }
+    return exists(path)
+        ? realPath(path)
+        : canonical(parent).resolve(path.getFileName()).normalize();
+  }
+
+  private boolean isSame(String existing, String other) throws IOException {
+    return existing.equals(other)
+        || (tree.covers(existing, false)
+            && tree.covers(other, false)
+            && tree.isFile(other)
+            && tree.metadata(existing).equals(tree.metadata(other)));
   }
 
   @Override
-  public boolean isSameFile(Path one, Path other) {
-    return key(one).equals(key(other));
+  public boolean isSameFile(Path one, Path other) throws IOException {
+    if (other.equals(one)) {
+      return true;
+    } else if (!(other instanceof SimPath) && !other.getFileSystem().provider().equals(REAL)) {
+      return false;
+    } else if (isReal(one) && isReal(other)) {
+      return REAL.isSameFile(one, other);
+    }
+    return (tree instanceof Overlay || !isReal(other))
+        && isSame(names.existing(one, true), names.existing(other, true));
   }
 
   // ------------------------------------------------------------------------------------ attributes
 
   @Override
   public void checkAccess(Path path, AccessMode... modes) throws IOException {
-    String _ = existing(path);
+    String key = names.visible(path, true);
+    if (List.of(modes).contains(AccessMode.EXECUTE) && tree.isFile(key)) {
+      Metadata own = isReal(path) ? Overlay.realMetadata(key) : tree.metadata(key);
+      if ((own.mode & 0111) == 0) {
+        throw new AccessDeniedException(path.toString());
+      }
+    }
   }
 
   @Override
   public boolean exists(Path path, LinkOption... options) {
-    return tree.exists(key(path));
+    try {
+      return tree.exists(names.key(path, follows(options)));
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   @Override
   public FileStore getFileStore(Path path) throws IOException {
-    return new SimStore(tree.disk(existing(path)));
+    return new SimStore(
+        tree.disk(names.existing(path, true)), path.getFileSystem().supportedFileAttributeViews());
   }
 
   /// A real file of Windows gets simulated POSIX attributes.
   private boolean hasRealAttributes(Path path, boolean posix) {
-    return isReal(path) && !(posix && Keys.ON_WINDOWS);
+    return isReal(path)
+        && !tree.hasMetadata(tree.key(path.toString()))
+        && !(posix && Keys.ON_WINDOWS);
   }
 
-  Metadata.Attributes attributes(Path path) throws IOException {
-    String key = existing(path);
-    DirectFiles.Open file = tree.find(key);
-    return metadataOf(key).attributes(file == null ? -1 : file.length());
+  private static boolean hasView(Path path, String view) {
+    return path instanceof SimPath
+        ? view.equals("basic") || view.equals("owner")
+        : SimAttributeView.NAMES.contains(view);
+  }
+
+  SimAttributeView view(Path path, String view, LinkOption... options) {
+    if (!hasView(path, view)) {
+      throw new UnsupportedOperationException("View '" + view + "' not available");
+    }
+    return new SimAttributeView(view, names, path, follows(options));
+  }
+
+  private static String viewOf(String attribute) {
+    return attribute.contains(":") ? attribute.substring(0, attribute.indexOf(':')) : "basic";
   }
 
   @Override
@@ -358,45 +514,32 @@ public final class SimFiles extends FileSystemProvider {
     if (hasRealAttributes(path, type == PosixFileAttributes.class)) {
       return REAL.readAttributes(path, type, options);
     } else if (type != BasicFileAttributes.class
-        && (type != PosixFileAttributes.class || path instanceof SimPath)) {
+        && (!type.isAssignableFrom(Stat.class) || path instanceof SimPath)) {
       throw lacks(type.getSimpleName());
     }
-    return type.cast(attributes(path));
+    return type.cast(names.stat(names.visible(path, follows(options))));
   }
 
   @Override
-  public Map<String, Object> readAttributes(Path path, String names, LinkOption... options)
+  public Map<String, Object> readAttributes(Path path, String list, LinkOption... options)
       throws IOException {
-    boolean posix = names.matches("(unix|posix):.*");
-    if (hasRealAttributes(path, posix)) {
-      return REAL.readAttributes(path, names, options);
-    }
-    if (path instanceof SimPath && posix) {
-      throw lacks("attributes " + names);
-    }
-    List<String> wanted = List.of(names.substring(names.indexOf(':') + 1).split(",", -1));
-    Map<String, Object> all = attributes(path).byName();
-    if (!wanted.contains("*") && all.keySet().retainAll(wanted) && all.size() < wanted.size()) {
-      throw lacks("attributes " + names);
-    }
-    return all;
+    return hasRealAttributes(path, list.matches("(unix|posix):.*"))
+        ? REAL.readAttributes(path, list, options)
+        : view(path, viewOf(list), options).get(list.substring(list.indexOf(':') + 1));
   }
 
   @Override
   public void setAttribute(Path path, String name, Object value, LinkOption... options)
       throws IOException {
-    if (!name.endsWith("lastModifiedTime")) {
-      throw lacks("attribute " + name);
-    }
-    attributes(path).fileKey().modifiedMillis = ((FileTime) value).toMillis();
+    view(path, viewOf(name), options).set(name.substring(name.indexOf(':') + 1), value);
   }
 
   @Override
   public <V extends FileAttributeView> @Nullable V getFileAttributeView(
       Path path, Class<V> type, LinkOption... options) {
-    Metadata.View view = () -> attributes(path);
-    boolean lacking = path instanceof SimPath && type == PosixFileAttributeView.class;
-    return type.isInstance(view) && !lacking ? type.cast(view) : null;
+    int index = SimAttributeView.TYPES.indexOf(type);
+    String view = index < 0 ? "" : SimAttributeView.NAMES.get(index);
+    return hasView(path, view) ? type.cast(view(path, view, options)) : null;
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.nio.file.ProviderMismatchException;
 import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A path of a [SimFileSystem], whose working directory is its root. On every system it has slashes
@@ -100,10 +101,13 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
     return with(text.relativize(textOf(other)));
   }
 
+  /// A `file` URI, which `URL` and `Path.of` can open.
   @Override
   public URI toUri() {
+    getFileSystem.simulate(this);
     try {
-      return new URI(SimFiles.SCHEME, null, toAbsolutePath().normalize().toString(), null);
+      URI uri = new URI("file", "", toAbsolutePath().toString(), null);
+      return getFileSystem.provider().withFinalSlash(uri, this);
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }
@@ -129,8 +133,12 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public WatchKey register(
-      WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers) {
-    throw SimFiles.lacks("watches");
+      WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers)
+      throws IOException {
+    if (Objects.requireNonNull(watcher) instanceof SimWatchService service) {
+      return service.register(this, getFileSystem.provider().directory(this), events, modifiers);
+    }
+    throw new ProviderMismatchException("the watch service was created outside the run");
   }
 
   @Override

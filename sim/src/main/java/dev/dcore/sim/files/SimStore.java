@@ -4,15 +4,19 @@ import dev.dcore.sim.persistence.DirectFiles;
 import java.nio.file.FileStore;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Tells how much space a simulated disk has.
 final class SimStore extends FileStore {
   private static final long TOTAL_BYTES = 1L << 40;
+  private static final long BLOCK_BYTES = 4_096;
 
   private final DirectFiles disk;
+  private final Set<String> views;
 
-  SimStore(DirectFiles disk) {
+  SimStore(DirectFiles disk, Set<String> views) {
+    this.views = views;
     this.disk = disk;
   }
 
@@ -48,12 +52,13 @@ final class SimStore extends FileStore {
 
   @Override
   public boolean supportsFileAttributeView(Class<? extends FileAttributeView> type) {
-    return false;
+    return SimAttributeView.TYPES.contains(type)
+        && views.contains(SimAttributeView.NAMES.get(SimAttributeView.TYPES.indexOf(type)));
   }
 
   @Override
   public boolean supportsFileAttributeView(String name) {
-    return false;
+    return views.contains(name);
   }
 
   @Override
@@ -63,6 +68,25 @@ final class SimStore extends FileStore {
 
   @Override
   public Object getAttribute(String name) {
-    throw SimFiles.lacks("attributes by name");
+    return switch (name) {
+      case "totalSpace" -> getTotalSpace();
+      case "usableSpace", "unallocatedSpace" -> getUsableSpace();
+      default -> throw new UnsupportedOperationException("'" + name + "' not recognized");
+    };
+  }
+
+  @Override
+  public long getBlockSize() {
+    return BLOCK_BYTES;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SimStore store && store.disk.equals(disk);
+  }
+
+  @Override
+  public int hashCode() {
+    return name().hashCode();
   }
 }

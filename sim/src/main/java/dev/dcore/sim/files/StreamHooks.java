@@ -12,6 +12,7 @@ import dev.dcore.sim.threads.Descriptors;
 import dev.dcore.sim.threads.Jvm;
 import dev.dcore.sim.threads.Patch;
 import dev.dcore.sim.threads.Privates;
+import java.io.Closeable;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
@@ -102,7 +103,9 @@ public final class StreamHooks {
     try {
       OpenFile file = files.open(Path.of(name), options);
       long _ = file.size(); // A directory has none.
-      files.streams.put(descriptor(stream), new SimChannel(file, true));
+      SimChannel opened = new SimChannel(file, true);
+      opened.stream = (Closeable) stream;
+      files.streams.put(descriptor(stream), opened);
     } catch (IOException e) {
       throw new FileNotFoundException(name + " (" + reason(e) + ")");
     }
@@ -153,6 +156,7 @@ public final class StreamHooks {
       return null;
     }
     ((DiskUser) carrier.home()).files().streams.remove(fd);
+    channel.stream = null;
     channel.close();
     if (!Descriptors.isSimulated(Descriptors.number(fd))) {
       return null;
@@ -202,7 +206,8 @@ public final class StreamHooks {
 
   @Patch(value = INPUT + ".isRegularFile0(Ljava/io/FileDescriptor;)", callsIn = INPUT)
   public static @Nullable Boolean isRegularFile(Carrier carrier, Object stream) {
-    return find(carrier, stream) == null ? null : true;
+    OpenFile file = find(carrier, stream);
+    return file != null ? file.metadata.device == null : null;
   }
 
   // ----------------------------------------------------------------------------- position and size

@@ -6,6 +6,7 @@ import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
 import java.lang.reflect.Method;
 import java.nio.channels.spi.SelectorProvider;
+import java.nio.file.FileSystems;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 final class JdkPatches {
   /// In a [Patch], it stands for this platform's class.
   private static final String SELECTOR_PROVIDER = "java/nio/channels/spi/SelectorProvider";
+
+  /// Likewise, for the class that implements `newWatchService`.
+  private static final String FILE_SYSTEM = "java/nio/file/FileSystem";
 
   /// How the classes of the file system that this JDK does not have begin.
   private static final String OTHER_FILE_SYSTEM =
@@ -52,13 +56,23 @@ final class JdkPatches {
       }
     }
     String provider = SelectorProvider.provider().getClass().getName().replace('.', '/');
+    String fileSystem = fileSystemClass().getName().replace('.', '/');
     for (Method hook : hooks) {
       Patch patch = hook.getAnnotation(Patch.class);
       for (String named : patch == null ? new String[0] : patch.value()) {
         if (isInThisJdk(named)) {
-          add(named.replace(SELECTOR_PROVIDER + '.', provider + '.'), hook, patch.callsIn());
+          String method = named.replace(SELECTOR_PROVIDER + '.', provider + '.');
+          add(method.replace(FILE_SYSTEM + '.', fileSystem + '.'), hook, patch.callsIn());
         }
       }
+    }
+  }
+
+  private static Class<?> fileSystemClass() {
+    try {
+      return FileSystems.getDefault().getClass().getMethod("newWatchService").getDeclaringClass();
+    } catch (NoSuchMethodException e) {
+      throw new LinkageError(e.toString(), e);
     }
   }
 

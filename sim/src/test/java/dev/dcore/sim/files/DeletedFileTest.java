@@ -1,12 +1,16 @@
 package dev.dcore.sim.files;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.time.EventQueue;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -19,11 +23,16 @@ final class DeletedFileTest {
     SimFiles files = SimFiles.of(new Overlay(queue, disk, Choices.seeded(1, "names")), () -> null);
     Path file = Path.of("/segment");
     files.newOutputStream(file).close();
+    var metadata =
+        new WeakReference<>(files.readAttributes(file, BasicFileAttributes.class).fileKey());
     files.delete(file);
-    assertEquals(1, files.metadata.size());
+    System.gc();
+    assertNotNull(metadata.get());
 
     queue.runFor(Duration.ofMinutes(1).toNanos());
 
-    assertEquals(0, files.metadata.size());
+    System.gc();
+    assertNull(metadata.get());
+    assertFalse(files.exists(file));
   }
 }

@@ -17,7 +17,9 @@ final class ReplacedFileTest {
   void aReplacedFileSurvivesAPowerLoss() throws IOException {
     for (long seed = 1; seed <= 20; seed++) {
       SimDisk disk = new SimDisk(new EventQueue(), Choices.seeded(seed, "disk"));
-      Path file = new SimFileSystem(disk, () -> null).getPath("/credentials/node.pem");
+      Path file =
+          new SimFileSystem(disk, Choices.seeded(seed, "names"), () -> null)
+              .getPath("/credentials/node.pem");
       PrivateFiles.createDirectories(file.getParent());
       PrivateFiles.replace(file, "old");
       PrivateFiles.replace(file, "new");

@@ -1,7 +1,9 @@
 package dev.dcore.sim.processes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -9,12 +11,19 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
+import static java.nio.file.StandardWatchEventKinds.OVERFLOW;
 
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
@@ -22,10 +31,18 @@ import java.nio.channels.FileLock;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -243,5 +260,184 @@ final class FileContract extends Contract {
       see(() -> new String(zip.getInputStream(zip.getEntry("entry")).readAllBytes(), UTF_8));
     }
     see(() -> path("a.zip").toUri().toURL().openStream().readNBytes(2));
+  }
+
+  private Path link(String name, String target) throws IOException {
+    return Files.createSymbolicLink(path(name), Path.of(target));
+  }
+
+  private String mode(String name) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(path(name)));
+  }
+
+  public void symbolicLinksAreFollowed() throws Exception {
+    Files.createDirectories(path("a/b"));
+    written("a/file", "text");
+    link("deep", "a/b");
+    link("a/b/up", "../file");
+    link("broken", "none");
+    link("loop", "loop");
+    link("jdk", System.getProperty("java.home"));
+    for (String name : List.of("deep", "deep/up", "deep/../file", "broken", "loop", "none/../a")) {
+      see(() -> Files.readString(path(name)));
+      see(() -> List.of(file(name).exists(), Files.exists(path(name), NOFOLLOW_LINKS)));
+      see(() -> List.of(file(name).isDirectory(), Files.isSymbolicLink(path(name))));
+      see(() -> Files.readSymbolicLink(path(name)));
+      see(() -> directory.toRealPath().relativize(path(name).toRealPath()));
+      see(() -> Files.isSameFile(path(name), path("a/file")));
+    }
+    see(() -> file("deep/new").getCanonicalPath().endsWith("a/b/new"));
+    see(() -> file("broken").getCanonicalFile().getName());
+    see(() -> Files.readString(path("jdk/release")));
+    see(() -> Files.getAttribute(path("deep"), "size", NOFOLLOW_LINKS));
+    see(() -> Files.newInputStream(path("deep/up"), NOFOLLOW_LINKS));
+    see(() -> link("broken", "other"));
+    see(() -> Files.createFile(path("broken")));
+    see(() -> written("broken", "creates the target"));
+    see(() -> Files.createDirectories(path("deep")));
+    see(() -> Files.isSymbolicLink(Files.copy(path("deep/up"), path("content"))));
+    see(() -> Files.isSymbolicLink(Files.copy(path("deep"), path("copy"), NOFOLLOW_LINKS)));
+    see(() -> Files.readSymbolicLink(Files.move(path("loop"), path("copy"), ATOMIC_MOVE)));
+    see(() -> file("deep").delete() && file("jdk").delete());
+    see(this::tree);
+  }
+
+  public void hardLinksShareAFile() throws Exception {
+    Path two = Files.createLink(path("two"), written("one", "old"));
+    written("one", "new");
+    see(() -> Files.isSameFile(two, path("one")) + " " + Files.getAttribute(two, "unix:nlink"));
+    see(
+        () ->
+            Files.getAttribute(two, "unix:ino")
+                .equals(Files.getAttribute(path("one"), "unix:ino")));
+    see(() -> Files.createLink(two, path("one")));
+    see(() -> Files.createLink(path("three"), path("none")));
+    see(() -> Files.createLink(path("three"), directory));
+    Files.move(path("one"), two);
+    Files.delete(path("one"));
+    see(() -> Files.readString(two) + Files.getAttribute(two, "unix:nlink"));
+  }
+
+  public void timesAndModesChangeAndAreCopied() throws Exception {
+    FileTime old = FileTime.fromMillis(5_000);
+    Path inner = Files.setLastModifiedTime(Files.createDirectory(path("a")), old);
+    see(() -> Files.getLastModifiedTime(Files.move(inner, path("b"))));
+    Path file = written("b/file", "text");
+    see(() -> file("b").lastModified() > 5_000);
+    Files.setLastModifiedTime(file, old);
+    Files.setAttribute(file, "lastAccessTime", FileTime.fromMillis(7_000));
+    see(() -> new TreeMap<>(Files.readAttributes(file, "lastAccessTime,lastModifiedTime")));
+    Files.setAttribute(file, "unix:mode", 0600);
+    see(
+        () ->
+            List.of(
+                file.toFile().canExecute(),
+                file.toFile().setExecutable(true),
+                Files.isExecutable(file)));
+    see(() -> file.toFile().setReadOnly() + mode("b/file"));
+    see(
+        () ->
+            Files.getLastModifiedTime(Files.copy(file, path("all"), COPY_ATTRIBUTES))
+                + mode("all"));
+    see(
+        () ->
+            Files.getLastModifiedTime(Files.copy(file, path("plain"))).equals(old) + mode("plain"));
+    see(() -> Files.copy(file, path("other"), ATOMIC_MOVE));
+    see(() -> Files.move(file, path("other"), COPY_ATTRIBUTES));
+    for (String names : List.of("*", "posix:*", "unix:*", "dos:*", "owner:*", "acl:*", "mode")) {
+      see(() -> new TreeSet<>(Files.readAttributes(file, names).keySet()));
+    }
+    see(() -> Files.setAttribute(file, "size", 1L));
+  }
+
+  public void devicesKeepNothing() throws Exception {
+    Path sink = Files.writeString(Path.of("/dev/null"), "text");
+    see(() -> Files.readString(sink) + Files.size(sink) + sink.toFile().isFile());
+    try (var one = new FileInputStream("/dev/urandom");
+        var two = Files.newInputStream(Path.of("/dev/urandom"))) {
+      see(() -> Arrays.equals(one.readNBytes(16), two.readNBytes(16)));
+      see(() -> one.readNBytes(100_000).length + two.readNBytes(100_000).length);
+    }
+  }
+
+  public void namesHaveLimitsUrisAndGlobs() throws Exception {
+    see(() -> written("n".repeat(255), "text"));
+    see(() -> written("n".repeat(256), "text"));
+    see(() -> file("n".repeat(256)).mkdir());
+    see(() -> List.of(directory.toUri(), written("a b.txt", "").toUri(), path("none").toUri()));
+    see(() -> Files.size(path("a b.txt/below")));
+    see(() -> Files.newInputStream(path("a b.txt"), WRITE));
+    see(() -> Files.newOutputStream(path("a b.txt"), READ));
+    try (var entries = Files.newDirectoryStream(directory, "*.txt")) {
+      entries.forEach(each -> see(() -> each));
+      see(entries::iterator);
+    }
+  }
+
+  public void aMapEndsWithItsArenaOrItsCleaner() throws Exception {
+    try (FileChannel channel = FileChannel.open(written("file", "old"))) {
+      MemorySegment segment;
+      try (Arena arena = Arena.ofConfined()) {
+        segment = channel.map(MapMode.READ_ONLY, 0, 3, arena);
+        see(() -> segment.toArray(ValueLayout.JAVA_BYTE));
+      }
+      see(() -> segment.toArray(ValueLayout.JAVA_BYTE));
+      var unsafe = Class.forName("sun.misc.Unsafe").getDeclaredField("theUnsafe");
+      unsafe.setAccessible(true);
+      unsafe
+          .getType()
+          .getMethod("invokeCleaner", ByteBuffer.class)
+          .invoke(unsafe.get(null), channel.map(MapMode.READ_ONLY, 0, 3));
+      see(() -> channel.map(MapMode.READ_WRITE, 0, 3));
+    }
+    see(() -> Files.readString(written("file", "new")));
+  }
+
+  /// The distinct events so far: the number of repeats depends on timing.
+  private Set<String> events(WatchService watcher) throws Exception {
+    Files.delete(Files.createFile(path("end")));
+    Set<String> events = new LinkedHashSet<>();
+    while (!events.contains("ENTRY_DELETE end")) {
+      WatchKey key = watcher.take();
+      key.pollEvents().forEach(each -> events.add(each.kind() + " " + each.context()));
+      key.reset();
+    }
+    return events;
+  }
+
+  public void aWatchReportsChanges() throws Exception {
+    try (WatchService watcher = FileSystems.getDefault().newWatchService()) {
+      WatchKey key = directory.register(watcher, ENTRY_CREATE, ENTRY_MODIFY, ENTRY_DELETE);
+      see(() -> watcher.poll(1, TimeUnit.MILLISECONDS));
+      try (var out = Files.newOutputStream(written("one", "1"), APPEND)) {
+        Files.move(path("one"), path("two"));
+        out.write(2);
+      }
+      Files.createDirectories(path("inner/unseen"));
+      see(() -> events(watcher));
+      Files.setAttribute(path("two"), "unix:mode", 0600);
+      Files.move(written("inner/next", "3"), path("two"), ATOMIC_MOVE);
+      see(() -> events(watcher));
+      see(() -> key.equals(directory.register(watcher, ENTRY_DELETE)) + " " + key.watchable());
+      see(() -> events(watcher));
+    }
+  }
+
+  public void aWatchEndsWithItsDirectoryOrItsService() throws Exception {
+    WatchService watcher = FileSystems.getDefault().newWatchService();
+    see(() -> path("none").register(watcher, ENTRY_CREATE));
+    see(() -> written("file", "").register(watcher, ENTRY_CREATE));
+    see(() -> directory.register(watcher, OVERFLOW));
+    WatchKey inner = Files.createDirectory(path("inner")).register(watcher, ENTRY_CREATE);
+    Files.delete(path("inner"));
+    see(() -> inner.equals(watcher.take()) + " " + inner.pollEvents() + inner.reset());
+    WatchKey outer = directory.register(watcher, ENTRY_CREATE);
+    Thread waiter = Thread.ofPlatform().start(() -> see(watcher::take));
+    Thread.sleep(5);
+    watcher.close();
+    waiter.join();
+    see(outer::isValid);
+    see(watcher::poll);
+    see(() -> directory.register(watcher, ENTRY_CREATE));
   }
 }

@@ -1,0 +1,67 @@
+package dev.dcore.sim.files;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/// The entries that a directory had when it was opened.
+final class Listing implements DirectoryStream<Path> {
+  private final Iterator<Path> entries;
+  private final Filter<? super Path> filter;
+  private boolean iterated;
+  private boolean closed;
+
+  Listing(List<Path> entries, Filter<? super Path> filter) {
+    this.entries = entries.iterator();
+    this.filter = Objects.requireNonNull(filter);
+  }
+
+  /// Orders names by a salted hash, as ext4 does, so two listings of a disk agree.
+  ///
+  /// @param salt 0, to which a failure shrinks, for the alphabetical order
+  static Comparator<String> order(long salt) {
+    return salt == 0
+        ? Comparator.naturalOrder()
+        : Comparator.comparingLong(name -> new SplittableRandom(salt + name.hashCode()).nextLong());
+  }
+
+  @Override
+  public Iterator<Path> iterator() {
+    if (closed || iterated) {
+      throw new IllegalStateException(
+          closed ? "Directory stream is closed" : "Iterator already obtained");
+    }
+    iterated = true;
+    return Stream.generate(this::next)
+        .takeWhile(Optional::isPresent)
+        .map(Optional::orElseThrow)
+        .iterator();
+  }
+
+  private Optional<Path> next() {
+    try {
+      while (!closed && entries.hasNext()) {
+        Path entry = entries.next();
+        if (filter.accept(entry)) {
+          return Optional.of(entry);
+        }
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new DirectoryIteratorException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

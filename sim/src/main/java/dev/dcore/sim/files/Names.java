@@ -1,0 +1,180 @@
+package dev.dcore.sim.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dcore.sim.persistence.DirectFiles;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.WatchEvent;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Resolves paths to the keys and the metadata of a [FileTree], with the errors of
+/// path_resolution(7).
+final class Names {
+  static final String NOT_A_DIRECTORY = "Not a directory";
+  static final String LOOP = "Too many levels of symbolic links";
+
+  /// Linux's limits.
+  private static final int NAME_BYTES_MAX = 255;
+
+  private static final int PATH_BYTES_MAX = 4_095;
+  private static final int LINKS_MAX = 40;
+
+  private final FileTree tree;
+  private final DiskCalls calls;
+  private long inodeNumbers;
+
+  Names(FileTree tree, DiskCalls calls) {
+    this.tree = tree;
+    this.calls = calls;
+  }
+
+  static FileSystemException failure(Path path, String reason) {
+    return new FileSystemException(path.toString(), null, reason);
+  }
+
+  /// The file need not exist.
+  ///
+  /// @param follows whether a symbolic link at the end of the path is resolved too
+  String key(Path path, boolean follows) throws IOException {
+    String text = path.toString();
+    requireShort(path, text);
+    if (!tree.needsWalk(text)) {
+      return tree.key(text);
+    }
+    Deque<String> rest = new ArrayDeque<>();
+    String key = enter("", Path.of(text).toAbsolutePath(), rest);
+    for (int links = 0; !rest.isEmpty(); ) {
+      String name = rest.pop();
+      if (name.equals(".") || name.equals("..")) {
+        if (!tree.isDirectory(key)) {
+          throw missing(path, FileTree.prefix(key).concat(name));
+        }
+        key = name.equals(".") ? key : FileTree.parent(key);
+        continue;
+      }
+      String next = FileTree.prefix(key).concat(name);
+      String target = follows || !rest.isEmpty() ? tree.target(next) : null;
+      if (target != null && ++links > LINKS_MAX) {
+        throw failure(path, LOOP);
+      }
+      key = target == null ? next : enter(key, Path.of(target), rest);
+    }
+    return key;
+  }
+
+  /// Puts the path's names before the rest, and returns the directory in which they begin.
+  private String enter(String directory, Path path, Deque<String> rest) {
+    for (int i = path.getNameCount() - 1; i >= 0; i--) {
+      rest.push(path.getName(i).toString());
+    }
+    Path root = path.getRoot();
+    return root == null ? directory : tree.key(root.toString());
+  }
+
+  private static void requireShort(Path path, String text) throws IOException {
+    int bytes = text.getBytes(UTF_8).length;
+    for (int i = 0; bytes > NAME_BYTES_MAX && i < path.getNameCount(); i++) {
+      if (bytes > PATH_BYTES_MAX
+          || path.getName(i).toString().getBytes(UTF_8).length > NAME_BYTES_MAX) {
+        throw failure(path, "File name too long");
+      }
+    }
+  }
+
+  String existing(Path path, boolean follows) throws IOException {
+    String key = key(path, follows);
+    if (!tree.exists(key)) {
+      throw missing(path, key);
+    }
+    return key;
+  }
+
+  /// As [#existing], for the calls in which the JDK reports a name below a file as missing.
+  String visible(Path path, boolean follows) throws IOException {
+    try {
+      return existing(path, follows);
+    } catch (FileSystemException e) {
+      throw NOT_A_DIRECTORY.equals(e.getReason()) ? new NoSuchFileException(path.toString()) : e;
+    }
+  }
+
+  String directory(Path path) throws IOException {
+    String key = existing(path, true);
+    if (tree.isFile(key)) {
+      throw new NotDirectoryException(path.toString());
+    }
+    return key;
+  }
+
+  /// The key of a name that is about to be created or replaced.
+  String creatable(Path path, boolean follows) throws IOException {
+    String key = key(path, follows);
+    if (!tree.isDirectory(FileTree.parent(key))) {
+      throw missing(path, key);
+    }
+    return key;
+  }
+
+  /// As [#creatable], but the name must be unused.
+  String fresh(Path path) throws IOException {
+    String key = creatable(path, false);
+    if (tree.exists(key)) {
+      throw new FileAlreadyExistsException(path.toString());
+    }
+    return key;
+  }
+
+  private IOException missing(Path path, String key) {
+    for (String above = FileTree.parent(key); !above.isEmpty(); above = FileTree.parent(above)) {
+      if (tree.isFile(above)) {
+        return failure(path, NOT_A_DIRECTORY);
+      }
+    }
+    return new NoSuchFileException(path.toString());
+  }
+
+  // -------------------------------------------------------------------------------------- metadata
+
+  FileTime now() {
+    return calls.now();
+  }
+
+  Stat stat(String key) throws IOException {
+    DirectFiles.Open file = tree.find(key);
+    String target = tree.target(key);
+    long size = target != null ? target.getBytes(UTF_8).length : file == null ? 0 : file.length();
+    return new Stat(tree.metadata(key), size);
+  }
+
+  /// The metadata of a file, whose changes watches report under this name from now on.
+  Metadata locate(String key) throws IOException {
+    Metadata own = tree.metadata(key);
+    if (!key.isEmpty()) {
+      own.locate(tree.metadata(FileTree.parent(key)), FileTree.name(key));
+    }
+    return own;
+  }
+
+  /// The name has been added to its directory, or removed.
+  void onEntry(WatchEvent.Kind<Path> kind, String key) throws IOException {
+    tree.metadata(FileTree.parent(key)).onEntry(kind, FileTree.name(key), now());
+  }
+
+  int linkCount(Metadata file) {
+    return tree.linkCount(file);
+  }
+
+  long inodeNumber(Metadata file) {
+    if (file.inodeNumber == 0) {
+      file.inodeNumber = ++inodeNumbers;
+    }
+    return file.inodeNumber;
+  }
+}

@@ -1,0 +1,240 @@
+package dev.dcore.sim.files;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.DosFileAttributeView;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Linux's views of a file's attributes. Each call looks the file up again.
+///
+/// @param name which of the views it is
+/// @param follows whether a symbolic link stands for its target
+record SimAttributeView(String name, Names names, Path path, boolean follows)
+    implements PosixFileAttributeView, DosFileAttributeView, UserDefinedFileAttributeView {
+  static final List<String> NAMES = List.of("basic", "owner", "posix", "dos", "user", "unix");
+
+  /// In the order of the names. The last view has no public type.
+  static final List<Class<?>> TYPES =
+      List.of(
+          BasicFileAttributeView.class,
+          FileOwnerAttributeView.class,
+          PosixFileAttributeView.class,
+          DosFileAttributeView.class,
+          UserDefinedFileAttributeView.class);
+
+  private static final List<String> DOS_FLAGS = List.of("readonly", "hidden", "archive", "system");
+
+  @Override
+  public Stat readAttributes() throws IOException {
+    return names.stat(names.visible(path, follows));
+  }
+
+  void change(Consumer<Metadata> change) throws IOException {
+    Metadata own = names.locate(names.existing(path, follows));
+    change.accept(own);
+    own.onChanged(names.now());
+  }
+
+  // --------------------------------------------------------------------------------------- by name
+
+  /// @param list as for `Files.readAttributes`, without the view
+  Map<String, Object> get(String list) throws IOException {
+    Map<String, Object> all = all();
+    List<String> wanted = List.of(list.split(",", -1));
+    for (String each : wanted) {
+      if (name.equals("user") && !each.equals("*")) {
+        all.put(each, extended(each).clone());
+      } else if (!each.equals("*") && !all.containsKey(each)) {
+        throw new IllegalArgumentException("'" + each + "' not recognized");
+      }
+    }
+    if (!wanted.contains("*")) {
+      all.keySet().retainAll(wanted);
+    }
+    return all;
+  }
+
+  private Map<String, Object> all() throws IOException {
+    Stat stat = readAttributes();
+    Metadata own = stat.fileKey();
+    Map<String, Object> all = new TreeMap<>();
+    switch (name) {
+      case "user" -> own.extended.forEach((key, value) -> all.put(key, value.clone()));
+      case "owner" -> all.put("owner", stat.owner());
+      default -> {
+        all.put("size", stat.size());
+        all.put("lastModifiedTime", stat.lastModifiedTime());
+        all.put("lastAccessTime", stat.lastAccessTime());
+        all.put("creationTime", stat.creationTime());
+        all.put("isRegularFile", stat.isRegularFile());
+        all.put("isDirectory", stat.isDirectory());
+        all.put("isSymbolicLink", stat.isSymbolicLink());
+        all.put("isOther", stat.isOther());
+        all.put("fileKey", stat.fileKey());
+      }
+    }
+    if (name.equals("dos")) {
+      DOS_FLAGS.forEach(flag -> all.put(flag, own.dosFlags.contains(flag)));
+    } else if (name.equals("posix") || name.equals("unix")) {
+      all.put("permissions", stat.permissions());
+      all.put("owner", stat.owner());
+      all.put("group", stat.group());
+    }
+    if (name.equals("unix")) {
+      all.put("uid", own.userId);
+      all.put("gid", own.groupId);
+      all.put("nlink", names.linkCount(own));
+      all.put("ino", names.inodeNumber(own));
+      all.put("dev", 1L);
+      all.put("rdev", 0L);
+      all.put("ctime", own.changed);
+      all.put("mode", own.type | own.mode);
+    }
+    return all;
+  }
+
+  void set(String attribute, Object value) throws IOException {
+    if (name.equals("user")) {
+      int _ =
+          write(
+              attribute,
+              value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : (ByteBuffer) value);
+      return;
+    }
+    switch (all().containsKey(attribute) ? attribute : "") {
+      case "lastModifiedTime" -> setTimes((FileTime) value, null, null);
+      case "lastAccessTime" -> setTimes(null, (FileTime) value, null);
+      case "creationTime" -> setTimes(null, null, (FileTime) value);
+      case "permissions" -> change(own -> own.mode = Stat.modeOf((Set<?>) value));
+      case "mode" -> change(own -> own.mode = (Integer) value & 07777);
+      case "uid" -> change(own -> own.userId = (Integer) value);
+      case "gid" -> change(own -> own.groupId = (Integer) value);
+      case "owner" -> setOwner((UserPrincipal) value);
+      case "group" -> setGroup((GroupPrincipal) value);
+      case "readonly", "hidden", "archive", "system" -> flag(attribute, (Boolean) value);
+      default ->
+          throw new IllegalArgumentException("'" + name + ":" + attribute + "' not recognized");
+    }
+  }
+
+  // ----------------------------------------------------------------------------------------- POSIX
+
+  /// Linux cannot set the creation time.
+  @Override
+  public void setTimes(
+      @Nullable FileTime modified, @Nullable FileTime accessed, @Nullable FileTime created)
+      throws IOException {
+    if (modified != null || accessed != null) {
+      change(
+          own -> {
+            own.modified = modified == null ? own.modified : modified;
+            own.accessed = accessed == null ? own.accessed : accessed;
+          });
+    }
+  }
+
+  @Override
+  public void setPermissions(Set<PosixFilePermission> permissions) throws IOException {
+    change(own -> own.mode = Stat.modeOf(permissions));
+  }
+
+  @Override
+  public UserPrincipal getOwner() throws IOException {
+    return readAttributes().owner();
+  }
+
+  @Override
+  public void setOwner(UserPrincipal owner) throws IOException {
+    change(own -> own.owner = Objects.requireNonNull(owner));
+  }
+
+  @Override
+  public void setGroup(GroupPrincipal group) throws IOException {
+    change(own -> own.group = Objects.requireNonNull(group));
+  }
+
+  // ------------------------------------------------------------------------------------------- DOS
+
+  private void flag(String flag, boolean value) throws IOException {
+    change(value ? own -> own.dosFlags.add(flag) : own -> own.dosFlags.remove(flag));
+  }
+
+  @Override
+  public void setReadOnly(boolean value) throws IOException {
+    flag("readonly", value);
+  }
+
+  @Override
+  public void setHidden(boolean value) throws IOException {
+    flag("hidden", value);
+  }
+
+  @Override
+  public void setArchive(boolean value) throws IOException {
+    flag("archive", value);
+  }
+
+  @Override
+  public void setSystem(boolean value) throws IOException {
+    flag("system", value);
+  }
+
+  // --------------------------------------------------------------------------- extended attributes
+
+  private byte[] extended(String attribute) throws IOException {
+    byte[] value = readAttributes().fileKey().extended.get(attribute);
+    if (value == null) {
+      throw Names.failure(path, "No data available");
+    }
+    return value;
+  }
+
+  @Override
+  public List<String> list() throws IOException {
+    return List.copyOf(readAttributes().fileKey().extended.keySet());
+  }
+
+  @Override
+  public int size(String attribute) throws IOException {
+    return extended(attribute).length;
+  }
+
+  @Override
+  public int read(String attribute, ByteBuffer into) throws IOException {
+    byte[] value = extended(attribute);
+    if (value.length > into.remaining()) {
+      throw Names.failure(path, "Insufficient space in buffer");
+    }
+    into.put(value);
+    return value.length;
+  }
+
+  @Override
+  public int write(String attribute, ByteBuffer from) throws IOException {
+    byte[] value = new byte[from.remaining()];
+    from.get(value);
+    change(own -> own.extended.put(attribute, value));
+    return value.length;
+  }
+
+  @Override
+  public void delete(String attribute) throws IOException {
+    byte[] _ = extended(attribute);
+    change(own -> own.extended.remove(attribute));
+  }
+}

@@ -1,0 +1,95 @@
+package dev.dcore.sim.files;
+
+import java.nio.file.attribute.DosFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/// A file's attributes at one moment.
+record Stat(
+    Metadata fileKey,
+    long size,
+    int mode,
+    FileTime creationTime,
+    FileTime lastModifiedTime,
+    FileTime lastAccessTime,
+    UserPrincipal owner,
+    GroupPrincipal group,
+    List<String> dosFlags)
+    implements PosixFileAttributes, DosFileAttributes {
+  /// From the highest bit of a mode to the lowest.
+  private static final List<PosixFilePermission> BITS = List.of(PosixFilePermission.values());
+
+  Stat(Metadata of, long size) {
+    this(
+        of,
+        size,
+        of.mode,
+        of.created,
+        of.modified,
+        of.accessed,
+        of.owner,
+        of.group,
+        List.copyOf(of.dosFlags));
+  }
+
+  static int modeOf(Set<?> permissions) {
+    int mode = 0;
+    for (Object each : permissions) {
+      mode |= 0400 >> BITS.indexOf((PosixFilePermission) each);
+    }
+    return mode;
+  }
+
+  @Override
+  public Set<PosixFilePermission> permissions() {
+    Set<PosixFilePermission> granted = EnumSet.allOf(PosixFilePermission.class);
+    granted.removeIf(each -> (mode & (0400 >> BITS.indexOf(each))) == 0);
+    return granted;
+  }
+
+  @Override
+  public boolean isRegularFile() {
+    return fileKey.type == Metadata.FILE;
+  }
+
+  @Override
+  public boolean isDirectory() {
+    return fileKey.type == Metadata.DIRECTORY;
+  }
+
+  @Override
+  public boolean isSymbolicLink() {
+    return fileKey.type == Metadata.LINK;
+  }
+
+  @Override
+  public boolean isOther() {
+    return fileKey.type == Metadata.DEVICE;
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return dosFlags.contains("readonly");
+  }
+
+  @Override
+  public boolean isHidden() {
+    return dosFlags.contains("hidden");
+  }
+
+  @Override
+  public boolean isArchive() {
+    return dosFlags.contains("archive");
+  }
+
+  @Override
+  public boolean isSystem() {
+    return dosFlags.contains("system");
+  }
+}
