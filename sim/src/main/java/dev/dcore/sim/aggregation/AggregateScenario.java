@@ -68,7 +68,7 @@ public final class AggregateScenario {
     simulation = new Simulation(settings.seed, log, settings.faultNanos > 0);
     cluster = new Cluster(simulation);
     FaultPlan usual = FaultPlan.over(SETTLE_NANOS, SETTLE_NANOS + settings.faultNanos);
-    List<FaultKind> kinds = List.of(FaultKind.values());
+    List<FaultKind> kinds = FaultPlan.OF_NODES;
     FaultPlan plan =
         new FaultPlan(
             usual.beginNanos(),

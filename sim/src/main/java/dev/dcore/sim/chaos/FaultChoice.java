@@ -47,7 +47,7 @@ public record FaultChoice(List<FaultKind> kinds, Strength strength) {
     FaultPlan chosen =
         kinds.isEmpty()
             ? plan.with(plan.kinds().stream().filter(each -> !excluded.contains(each)).toList())
-            : plan.with(kinds);
+            : plan.with(kinds.stream().filter(FaultPlan.OF_NODES::contains).toList());
     return switch (strength) {
       case NONE -> chosen.with(List.of());
       case LIGHT -> chosen.as(LIGHT_PERCENT, LIGHT_SECONDS);

@@ -2,7 +2,7 @@ package dev.dcore.sim.chaos;
 
 import dev.dcore.kernel.annotations.Api;
 
-/// The kinds of faults around a node.
+/// The kinds of faults around a node. The last four strike only processes on simulated machines.
 @Api
 public enum FaultKind {
   /// The process is killed, and restarts on its disk.
@@ -42,5 +42,13 @@ public enum FaultKind {
   /// Some writes and syncs of a disk fail, while it is used.
   DISK_FAILURES,
   /// A disk has no space.
-  DISK_FULL
+  DISK_FULL,
+  /// A TCP connection is reset, often between a request and its reply.
+  CONNECTION_RESET,
+  /// An idle TCP connection is dropped, and neither end is notified.
+  IDLE_DROP,
+  /// A machine's name lookups fail.
+  DNS_FAILURE,
+  /// A machine's name lookups take seconds.
+  SLOW_DNS
 }

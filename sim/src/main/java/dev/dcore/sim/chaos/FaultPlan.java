@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /// The faults of a run: their kinds, times and strength.
@@ -28,6 +29,10 @@ public record FaultPlan(
     List<FaultKind> possible,
     List<FaultKind> kinds) {
   private static final long SECOND_NANOS = 1_000_000_000;
+
+  /// All that a [FaultSchedule] injects. The other kinds need the sockets of a process.
+  public static final List<FaultKind> OF_NODES =
+      List.copyOf(EnumSet.range(FaultKind.CRASH, FaultKind.DISK_FULL));
 
   /// Faults that a cluster's membership must survive.
   public static final List<FaultKind> OF_MEMBERSHIP =

@@ -179,6 +179,7 @@ public final class FaultSchedule {
       case DISK_STALLS -> stallDisk(victim, duration, choices);
       case DISK_FAILURES -> spoilDisk(victim, duration, choices);
       case DISK_FULL -> fillDisk(victim, duration, choices);
+      case CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS -> {} // A node has no sockets.
     }
   }
 

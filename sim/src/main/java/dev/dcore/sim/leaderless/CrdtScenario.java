@@ -76,7 +76,7 @@ public final class CrdtScenario {
 
   private FaultPlan plan() {
     FaultPlan usual = FaultPlan.ofConsensus(SETTLE_NANOS, faultsEndNanos);
-    List<FaultKind> kinds = List.of(FaultKind.values());
+    List<FaultKind> kinds = FaultPlan.OF_NODES;
     return new FaultPlan(
         SETTLE_NANOS,
         faultsEndNanos,

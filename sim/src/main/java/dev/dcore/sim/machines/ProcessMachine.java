@@ -119,6 +119,7 @@ public final class ProcessMachine extends Machine {
       process.kill();
     } else if (losesPower) {
       tree.losePower();
+      host.onPowerLoss();
       process.disk().losePower();
     }
   }
@@ -209,6 +210,7 @@ public final class ProcessMachine extends Machine {
     incarnation().end();
     if (!simulation.network().hasPower(process.index())) {
       tree.losePower();
+      host.onPowerLoss();
     }
   }
 

@@ -9,6 +9,8 @@ import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.sockets.IpNetwork;
 import dev.dcore.sim.story.Counts;
 import dev.dcore.sim.threads.SimThread;
 import java.time.Duration;
@@ -55,10 +57,14 @@ public final class ProgramFaults implements Observer {
   private final FaultChoice faults;
   private final Collection<Machine> machines;
   private final Effects effects;
+  private final IpNetwork network;
+  private final ChosenFaults chosen;
   private final List<FaultSchedule> schedules = new ArrayList<>();
   private @Nullable FaultSchedule current;
   private @Nullable BlockedThreadNemesis threadNemesis;
   private @Nullable FileOperationNemesis fileNemesis;
+  private @Nullable SocketNemesis socketNemesis;
+  private boolean hasProcesses;
   private boolean begun;
   private int slotsUsed;
   private long endNanos;
@@ -69,11 +75,23 @@ public final class ProgramFaults implements Observer {
   private int watched;
 
   ProgramFaults(
-      Simulation simulation, FaultChoice faults, Collection<Machine> machines, Effects effects) {
+      Simulation simulation,
+      FaultChoice faults,
+      Collection<Machine> machines,
+      Effects effects,
+      IpNetwork network) {
     this.effects = effects;
     this.simulation = simulation;
     this.faults = faults;
     this.machines = machines;
+    this.network = network;
+    this.chosen = new ChosenFaults(simulation, network);
+    network.loseReplies(this::losesReply);
+    network.names().beforeLookup(this::beforeLookup);
+  }
+
+  public ChosenFaults chosen() {
+    return chosen;
   }
 
   /// At a pace that the seed draws. Some seeds have a [BlockedThreadNemesis] instead.
@@ -83,8 +101,16 @@ public final class ProgramFaults implements Observer {
 
   /// Begins with the first process, unless the program has begun or ended the faults itself.
   void onProcessStarted() {
+    hasProcesses = true;
     if (!begun) {
       beginAt(PACES.get(draws().choice("pace").below(SLOW_PACES)));
+    }
+    armSocketNemesis();
+  }
+
+  private void armSocketNemesis() {
+    if (socketNemesis != null && hasProcesses) {
+      socketNemesis.arm(faults);
     }
   }
 
@@ -140,7 +166,7 @@ public final class ProgramFaults implements Observer {
 
   /// Makes the schedule for faults that begin between these times, and ends it after the last.
   private FaultSchedule open(long first, long slot, long last, long lastsNanosMax) {
-    end();
+    endSchedule();
     endNanos = last + lastsNanosMax;
     List<FaultKind> kinds = FaultPlan.OF_CONSENSUS;
     FaultPlan usual = new FaultPlan(first, endNanos, slot, FAULT_NANOS, 0.5, 0, kinds, kinds);
@@ -148,6 +174,10 @@ public final class ProgramFaults implements Observer {
     FaultSchedule schedule = new FaultSchedule(simulation, plan);
     fileNemesis =
         new FileOperationNemesis(simulation, schedule, plan, "file-" + schedules.size() + "-");
+    socketNemesis =
+        new SocketNemesis(
+            simulation, network, schedule, plan, "socket-" + schedules.size() + "-", last);
+    armSocketNemesis();
     schedules.add(schedule);
     current = schedule;
     whileOn(
@@ -156,7 +186,7 @@ public final class ProgramFaults implements Observer {
         () -> {
           threadNemesis = null;
           fileNemesis = null;
-          whileOn(schedule, Math.max(last, struckUntilNanos), this::end);
+          whileOn(schedule, Math.max(last, struckUntilNanos), this::endSchedule);
         });
     return schedule;
   }
@@ -189,12 +219,27 @@ public final class ProgramFaults implements Observer {
     }
   }
 
+  private boolean losesReply(Connection connection) {
+    return chosen.losesReply(connection)
+        || (socketNemesis != null && socketNemesis.losesReply(connection));
+  }
+
+  private void beforeLookup(int machine) {
+    if (socketNemesis != null) {
+      socketNemesis.beforeLookup(machine);
+    }
+  }
+
   private Choices draws() {
     return simulation.choices("chaos").of("swarm");
   }
 
   @Override
   public void struck(Fault fault) {
+    if (chosen.isReporting()) {
+      return;
+    }
+    chosen.onRandomFault(fault);
     struckUntilNanos = Math.max(struckUntilNanos, simulation.queue().nowNanos() + fault.nanos());
     // A fault that the program causes itself is in no schedule's count, so it cannot reduce one.
     int scheduled = fired().values().stream().mapToInt(Integer::intValue).sum();
@@ -213,13 +258,23 @@ public final class ProgramFaults implements Observer {
 
   /// Ends all faults, and brings the nodes back that they have ended.
   public void end() {
+    chosen.heal();
+    endSchedule();
+  }
+
+  private void endSchedule() {
     begun = true;
+    if (socketNemesis != null) {
+      socketNemesis.heal();
+      socketNemesis = null;
+    }
     FaultSchedule schedule = current;
     if (schedule != null) {
       current = null;
       threadNemesis = null;
       fileNemesis = null;
       schedule.heal();
+      chosen.reapply();
       recover();
     }
   }
@@ -244,7 +299,7 @@ public final class ProgramFaults implements Observer {
 
   /// Whether a fault may be the reason why a process fails now.
   boolean mayHaveCaused() {
-    return areOn() && struckUntilNanos > 0;
+    return chosen.areOn() || (areOn() && struckUntilNanos > 0);
   }
 
   /// Positive until they have ended and all nodes are back.

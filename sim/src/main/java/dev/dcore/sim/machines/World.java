@@ -121,7 +121,7 @@ public final class World {
     this.network =
         new IpNetwork(queue, simulation.network(), simulation.choices("world").of("tcp"));
     this.effects = new Effects(simulation, network);
-    this.programFaults = new ProgramFaults(simulation, faults, machines, effects);
+    this.programFaults = new ProgramFaults(simulation, faults, machines, effects, network);
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);

@@ -181,6 +181,35 @@ public final class SimulatedMachine {
     machine.kill(true);
   }
 
+  /// Cuts the link to another machine in both directions, for this time or until [Simulated#heal].
+  /// Returns at once. The test still reaches both.
+  ///
+  /// @throws IllegalArgumentException if the time is not positive or exceeds a day, or if the other
+  ///   machine is this one
+  public void partitionFrom(SimulatedMachine other, Duration time) {
+    World.current().programFaults().chosen().partition(machine, other.machine, time);
+  }
+
+  /// Freezes the process, if there is one, for this time or until [Simulated#heal]. Returns at
+  /// once. Its clocks keep running, as in a long garbage collection.
+  ///
+  /// @throws IllegalArgumentException if the time is not positive or exceeds a day
+  public void pause(Duration time) {
+    World.current().programFaults().chosen().pause(machine, time);
+  }
+
+  /// Resets its TCP connections with other machines and the test. Data in flight is lost.
+  public void resetConnections() {
+    World.current().programFaults().chosen().resetConnections(machine);
+  }
+
+  /// Replaces its next reply to another machine or the test with a reset of that connection. A
+  /// reply is the first write after a read on an accepted connection, so a handshake of TLS counts
+  /// too. [Simulated#heal] cancels this.
+  public void loseNextReply() {
+    World.current().programFaults().chosen().loseNextReply(machine);
+  }
+
   /// Returns whether a process exists now. It may be paused, or still starting.
   public boolean isRunning() {
     return machine.isRunning();

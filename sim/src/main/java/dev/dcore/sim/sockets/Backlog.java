@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
 final class Backlog {
   final SimTcp owner;
   final InetSocketAddress address;
+  final SocketOptions options;
   private final Deque<TcpEnd> waiting = new ArrayDeque<>();
   private Runnable onConnected = () -> {};
   private int limit;
   private boolean bound = true;
 
-  Backlog(SimTcp owner, InetSocketAddress address) {
+  Backlog(SimTcp owner, InetSocketAddress address, SocketOptions options) {
     this.owner = owner;
     this.address = address;
+    this.options = options;
   }
 
   /// @param action runs for each new connection; it must not block
@@ -40,10 +42,20 @@ final class Backlog {
     return bound;
   }
 
+  Binding binding() {
+    return Binding.of(address, options);
+  }
+
+  boolean excludes(Binding wanted) {
+    return bound && binding().excludes(wanted, listens());
+  }
+
+  boolean listens() {
+    return bound && limit > 0;
+  }
+
   boolean listensAt(InetSocketAddress target) {
-    return bound
-        && limit > 0
-        && (address.getAddress().isAnyLocalAddress() || address.equals(target));
+    return listens() && (address.getAddress().isAnyLocalAddress() || address.equals(target));
   }
 
   boolean isFull() {

@@ -4,8 +4,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// A name, an address, a loopback interface and a range of ports. Each machine of a process has its
 /// own. `main` and the nodes of a `LocalCluster` share one, as they do in a real JVM.
@@ -16,9 +14,7 @@ public final class Host {
   /// Its index in the network; [IpNetwork#OUTSIDE] for the shared one.
   final int machine;
 
-  /// The last socket of each TCP port, also a closed one: its machine refuses, or is silent.
-  final Map<Integer, Backlog> tcpPorts = new TreeMap<>();
-
+  final TcpPorts tcpPorts = new TcpPorts();
   final List<UdpSocket> udpSockets = new ArrayList<>();
 
   /// @param number from 1
@@ -42,6 +38,11 @@ public final class Host {
 
   public InetAddress address() {
     return address;
+  }
+
+  /// Its system forgets the connections of earlier processes.
+  public void onPowerLoss() {
+    tcpPorts.onPowerLoss();
   }
 
   boolean isShared() {

@@ -9,7 +9,6 @@ import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +36,16 @@ public final class HostHooks {
     if (own == null) {
       return null;
     }
-    String name = typed.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+    String name = NameService.canonical(typed);
     if (name.equals("localhost")) {
       return new InetAddress[] {InetAddress.getLoopbackAddress()};
     }
-    for (Host host : own.network().hosts()) {
-      if (host.name.equals(name)) {
-        return new InetAddress[] {InetAddress.getByAddress(typed, host.address.getAddress())};
+    InetAddress found = own.network().names().addressOf(name);
+    if (found != null) {
+      if (!own.host().isShared() && !carrier.isVisiting()) {
+        own.network().names().await(own, name, found);
       }
+      return new InetAddress[] {InetAddress.getByAddress(typed, found.getAddress())};
     }
     if (name.endsWith(".invalid")) {
       throw new UnknownHostException(typed + ": Name or service not known");

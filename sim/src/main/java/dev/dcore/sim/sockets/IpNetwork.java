@@ -14,8 +14,9 @@ import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,7 @@ public final class IpNetwork {
   private final Choice duplication;
   private final Choice reordering;
   private final List<Host> hosts = new ArrayList<>(List.of(new Host("main", 1, OUTSIDE)));
+  private final NameService names = new NameService(this);
   private final BitSet ofProcesses = new BitSet();
   private final Map<Fate, Long> fates = new EnumMap<>(Fate.class);
 
@@ -65,6 +67,7 @@ public final class IpNetwork {
   final Map<Integer, SimSocket> descriptors = new TreeMap<>();
 
   private Tap tap = (_, _, _, _, _, _) -> {};
+  private Predicate<Connection> replyLoss = _ -> false;
   private int ephemeral;
 
   public IpNetwork(EventQueue queue, SimNetwork links, Choices choices) {
@@ -83,6 +86,31 @@ public final class IpNetwork {
 
   public void tap(Tap next) {
     tap = next;
+  }
+
+  public NameService names() {
+    return names;
+  }
+
+  /// Those that a fault can break.
+  public List<Connection> connections() {
+    return hosts.stream()
+        .flatMap(host -> host.tcpPorts.ends.stream())
+        .map(TcpEnd::connection)
+        .filter(Objects::nonNull)
+        .filter(Connection::isIntact)
+        .distinct()
+        .toList();
+  }
+
+  /// @param rule decides whether a reset replaces a reply, which is a server's first write after a
+  ///   read
+  public void loseReplies(Predicate<Connection> rule) {
+    replyLoss = rule;
+  }
+
+  boolean losesReply(Connection connection) {
+    return connection.isIntact() && replyLoss.test(connection);
   }
 
   /// How many packets have had this fate.
@@ -137,7 +165,7 @@ public final class IpNetwork {
   }
 
   /// @param wanted port 0 takes any that is free
-  InetSocketAddress free(Host host, InetSocketAddress wanted, IntPredicate taken)
+  InetSocketAddress free(Host host, InetSocketAddress wanted, Predicate<InetSocketAddress> taken)
       throws BindException {
     InetAddress address = wanted.getAddress();
     if (!host.isShared() && !host.has(address) && !address.isMulticastAddress()) {
@@ -145,8 +173,9 @@ public final class IpNetwork {
     }
     for (int i = 0; i < EPHEMERAL_COUNT; i++) {
       int port = wanted.getPort() == 0 ? ephemeralPort() : wanted.getPort();
-      if (!taken.test(port)) {
-        return new InetSocketAddress(address, port);
+      var candidate = new InetSocketAddress(address, port);
+      if (!taken.test(candidate)) {
+        return candidate;
       }
       if (wanted.getPort() != 0) {
         break;

@@ -2,12 +2,9 @@ package dev.dcore.sim.sockets;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.SocketOption;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a system keeps behind a socket's file descriptor. No call blocks.
@@ -29,10 +26,11 @@ abstract sealed class SimSocket permits TcpSocket, UdpSocket {
   /// Those of the selectors that it is registered with.
   final List<Waiters> selecting = new ArrayList<>();
 
-  private final Map<String, Object> options = new TreeMap<>();
+  final SocketOptions options;
 
-  SimSocket(SimTcp owner) {
+  SimSocket(SimTcp owner, SocketOptions options) {
     this.owner = owner;
+    this.options = options;
   }
 
   abstract void bind(InetSocketAddress wanted) throws IOException;
@@ -63,20 +61,12 @@ abstract sealed class SimSocket permits TcpSocket, UdpSocket {
     selecting.forEach(Waiters::wake);
   }
 
-  final void option(String name, Object value) {
-    options.put(name, value);
+  void option(String name, @Nullable Object value) throws IOException {
+    options.set(name, value);
   }
 
-  /// Most options only keep their values: no write is held back, and no link is idle for hours.
-  final Object option(SocketOption<?> option) {
-    Object usual =
-        switch (option.name()) {
-          case "SO_LINGER" -> -1;
-          case "SO_RCVBUF", "SO_SNDBUF" -> TcpEnd.WINDOW_BYTES / 2;
-          case "IP_MULTICAST_TTL" -> 1;
-          case "IP_MULTICAST_LOOP" -> true;
-          default -> option.type() == Boolean.class ? (Object) false : (Object) 0;
-        };
-    return options.getOrDefault(option.name(), usual);
+  /// Bounds what one write copies.
+  final int writeBytesMax() {
+    return Math.max(TcpEnd.WINDOW_BYTES, options.bufferBytes("SO_SNDBUF", 0));
   }
 }

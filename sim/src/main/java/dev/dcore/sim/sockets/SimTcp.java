@@ -14,9 +14,9 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +32,13 @@ public final class SimTcp implements Tcp {
   private final int machine;
   private final Host host;
   private final Platform platform;
-  private final Set<TcpEnd> ends = new LinkedHashSet<>();
   private final List<Backlog> ports = new ArrayList<>();
   private boolean ended;
   private boolean lostPower;
   @Nullable SSLContext defaultTls;
+
+  /// When the JDK's cache got each name.
+  final Map<String, Long> lookedUpNanos = new TreeMap<>();
 
   /// @param machine its index in the network, or [IpNetwork#OUTSIDE]
   /// @param platform the process, for its loops
@@ -90,38 +92,37 @@ public final class SimTcp implements Tcp {
 
   @Override
   public void requireFree(InetSocketAddress address) throws IOException {
-    var _ = free(address);
+    var _ = free(address, SocketOptions.ofServer());
   }
 
-  private InetSocketAddress free(InetSocketAddress wanted) throws BindException {
+  /// A port that the system chooses is shared with no other socket.
+  private InetSocketAddress free(InetSocketAddress wanted, SocketOptions options)
+      throws BindException {
+    SocketOptions sharing = wanted.getPort() == 0 ? new SocketOptions() : options;
     return network.free(
         host,
         wanted,
-        port -> {
-          Backlog last = host.tcpPorts.get(port);
-          return last != null && last.isBound();
-        });
+        address -> host.tcpPorts.isTaken(Binding.of(address, sharing), network.queue().nowNanos()));
   }
 
-  Backlog bind(InetSocketAddress wanted) throws IOException {
+  Backlog bind(InetSocketAddress wanted, SocketOptions options) throws IOException {
     requireRunning();
-    Backlog port = new Backlog(this, free(wanted));
-    host.tcpPorts.put(port.address.getPort(), port);
+    Backlog port = new Backlog(this, free(wanted, options), options);
+    host.tcpPorts.add(port);
     ports.add(port);
     return port;
   }
 
   /// Whether it accepts connections at this port.
   public boolean listensAt(int port) {
-    Backlog last = host.tcpPorts.get(port);
-    return last != null && last.listensAt(last.address);
+    return host.tcpPorts.hasListener(port);
   }
 
   @Override
   public Listener listen(
       String name, InetSocketAddress bind, ByteBufAllocator allocator, Consumer<Channel> accepted)
       throws IOException {
-    Backlog port = bind(bind);
+    Backlog port = bind(bind, SocketOptions.ofServer());
     return new SimListener(port, new SimEventLoop(platform.loop(name)), allocator, accepted);
   }
 
@@ -129,7 +130,9 @@ public final class SimTcp implements Tcp {
   public void end() {
     ended = true;
     lostPower = !network.hasPower(machine);
-    List.copyOf(ends).forEach(lostPower ? TcpEnd::vanish : TcpEnd::close);
+    List<TcpEnd> ends = host.tcpPorts.ends.stream().filter(end -> end.owner.equals(this)).toList();
+    Consumer<TcpEnd> close = host.isShared() ? TcpEnd::close : TcpEnd::closeOrAbort;
+    ends.forEach(lostPower ? TcpEnd::vanish : close);
     List.copyOf(ports).forEach(Backlog::unbind);
     host.udpSockets.removeIf(socket -> socket.owner.equals(this));
   }
@@ -154,14 +157,6 @@ public final class SimTcp implements Tcp {
 
   Host host() {
     return host;
-  }
-
-  void onOpened(TcpEnd end) {
-    ends.add(end);
-  }
-
-  void onClosed(TcpEnd end) {
-    ends.remove(end);
   }
 
   void onUnbound(Backlog port) {

@@ -110,13 +110,15 @@ public final class SocketHooks {
     SimTcp owner = SimTcp.of(carrier);
     return register(
         stream
-            ? new TcpSocket(owner, carrier.isVisiting() ? null : carrier::refuse)
+            ? new TcpSocket(
+                owner, new SocketOptions(), carrier.isVisiting() ? null : carrier::refuse)
             : new UdpSocket(owner, carrier::refuse),
         new FileDescriptor());
   }
 
   @Patch(NET + "serverSocket(" + FAMILY + ")")
-  public static @Nullable FileDescriptor serverSocket(Carrier carrier, ProtocolFamily family) {
+  public static @Nullable FileDescriptor serverSocket(Carrier carrier, ProtocolFamily family)
+      throws IOException {
     FileDescriptor fd = socket(carrier, family, true);
     SimSocket socket = fd == null ? null : find(carrier, fd);
     if (socket != null) {
@@ -146,6 +148,9 @@ public final class SocketHooks {
       socket.owner.network().descriptors.remove(Descriptors.number(fd));
       socket.close();
       socket.onChange();
+      if (socket instanceof TcpSocket stream && carrier.running() != null && !carrier.isOver()) {
+        stream.linger();
+      }
     }
     return Descriptors.isSimulated(Descriptors.number(fd)) ? Patch.DONE : null;
   }
@@ -252,16 +257,13 @@ public final class SocketHooks {
       FileDescriptor fd,
       ProtocolFamily family,
       SocketOption<?> option,
-      @Nullable Object value) {
+      @Nullable Object value)
+      throws IOException {
     SimSocket socket = find(carrier, fd);
     if (socket == null) {
       return null;
     }
-    boolean negative = value instanceof Integer number && number < 0;
-    if (value == null || (negative && !option.name().equals("SO_LINGER"))) {
-      throw new IllegalArgumentException("Invalid value of " + option);
-    }
-    socket.option(option.name(), negative ? -1 : value);
+    socket.option(option.name(), value);
     return Patch.DONE;
   }
 
@@ -269,7 +271,7 @@ public final class SocketHooks {
   public static @Nullable Object getOption(
       Carrier carrier, FileDescriptor fd, ProtocolFamily family, SocketOption<?> option) {
     SimSocket socket = find(carrier, fd);
-    return socket != null ? socket.option(option) : null;
+    return socket != null ? socket.options.get(option) : null;
   }
 
   // --------------------------------------------------------------------------------------- waiting
@@ -381,7 +383,7 @@ public final class SocketHooks {
     if (socket == null) {
       return null;
     }
-    int count = socket.write(Memory.raw().read(address, Math.min(length, TcpEnd.WINDOW_BYTES)));
+    int count = socket.write(Memory.raw().read(address, Math.min(length, socket.writeBytesMax())));
     carrier.onPoll();
     return count;
   }
@@ -399,7 +401,7 @@ public final class SocketHooks {
     }
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (int i = 0; i < count; i++) {
-      int length = Math.min(lengthOf(vectors, i), TcpEnd.WINDOW_BYTES - all.size());
+      int length = Math.min(lengthOf(vectors, i), socket.writeBytesMax() - all.size());
       all.writeBytes(Memory.raw().read(addressOf(vectors, i), length));
     }
     long written = socket.write(all.toByteArray());

@@ -1,5 +1,6 @@
 package dev.dcore.sim.sockets;
 
+import dev.dcore.sim.threads.Home;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Segments arrive in order. One that does not pass is retransmitted with backoff. The system works
 /// on while its process is paused, and after the process has closed the socket or was killed.
 final class TcpEnd {
-  /// Bytes that may be written and not yet read by the peer: the buffers of both systems.
+  /// Bytes that may be written and not yet read by the peer: the default buffers of both systems.
   static final int WINDOW_BYTES = 128 << 10;
 
   /// In a measured run, distance must not limit throughput more than on Linux, whose buffers grow
@@ -30,6 +31,19 @@ final class TcpEnd {
   private static final int RETRANSMISSIONS_MAX = 15;
 
   private static final byte[] NO_DATA = new byte[0];
+
+  /// Why a system has dropped a connection.
+  enum Failure {
+    RESET("Connection reset"),
+    TIMED_OUT("Connection timed out"),
+    REFUSED("Connection refused");
+
+    final String words;
+
+    Failure(String words) {
+      this.words = words;
+    }
+  }
 
   private enum Kind {
     SYN("connect, port "),
@@ -49,7 +63,9 @@ final class TcpEnd {
   private record Segment(
       Kind kind, byte[] data, long sentNanos, long arrivesNanos, @Nullable PacketText text) {}
 
-  private final SimTcp owner;
+  final SimTcp owner;
+  final SocketOptions options;
+  private final KeepAlive keepAlive;
   private final IpNetwork network;
   private final InetSocketAddress local;
   private final InetSocketAddress remote;
@@ -60,7 +76,24 @@ final class TcpEnd {
   /// Null until a listener has got the SYN.
   private @Nullable TcpEnd peer;
 
-  private int windowBytes;
+  /// Null within one host, where no fault breaks a connection.
+  private @Nullable Connection connection;
+
+  private int sendBufferBytes;
+  private int receiveBufferBytes;
+
+  /// Written here, and not yet read by the peer.
+  private int unreadBytes;
+
+  /// Its port was bound, so it keeps other sockets from binding it.
+  private boolean holdsPort;
+
+  /// It has sent its FIN before it got the peer's, so it ends in TIME_WAIT.
+  private boolean endedFirst;
+
+  /// It is a server's, and has read since it last wrote.
+  private boolean owesReply;
+
   private int retransmissions;
   private boolean accepted;
   private boolean established;
@@ -70,25 +103,34 @@ final class TcpEnd {
   /// Its process has no use for it any more.
   private boolean closed;
 
-  /// Why its system has dropped the connection, or null.
-  private @Nullable String broken;
+  private @Nullable Failure broken;
 
-  private TcpEnd(SimTcp owner, InetSocketAddress local, InetSocketAddress remote) {
+  /// Linux reports a failure once. Then a write finds a broken pipe, and a process reads the end of
+  /// the stream, unless the JDK remembers that a read has failed.
+  private boolean readFailed;
+
+  private boolean writeFailed;
+
+  private TcpEnd(
+      SimTcp owner, InetSocketAddress local, InetSocketAddress remote, SocketOptions options) {
     this.owner = owner;
     this.network = owner.network();
     this.local = local;
     this.remote = remote;
-    this.windowBytes = network.isMeasured() ? MEASURED_WINDOW_BYTES : WINDOW_BYTES;
-    owner.onOpened(this);
+    this.options = options;
+    this.keepAlive = new KeepAlive(this, network.queue());
+    sizeBuffers();
+    owner.host().tcpPorts.ends.add(this);
   }
 
   /// Begins to connect.
   ///
   /// @param port its own; 0 for any
-  static TcpEnd to(SimTcp owner, InetSocketAddress remote, int port) {
+  static TcpEnd to(SimTcp owner, InetSocketAddress remote, int port, SocketOptions options) {
     int own = port == 0 ? owner.network().ephemeralPort() : port;
     var local = new InetSocketAddress(owner.sourceFor(remote), own);
-    TcpEnd client = new TcpEnd(owner, local, remote);
+    TcpEnd client = new TcpEnd(owner, local, remote, options);
+    client.holdsPort = port != 0;
     client.send(Kind.SYN);
     return client;
   }
@@ -101,6 +143,47 @@ final class TcpEnd {
     return remote;
   }
 
+  @Nullable Connection connection() {
+    return connection;
+  }
+
+  boolean excludes(Binding wanted) {
+    return holdsPort && broken == null && Binding.of(local, options).excludes(wanted, false);
+  }
+
+  void onOptionsChanged() {
+    boolean wasFull = windowBytes() == 0;
+    boolean peerWasFull = peer != null && peer.windowBytes() == 0;
+    sizeBuffers();
+    keepAlive.update();
+    if (wasFull && windowBytes() > 0) {
+      onChange.run();
+    }
+    if (peer != null && peerWasFull && peer.windowBytes() > 0) {
+      peer.onChange.run();
+    }
+  }
+
+  private void sizeBuffers() {
+    int usual = (network.isMeasured() ? MEASURED_WINDOW_BYTES : WINDOW_BYTES) / 2;
+    sendBufferBytes = options.bufferBytes("SO_SNDBUF", usual);
+    receiveBufferBytes = options.bufferBytes("SO_RCVBUF", usual);
+  }
+
+  private int windowBytes() {
+    return Math.max(
+        0, sendBufferBytes + (peer == null ? 0 : peer.receiveBufferBytes) - unreadBytes);
+  }
+
+  boolean isSending() {
+    return !inFlight.isEmpty();
+  }
+
+  /// Whether something is in flight, or does not fit into the peer's buffer.
+  boolean hasUnacknowledged() {
+    return broken == null && peer != null && (isSending() || unreadBytes > peer.receiveBufferBytes);
+  }
+
   /// @param action runs when a call may have another result than before; it must not block
   void onChange(Runnable action) {
     onChange = action;
@@ -110,7 +193,7 @@ final class TcpEnd {
   boolean isEstablished() throws IOException {
     requireOpen();
     if (!established && broken != null) {
-      throw new ConnectException(broken);
+      throw new ConnectException(broken.words);
     }
     return established;
   }
@@ -124,7 +207,7 @@ final class TcpEnd {
   }
 
   boolean isWritable() {
-    return established && windowBytes > 0;
+    return established && windowBytes() > 0;
   }
 
   /// Whether [#read] would return 0.
@@ -152,11 +235,13 @@ final class TcpEnd {
       }
     }
     if (count > 0 && peer != null) {
+      owesReply = accepted;
       peer.onRead(count);
-    } else if (inputEnded) {
+    } else if (inputEnded || (writeFailed && !readFailed && !owner.host().isShared())) {
       return -1;
     } else if (broken != null) {
-      throw new SocketException(broken);
+      readFailed = true;
+      throw new SocketException(broken.words);
     }
     return count;
   }
@@ -165,10 +250,18 @@ final class TcpEnd {
   int write(byte[] from, int offset, int length) throws IOException {
     requireOpen();
     if (outputEnded || broken != null) {
-      throw new SocketException(outputEnded ? "Broken pipe" : broken);
+      throw new SocketException(writeFailure());
     }
-    int count = Math.min(length, windowBytes);
-    windowBytes -= count;
+    int count = Math.min(length, windowBytes());
+    unreadBytes += count;
+    Home.onEmitted("sends", from, offset, count);
+    if (owesReply && count > 0) {
+      owesReply = false;
+      if (connection != null && network.losesReply(connection)) {
+        connection.reset();
+        return count;
+      }
+    }
     for (int at = offset, end = offset + count; at < end; ) {
       int part = network.segmentBytes(end - at);
       PacketText text = at == offset ? PacketText.of(from, offset, count, serverPort()) : null;
@@ -178,9 +271,18 @@ final class TcpEnd {
     return count;
   }
 
+  private String writeFailure() {
+    if (broken == null || readFailed || writeFailed || (inputEnded && broken == Failure.RESET)) {
+      return "Broken pipe";
+    }
+    writeFailed = true;
+    return broken == Failure.RESET ? "Connection reset by peer" : broken.words;
+  }
+
   void shutdownOutput() {
     if (!outputEnded && !closed && broken == null) {
       outputEnded = true;
+      endedFirst = !inputEnded;
       send(Kind.FIN);
     }
   }
@@ -189,9 +291,21 @@ final class TcpEnd {
   void close() {
     if (established && received.isEmpty()) {
       shutdownOutput();
+      if (holdsPort && endedFirst && !closed && broken == null) {
+        owner.host().tcpPorts.beginTimeWait(Binding.of(local, options), network.queue().nowNanos());
+      }
       release();
     } else {
       abort();
+    }
+  }
+
+  /// As [#close], but a linger time of 0 resets the connection.
+  void closeOrAbort() {
+    if (options.number("SO_LINGER") == 0) {
+      abort();
+    } else {
+      close();
     }
   }
 
@@ -205,7 +319,7 @@ final class TcpEnd {
 
   /// Its machine has lost power: the peer is told nothing.
   void vanish() {
-    drop("Connection reset");
+    drop(Failure.RESET);
     release();
   }
 
@@ -218,18 +332,20 @@ final class TcpEnd {
   private void release() {
     closed = true;
     received.clear();
-    owner.onClosed(this);
+    owner.host().tcpPorts.ends.remove(this);
+    keepAlive.update();
     onChange.run();
   }
 
   private void reset() {
-    broken = "Connection reset";
+    broken = Failure.RESET;
     send(Kind.RESET);
   }
 
-  private void drop(String why) {
+  void drop(Failure why) {
     broken = broken == null ? why : broken;
     inFlight.clear();
+    keepAlive.update();
     onChange.run();
     if (peer != null && peer.awaitsHandshakeOf(this)) {
       peer.peer = null;
@@ -243,10 +359,42 @@ final class TcpEnd {
   }
 
   private void onRead(int count) {
-    boolean full = windowBytes == 0;
-    windowBytes += count;
-    if (full) {
+    boolean full = windowBytes() == 0;
+    unreadBytes -= count;
+    if (full || lingers()) {
       onChange.run();
+    }
+  }
+
+  private boolean lingers() {
+    return closed && options.number("SO_LINGER") > 0;
+  }
+
+  // ------------------------------------------------------------------------------------ keepalive
+
+  /// Within one machine no probe can fail, and its timer would hide a deadlock.
+  boolean needsKeepAlive() {
+    return established
+        && !closed
+        && broken == null
+        && options.isOn("SO_KEEPALIVE")
+        && otherMachine() != owner.machine();
+  }
+
+  long idleNanos() {
+    return keepAlive.idleNanos();
+  }
+
+  /// Sends a keepalive probe, whose round trip takes no time.
+  void probe() {
+    if (peer == null || !passes()) {
+      return;
+    }
+    if (peer.broken != null || policy() == Connection.Policy.REJECT) {
+      drop(Failure.RESET);
+    } else {
+      keepAlive.onHeard();
+      peer.keepAlive.onHeard();
     }
   }
 
@@ -279,17 +427,20 @@ final class TcpEnd {
     if (next == null) {
       return;
     }
-    if (owner.hasLostPower()) {
-      drop("Connection reset");
+    if (owner.hasLostPower() || policy() == Connection.Policy.REJECT) {
+      drop(Failure.RESET);
     } else if (!passes()) {
       report(next, true);
       retransmit();
     } else {
       report(next, false);
       retransmissions = 0;
+      keepAlive.onHeard();
       inFlight.removeFirst();
       if (!inFlight.isEmpty()) {
         awaitArrival();
+      } else if (lingers()) {
+        onChange.run();
       }
       if (next.kind == Kind.SYN) {
         knock();
@@ -307,7 +458,7 @@ final class TcpEnd {
 
   private @Nullable Backlog listener() {
     Host host = network.route(owner.host(), remote.getAddress());
-    return host == null ? null : host.tcpPorts.get(remote.getPort());
+    return host == null ? null : host.tcpPorts.find(remote, local);
   }
 
   private int otherMachine() {
@@ -322,17 +473,22 @@ final class TcpEnd {
     return host == null || host.equals(owner.host()) ? owner.machine() : host.machine;
   }
 
+  private Connection.Policy policy() {
+    return connection == null ? Connection.Policy.FORWARD : connection.policy();
+  }
+
   private boolean passes() {
     int other = otherMachine();
     Backlog port = peer == null ? listener() : null;
-    return network.passes(owner.machine(), other, true)
+    return policy() != Connection.Policy.DISCARD
+        && network.passes(owner.machine(), other, true)
         && (port == null || !port.isFull())
         && !network.loses(owner.machine(), other);
   }
 
   private void retransmit() {
     if (broken != null || retransmissions == RETRANSMISSIONS_MAX) {
-      drop("Connection timed out");
+      drop(Failure.TIMED_OUT);
     } else {
       long nanos = Math.min(RETRANSMIT_NANOS << retransmissions++, RETRANSMIT_NANOS_MAX);
       network.queue().in(nanos, this::deliver);
@@ -344,27 +500,37 @@ final class TcpEnd {
     Backlog listener = listener();
     if (listener == null || !listener.listensAt(remote)) {
       long delay = network.delayNanos(otherMachine(), owner.machine(), 0);
-      network.queue().in(delay, () -> drop("Connection refused"));
+      network.queue().in(delay, () -> drop(Failure.REFUSED));
       return;
     }
-    TcpEnd server = new TcpEnd(listener.owner, /* local= */ remote, /* remote= */ local);
+    TcpEnd server =
+        new TcpEnd(
+            listener.owner, /* local= */ remote, /* remote= */ local, listener.options.copy());
+    connection = owner.host().equals(server.owner.host()) ? null : new Connection(this, server);
+    server.connection = connection;
     peer = server;
     server.peer = this;
     server.accepted = true;
+    server.holdsPort = true;
     server.established = true;
+    server.keepAlive.update();
     server.send(Kind.SYN_ACK);
     listener.add(server);
   }
 
   private void onSegment(Segment segment, TcpEnd sender) {
     if (segment.kind == Kind.RESET) {
-      drop("Connection reset");
+      drop(Failure.RESET);
     } else if (broken != null || (closed && segment.kind == Kind.DATA)) {
       // A system answers with a reset for a connection that it does not know.
       long delay = network.delayNanos(owner.machine(), sender.owner.machine(), 0);
-      network.queue().in(delay, () -> sender.drop("Connection reset"));
+      network.queue().in(delay, () -> sender.drop(Failure.RESET));
     } else {
-      established = true;
+      keepAlive.onHeard();
+      if (!established) {
+        established = true;
+        keepAlive.update();
+      }
       inputEnded |= segment.kind == Kind.FIN;
       if (segment.kind == Kind.DATA) {
         network.onReceived(owner.machine(), segment.data.length);

@@ -6,10 +6,11 @@ import static java.nio.channels.SelectionKey.OP_READ;
 import static java.nio.channels.SelectionKey.OP_WRITE;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
-import java.net.StandardSocketOptions;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,8 @@ final class TcpSocket extends SimSocket {
   private @Nullable TcpEnd end;
   private boolean inputShut;
 
-  TcpSocket(SimTcp owner, @Nullable Function<String, Error> refusal) {
-    super(owner);
+  TcpSocket(SimTcp owner, SocketOptions options, @Nullable Function<String, Error> refusal) {
+    super(owner, options);
     this.refusal = refusal;
   }
 
@@ -36,12 +37,15 @@ final class TcpSocket extends SimSocket {
 
   @Override
   void bind(InetSocketAddress wanted) throws IOException {
-    port = owner.bind(wanted);
+    port = owner.bind(wanted, options);
   }
 
   /// Linux takes one connection more than it is asked to.
   void listen(int backlog) throws IOException {
-    port = port == null ? owner.bind(local()) : port;
+    port = port == null ? owner.bind(local(), options) : port;
+    if (!owner.host().tcpPorts.mayListen(port)) {
+      throw new BindException("Address already in use");
+    }
     port.listen(Math.clamp(backlog + 1L, 1, Integer.MAX_VALUE), this::onChange);
   }
 
@@ -51,7 +55,7 @@ final class TcpSocket extends SimSocket {
     if (next == null) {
       return null;
     }
-    TcpSocket accepted = new TcpSocket(owner, refusal);
+    TcpSocket accepted = new TcpSocket(owner, next.options, refusal);
     accepted.adopt(next);
     return accepted;
   }
@@ -73,13 +77,13 @@ final class TcpSocket extends SimSocket {
               + peer.getPort());
     }
     owner.requireRunning();
-    adopt(TcpEnd.to(owner, peer, port == null ? 0 : port.address.getPort()));
+    adopt(TcpEnd.to(owner, peer, port == null ? 0 : port.address.getPort(), options));
     return UNAVAILABLE;
   }
 
   /// On the host of `main`, any other port is meant to be a real one.
   private static boolean isServed(@Nullable Host target, int number) {
-    return target != null && (!target.isShared() || target.tcpPorts.containsKey(number));
+    return target != null && (!target.isShared() || target.tcpPorts.wasEverBound(number));
   }
 
   boolean isConnected() throws IOException {
@@ -140,10 +144,26 @@ final class TcpSocket extends SimSocket {
     if (port != null) {
       boolean _ = port.unbind();
     }
-    if (end != null && option(StandardSocketOptions.SO_LINGER).equals(0)) {
-      end.abort();
-    } else if (end != null) {
-      end.close();
+    if (end != null) {
+      end.closeOrAbort();
+    }
+  }
+
+  /// After [#close], waits for up to `SO_LINGER` until the peer's system has all data.
+  void linger() {
+    long left = TimeUnit.SECONDS.toNanos(options.number("SO_LINGER"));
+    long deadline = owner.network().queue().nowNanos() + left;
+    while (left > 0 && end != null && end.hasUnacknowledged()) {
+      blocked.await(left, false);
+      left = deadline - owner.network().queue().nowNanos();
+    }
+  }
+
+  @Override
+  void option(String name, @Nullable Object value) throws IOException {
+    super.option(name, value);
+    if (end != null) {
+      end.onOptionsChanged();
     }
   }
 }

@@ -3,12 +3,12 @@ package dev.dcore.sim.sockets;
 import static java.nio.channels.SelectionKey.OP_READ;
 import static java.nio.channels.SelectionKey.OP_WRITE;
 
+import dev.dcore.sim.threads.Home;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.SocketException;
-import java.net.StandardSocketOptions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +40,7 @@ final class UdpSocket extends SimSocket {
   int multicastInterface;
 
   UdpSocket(SimTcp owner, Function<String, Error> refusal) {
-    super(owner);
+    super(owner, new SocketOptions());
     this.network = owner.network();
     this.refusal = refusal;
   }
@@ -53,15 +53,14 @@ final class UdpSocket extends SimSocket {
         network.free(
             owner.host(),
             wanted,
-            port ->
+            at ->
                 others.stream()
-                    .anyMatch(
-                        other -> other.local().getPort() == port && !(reuses() && other.reuses())));
+                    .anyMatch(other -> other.binding().excludes(Binding.of(at, options), false)));
     others.add(this);
   }
 
-  private boolean reuses() {
-    return option(StandardSocketOptions.SO_REUSEADDR).equals(true);
+  private Binding binding() {
+    return Binding.of(address == null ? local() : address, options);
   }
 
   /// It sends nothing, so programs use it to learn their own address.
@@ -97,6 +96,7 @@ final class UdpSocket extends SimSocket {
     if (bytes.length > DATAGRAM_BYTES_MAX) {
       throw new SocketException("Message too long");
     }
+    Home.onEmitted("sends", bytes, 0, bytes.length);
     var datagram = new Datagram(sourceFor(to), bytes);
     Host host = network.route(owner.host(), to.getAddress());
     if (isForMany(to.getAddress())) {
@@ -146,13 +146,30 @@ final class UdpSocket extends SimSocket {
   private boolean deliver(Datagram datagram, Host host, InetSocketAddress to) {
     List<UdpSocket> takers =
         host.udpSockets.stream().filter(each -> each.takes(datagram, to, this)).toList();
+    if (takers.isEmpty() && host.equals(owner.host()) && askNameServer(datagram, to)) {
+      return true;
+    }
     if (takers.isEmpty() && to.equals(peer) && network.hasPower(host.machine)) {
       unreachable = !isForMany(to.getAddress());
       onChange();
     }
-    (isForMany(to.getAddress()) || takers.isEmpty() ? takers : List.of(takers.getLast()))
+    (isForMany(to.getAddress()) || takers.isEmpty()
+            ? takers
+            : List.of(Binding.receiver(takers, UdpSocket::binding, datagram.from)))
         .forEach(each -> each.onDatagram(datagram));
     return !takers.isEmpty();
+  }
+
+  /// Each host has a name server, unless a program takes its port.
+  private boolean askNameServer(Datagram query, InetSocketAddress server) {
+    return server.getPort() == NameService.PORT
+        && network.names().serve(owner.host(), query.bytes, reply -> onAnswer(server, reply));
+  }
+
+  private void onAnswer(InetSocketAddress server, byte[] reply) {
+    if (owner.host().udpSockets.contains(this)) {
+      onDatagram(new Datagram(server, reply));
+    }
   }
 
   private boolean takes(Datagram datagram, InetSocketAddress to, UdpSocket sender) {
@@ -165,13 +182,13 @@ final class UdpSocket extends SimSocket {
     if (to.getAddress().isMulticastAddress()) {
       return groups.contains(to.getAddress())
           && (!owner.host().equals(sender.owner.host())
-              || sender.option(StandardSocketOptions.IP_MULTICAST_LOOP).equals(true));
+              || sender.options.isOn("IP_MULTICAST_LOOP"));
     }
     return own.getAddress().isAnyLocalAddress() || own.equals(to);
   }
 
   private void onDatagram(Datagram datagram) {
-    if (receivedBytes < BUFFER_BYTES) {
+    if (receivedBytes < options.bufferBytes("SO_RCVBUF", BUFFER_BYTES)) {
       receivedBytes += datagram.bytes.length + OVERHEAD_BYTES;
       network.onReceived(owner.machine(), datagram.bytes.length);
       received.add(datagram);

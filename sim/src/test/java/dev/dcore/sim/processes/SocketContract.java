@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.HttpURLConnection;
@@ -17,6 +18,8 @@ import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketOption;
 import java.net.StandardSocketOptions;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,8 +33,10 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// Sockets, channels and selectors on the loopback interface.
@@ -123,6 +128,154 @@ final class SocketContract extends Contract {
       see(() -> socket.setOption(StandardSocketOptions.SO_RCVBUF, -1));
       see(() -> socket.setOption(StandardSocketOptions.SO_BROADCAST, true));
       see(server::getReuseAddress);
+    }
+  }
+
+  /// The system words it in the user's language, so a case compares two of them.
+  private static String writeFailure(OutputStream out) throws InterruptedException {
+    try {
+      while (true) {
+        out.write(1);
+        Thread.sleep(1);
+      }
+    } catch (IOException e) {
+      return e.getMessage();
+    }
+  }
+
+  public void aResetIsReportedOnceAndThenThePipeIsBroken() throws Exception {
+    try (ServerSocket server = server();
+        Socket shut = client(server);
+        Socket _ = server.accept()) {
+      OutputStream ended = shut.getOutputStream();
+      shut.shutdownOutput();
+      String brokenPipe = writeFailure(ended);
+      for (boolean resets : List.of(false, true)) {
+        try (Socket client = client(server)) {
+          try (Socket accepted = server.accept()) {
+            accepted.setSoLinger(resets, 0);
+          }
+          see(() -> writeFailure(client.getOutputStream()).equals(brokenPipe));
+          see(() -> writeFailure(client.getOutputStream()).equals(brokenPipe));
+          see(() -> client.getInputStream().read());
+        }
+      }
+    }
+  }
+
+  /// An option of the module `jdk.net`, which this one does not read.
+  @SuppressWarnings("unchecked")
+  static SocketOption<Integer> option(Socket socket, String name) {
+    return (SocketOption<Integer>)
+        socket.supportedOptions().stream()
+            .filter(it -> it.name().equals(name))
+            .findAny()
+            .orElseThrow();
+  }
+
+  public void optionsHaveLimitsAndAreInherited() throws Exception {
+    try (ServerSocket server = server()) {
+      server.setReceiveBufferSize(20_000);
+      try (Socket _ = client(server);
+          Socket socket = server.accept()) {
+        see(() -> socket.getReceiveBufferSize() + " " + socket.getReuseAddress());
+        for (String name :
+            List.of("TCP_KEEPIDLE", "TCP_KEEPINTERVAL", "TCP_KEEPCOUNT", "SO_LINGER")) {
+          SocketOption<Integer> option = option(socket, name);
+          for (int value : List.of(0, 5, 200, 70_000, -2)) {
+            see(() -> socket.setOption(option, value).getOption(option));
+          }
+        }
+        tries(() -> socket.setOption(StandardSocketOptions.IP_TOS, 256));
+      }
+    }
+  }
+
+  public void buffersHoldWhatTheyAreSetTo() throws Exception {
+    for (int size : List.of(4_000, 200_000)) {
+      try (ServerSocket server = server();
+          SocketChannel client = SocketChannel.open()) {
+        server.setReceiveBufferSize(size);
+        client.setOption(StandardSocketOptions.SO_SNDBUF, size);
+        client.connect(server.getLocalSocketAddress());
+        client.configureBlocking(false);
+        int taken = client.write(ByteBuffer.allocate(25 * size));
+        see(() -> (taken >= size) + " " + (taken < 25 * size));
+      }
+    }
+  }
+
+  public void aLingeringCloseWaitsForTheReader() throws Exception {
+    try (ServerSocket server = server()) {
+      server.setReceiveBufferSize(4_000);
+      Socket client = client(server);
+      client.setSendBufferSize(200_000);
+      client.setSoLinger(true, 600);
+      client.getOutputStream().write(new byte[50_000]);
+      FutureTask<?> closing =
+          new FutureTask<>(
+              () -> {
+                client.close();
+                return true;
+              });
+      Thread.ofPlatform().start(closing);
+      Thread.sleep(MOMENT_MILLIS);
+      see(closing::isDone);
+      try (Socket accepted = server.accept()) {
+        see(() -> accepted.getInputStream().readAllBytes().length);
+        see(() -> closing.get(5, TimeUnit.MINUTES));
+      }
+    }
+  }
+
+  private static void bind(SocketAddress address, boolean reuses) throws IOException {
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.setReuseAddress(reuses);
+      socket.bind(address);
+    }
+  }
+
+  public void aConnectionHoldsItsPortThroughTimeWait() throws Exception {
+    ServerSocket server = server();
+    SocketAddress address = server.getLocalSocketAddress();
+    try (Socket client = client(server)) {
+      try (Socket _ = server.accept()) {
+        server.close();
+        tries(() -> bind(address, false));
+      }
+      see(() -> client.getInputStream().read());
+    }
+    tries(() -> bind(address, false));
+    tries(() -> bind(address, true));
+  }
+
+  public void onePortServesTwoAddresses() throws Exception {
+    InetAddress second = InetAddress.getByName("127.0.0.2");
+    try (ServerSocket one = server();
+        ServerSocket other = new ServerSocket(one.getLocalPort(), 5, second);
+        Socket _ = client(one);
+        Socket _ = new Socket(second, one.getLocalPort());
+        Socket atOne = one.accept();
+        Socket atOther = other.accept();
+        DatagramSocket datagrams = new DatagramSocket(ANY_PORT)) {
+      see(() -> atOne.getLocalAddress().getHostAddress());
+      see(() -> atOther.getLocalAddress().getHostAddress());
+      tries(() -> bind(new InetSocketAddress(one.getLocalPort()), true));
+      tries(() -> new DatagramSocket(datagrams.getLocalPort(), second).close());
+    }
+  }
+
+  public void listenersThatReuseAPortShareItsClients() throws Exception {
+    try (ServerSocketChannel one = ServerSocketChannel.open();
+        ServerSocketChannel other = ServerSocketChannel.open()) {
+      one.setOption(StandardSocketOptions.SO_REUSEPORT, true).bind(ANY_PORT);
+      other.setOption(StandardSocketOptions.SO_REUSEPORT, true).bind(one.getLocalAddress());
+      tries(() -> bind(one.getLocalAddress(), true));
+      for (int i = 0; i < 40; i++) {
+        client(one.socket()).close();
+      }
+      tries(() -> one.accept().close());
+      tries(() -> other.accept().close());
     }
   }
 

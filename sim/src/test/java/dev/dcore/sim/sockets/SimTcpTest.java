@@ -118,7 +118,7 @@ class SimTcpTest {
 
   @Test
   void aHandshakeThatAPowerLossCutsShortBeginsAgain() throws IOException {
-    TcpEnd connecting = TcpEnd.to(clients, listener.address(), 0);
+    TcpEnd connecting = TcpEnd.to(clients, listener.address(), 0, new SocketOptions());
     while (accepted.size() < 2) {
       assertTrue(queue.runNext(Long.MAX_VALUE));
     }
@@ -165,7 +165,7 @@ class SimTcpTest {
   }
 
   private TcpEnd attempt(SimTcp from) {
-    TcpEnd end = TcpEnd.to(from, listener.address(), 0);
+    TcpEnd end = TcpEnd.to(from, listener.address(), 0, new SocketOptions());
     queue.runFor(SECOND);
     return end;
   }

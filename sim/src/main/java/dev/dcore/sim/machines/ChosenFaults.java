@@ -1,0 +1,166 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.sockets.IpNetwork;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The faults that a test causes itself. Each lasts for its time or until the test heals, whatever
+/// random faults begin or end meanwhile.
+public final class ChosenFaults {
+  private static final String RESET = "connection reset";
+
+  private record Partition(int one, int other, long endNanos) {}
+
+  /// @param life the number of starts; a restarted process is not paused
+  private record Pause(int machine, int life, long endNanos) {}
+
+  private final Simulation simulation;
+  private final IpNetwork network;
+  private final List<Partition> partitions = new ArrayList<>();
+  private final List<Pause> pauses = new ArrayList<>();
+
+  /// The machines whose next reply is lost.
+  private final BitSet losingReply = new BitSet();
+
+  /// When the last random pause of each machine ends.
+  private final Map<String, Long> resumesNanos = new TreeMap<>();
+
+  private boolean reporting;
+
+  ChosenFaults(Simulation simulation, IpNetwork network) {
+    this.simulation = simulation;
+    this.network = network;
+  }
+
+  public void partition(ProcessMachine one, ProcessMachine other, Duration time) {
+    if (one.equals(other)) {
+      throw new IllegalArgumentException(one.process + " cannot be partitioned from itself");
+    }
+    var partition = new Partition(one.process.index(), other.process.index(), endOf(time));
+    report(Fault.NETWORK, "partition", one.process + " is cut off from " + other.process, time);
+    partitions.add(partition);
+    cut(partition);
+    simulation.queue().at(partition.endNanos, () -> rejoin(partition));
+  }
+
+  public void pause(ProcessMachine machine, Duration time) {
+    SimProcess process = machine.process;
+    Pause pause = new Pause(process.index(), process.starts(), endOf(time));
+    if (!process.running()) {
+      return;
+    }
+    report(process.name(), "pause", process + " stands still", time);
+    pauses.add(pause);
+    holdPauses();
+    long resumes = resumesNanos.getOrDefault(process.name(), -1L);
+    if (resumes >= simulation.queue().nowNanos()) {
+      simulation.queue().at(resumes, this::holdPauses);
+    }
+    simulation.queue().at(pause.endNanos, () -> resume(pause));
+  }
+
+  public void resetConnections(ProcessMachine machine) {
+    int index = machine.process.index();
+    for (Connection each : network.connections()) {
+      if (each.clientMachine() == index || each.serverMachine() == index) {
+        report(Fault.NETWORK, RESET, each + " is reset", Duration.ZERO);
+        each.reset();
+      }
+    }
+  }
+
+  public void loseNextReply(ProcessMachine machine) {
+    losingReply.set(machine.process.index());
+  }
+
+  boolean losesReply(Connection connection) {
+    int server = connection.serverMachine();
+    if (server == IpNetwork.OUTSIDE || !losingReply.get(server)) {
+      return false;
+    }
+    losingReply.clear(server);
+    report(Fault.NETWORK, RESET, SocketNemesis.lostReply(connection), Duration.ZERO);
+    return true;
+  }
+
+  boolean areOn() {
+    return !partitions.isEmpty() || !pauses.isEmpty();
+  }
+
+  /// Whether the fault that observers hear of now is a chosen one.
+  boolean isReporting() {
+    return reporting;
+  }
+
+  void onRandomFault(Fault fault) {
+    FaultKind kind = Effects.kindOf(fault);
+    if (kind == FaultKind.PAUSE || kind == FaultKind.SUSPEND) {
+      resumesNanos.put(fault.victim(), simulation.queue().nowNanos() + fault.nanos());
+    }
+  }
+
+  /// The end of a schedule has healed every link and resumed every process.
+  void reapply() {
+    partitions.forEach(this::cut);
+    holdPauses();
+  }
+
+  void heal() {
+    List.copyOf(partitions).forEach(this::rejoin);
+    List.copyOf(pauses).forEach(this::resume);
+    losingReply.clear();
+  }
+
+  private void cut(Partition partition) {
+    simulation.network().cut(partition.one, partition.other);
+    simulation.network().cut(partition.other, partition.one);
+  }
+
+  private void rejoin(Partition partition) {
+    if (partitions.remove(partition)) {
+      simulation.network().heal(partition.one, partition.other);
+      simulation.network().heal(partition.other, partition.one);
+    }
+  }
+
+  private void holdPauses() {
+    pauses.stream().filter(this::applies).forEach(pause -> process(pause).pause());
+  }
+
+  private void resume(Pause pause) {
+    if (pauses.remove(pause) && applies(pause)) {
+      process(pause).resume();
+      holdPauses();
+    }
+  }
+
+  private boolean applies(Pause pause) {
+    return process(pause).running() && process(pause).starts() == pause.life;
+  }
+
+  private SimProcess process(Pause pause) {
+    return simulation.processes().get(pause.machine);
+  }
+
+  private long endOf(Duration time) {
+    if (!time.isPositive() || time.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException("a fault lasts between a moment and a day, not " + time);
+    }
+    return simulation.queue().nowNanos() + time.toNanos();
+  }
+
+  private void report(String victim, String kind, String words, Duration time) {
+    reporting = true;
+    simulation.observer().struck(new Fault(victim, kind, words, time.toNanos()));
+    reporting = false;
+  }
+}

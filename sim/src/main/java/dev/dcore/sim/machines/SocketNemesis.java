@@ -1,0 +1,234 @@
+package dev.dcore.sim.machines;
+
+import static dev.dcore.sim.chaos.FaultKind.CONNECTION_RESET;
+import static dev.dcore.sim.chaos.FaultKind.DNS_FAILURE;
+import static dev.dcore.sim.chaos.FaultKind.IDLE_DROP;
+import static dev.dcore.sim.chaos.FaultKind.SLOW_DNS;
+
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.chaos.FaultPlan;
+import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.sockets.IpNetwork;
+import dev.dcore.sim.sockets.NameService.Outage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Breaks the connections and name lookups of processes, during one schedule of faults.
+///
+/// A reply or a lookup takes a moment, so those faults are drawn when one occurs, once per slot.
+/// All draws have their own labels and leave the schedule's faults as they are. Until [#arm], it
+/// neither draws nor schedules anything.
+final class SocketNemesis {
+  private static final List<FaultKind> KINDS =
+      List.of(CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS);
+
+  /// A program may send only one request, and look up a name only when it starts.
+  private static final double FIRST_SHARE = 0.3;
+
+  /// A handshake and a transaction take a handful of replies.
+  private static final int SPARED_MAX = 12;
+
+  private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /// Real firewalls wait for minutes, which is longer than most runs.
+  private static final long IDLE_NANOS_MIN = SECOND_NANOS;
+
+  /// Two timeouts of glibc's resolver.
+  private static final int LOOKUP_SECONDS_MAX = 10;
+
+  private final Simulation simulation;
+  private final IpNetwork network;
+  private final FaultSchedule schedule;
+  private final FaultPlan plan;
+  private final String label;
+  private final long lastNanos;
+  private final List<Connection> dropped = new ArrayList<>();
+
+  /// The last slot in which each aimed fault was drawn.
+  private final Map<String, Long> drawnSlots = new TreeMap<>();
+
+  private List<FaultKind> kinds = List.of();
+  private boolean armed;
+
+  /// The probability of each kind in a slot.
+  private double share;
+
+  /// The replies that pass before one is lost; negative while none is to be lost.
+  private int spared = -1;
+
+  /// @param label of its draws; it differs from that of the run's other instances
+  /// @param lastNanos no fault begins after it
+  SocketNemesis(
+      Simulation simulation,
+      IpNetwork network,
+      FaultSchedule schedule,
+      FaultPlan plan,
+      String label,
+      long lastNanos) {
+    this.simulation = simulation;
+    this.network = network;
+    this.schedule = schedule;
+    this.plan = plan;
+    this.label = label;
+    this.lastNanos = lastNanos;
+  }
+
+  /// To be called once the run has a process. Further calls do nothing.
+  void arm(FaultChoice faults) {
+    double density =
+        switch (faults.strength()) {
+          case NONE -> 0;
+          case LIGHT -> 0.2;
+          case MIXED -> 0.6;
+          case HEAVY -> 1;
+        };
+    if (armed || density == 0) {
+      return;
+    }
+    armed = true;
+    kinds = KINDS.stream().filter(kind -> isIncluded(kind, faults)).toList();
+    share = density / Math.max(1, kinds.size() + plan.kinds().size());
+    if (kinds.contains(CONNECTION_RESET) || kinds.contains(IDLE_DROP)) {
+      simulation.queue().at(Math.max(now(), plan.beginNanos()), this::onSlot);
+    }
+  }
+
+  private boolean isIncluded(FaultKind kind, FaultChoice faults) {
+    if (!faults.kinds().isEmpty()) {
+      return faults.kinds().contains(kind);
+    }
+    return faults.strength() != FaultChoice.Strength.MIXED
+        || simulation.choices("chaos").of("swarm").choice(word(kind)).chance(0.5);
+  }
+
+  /// A dropped connection stays dead, but an end that uses it now finds out at once.
+  void heal() {
+    kinds = List.of();
+    dropped.forEach(Connection::reject);
+    network.names().heal();
+  }
+
+  private void onSlot() {
+    if (mayBegin(CONNECTION_RESET)) {
+      for (Connection each : victims(CONNECTION_RESET, network.connections())) {
+        count(CONNECTION_RESET, Fault.NETWORK, each + " is reset", 0);
+        each.reset();
+      }
+    }
+    if (mayBegin(IDLE_DROP)) {
+      List<Connection> idle = network.connections().stream().filter(this::isDroppable).toList();
+      for (Connection each : victims(IDLE_DROP, idle)) {
+        count(IDLE_DROP, Fault.NETWORK, each + " is idle, and is dropped silently", 0);
+        each.discard();
+        dropped.add(each);
+      }
+    }
+    if (!kinds.isEmpty() && now() + plan.slotNanos() < lastNanos) {
+      simulation.queue().in(plan.slotNanos(), this::onSlot);
+    }
+  }
+
+  /// Like a partition, a drop spares the test.
+  private boolean isDroppable(Connection connection) {
+    return connection.idleNanos() >= IDLE_NANOS_MIN
+        && connection.clientMachine() != IpNetwork.OUTSIDE
+        && connection.serverMachine() != IpNetwork.OUTSIDE;
+  }
+
+  /// None, one, or a whole pool: all from one machine to another.
+  private List<Connection> victims(FaultKind kind, List<Connection> among) {
+    Choices draws = draws(word(kind));
+    if (among.isEmpty() || !draws.choice("happens").chance(share)) {
+      return List.of();
+    }
+    Connection one = among.get(draws.choice("target").below(among.size()));
+    if (!draws.choice("pool").chance(0.5)) {
+      return List.of(one);
+    }
+    return among.stream()
+        .filter(each -> each.clientMachine() == one.clientMachine())
+        .filter(each -> each.serverMachine() == one.serverMachine())
+        .toList();
+  }
+
+  /// Whether a reset takes the place of the reply that a server is about to send.
+  boolean losesReply(Connection connection) {
+    if (!mayBegin(CONNECTION_RESET)) {
+      return false;
+    }
+    if (spared < 0 && aims("reply")) {
+      Choices draws = draws("reply");
+      spared = draws.choice("spared").below(1 + draws.choice("length").below(SPARED_MAX + 1));
+    }
+    if (spared < 0 || spared-- > 0) {
+      return false;
+    }
+    count(CONNECTION_RESET, Fault.NETWORK, lostReply(connection), 0);
+    return true;
+  }
+
+  static String lostReply(Connection connection) {
+    return connection + " is reset between a request and its reply";
+  }
+
+  void beforeLookup(int machine) {
+    String name = simulation.processes().get(machine).name();
+    for (FaultKind kind : List.of(DNS_FAILURE, SLOW_DNS)) {
+      String aim = word(kind) + "-" + name;
+      if (mayBegin(kind) && aims(aim)) {
+        Choices draws = draws(aim);
+        boolean fails = kind == DNS_FAILURE;
+        long nanos = draws.choice("duration").between(SECOND_NANOS, plan.durationMaxNanos());
+        long seconds = fails ? 0 : draws.choice("delay-seconds").between(1, LOOKUP_SECONDS_MAX);
+        String words = fails ? " cannot look up names" : " needs " + seconds + " s per name lookup";
+        count(kind, name, name + words, nanos);
+        network.names().begin(machine, new Outage(fails, seconds * SECOND_NANOS, now() + nanos));
+        return;
+      }
+    }
+  }
+
+  private boolean aims(String aim) {
+    Long before = drawnSlots.put(aim, slot());
+    if (before != null && before == slot()) {
+      return false;
+    }
+    double probability = before == null ? Math.max(share, FIRST_SHARE) : share;
+    return draws(aim).choice("happens").chance(probability);
+  }
+
+  private boolean mayBegin(FaultKind kind) {
+    return kinds.contains(kind) && now() < lastNanos;
+  }
+
+  private Choices draws(String aim) {
+    return simulation.choices("chaos").of(label + aim + "-" + slot());
+  }
+
+  /// 0 before the plan's first slot.
+  private long slot() {
+    return Math.max(0, 1 + Math.floorDiv(now() - plan.beginNanos(), plan.slotNanos()));
+  }
+
+  private long now() {
+    return simulation.queue().nowNanos();
+  }
+
+  private void count(FaultKind kind, String victim, String words, long nanos) {
+    schedule.fired().merge(kind, 1, Integer::sum);
+    simulation.observer().struck(new Fault(victim, word(kind).replace('-', ' '), words, nanos));
+  }
+
+  private static String word(FaultKind kind) {
+    return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

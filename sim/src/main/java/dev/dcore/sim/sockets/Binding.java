@@ -1,0 +1,40 @@
+package dev.dcore.sim.sockets;
+
+import dev.dcore.kernel.base.Mix;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Function;
+
+/// A socket's claim to a port, and Linux's rules for sharing one; see socket(7).
+record Binding(InetSocketAddress address, boolean reusesAddress, boolean reusesPort) {
+  static Binding of(InetSocketAddress address, SocketOptions options) {
+    return new Binding(address, options.isOn("SO_REUSEADDR"), options.isOn("SO_REUSEPORT"));
+  }
+
+  /// @param listens whether this is a TCP listener, whose port `SO_REUSEADDR` cannot share
+  boolean excludes(Binding other, boolean listens) {
+    return address.getPort() == other.address.getPort()
+        && (isWildcard() || other.isWildcard() || address.equals(other.address))
+        && !(reusesPort && other.reusesPort)
+        && !(reusesAddress && other.reusesAddress && !listens);
+  }
+
+  private boolean isWildcard() {
+    return address.getAddress().isAnyLocalAddress();
+  }
+
+  /// Chooses among the sockets that match a packet. An exact address beats the wildcard. Then
+  /// `SO_REUSEPORT` spreads the senders; without it, the last socket wins.
+  ///
+  /// @param sockets not empty, in the order in which they were bound
+  static <T> T receiver(List<T> sockets, Function<T, Binding> binding, InetSocketAddress sender) {
+    if (sockets.size() == 1) {
+      return sockets.getFirst();
+    }
+    List<T> exact = sockets.stream().filter(each -> !binding.apply(each).isWildcard()).toList();
+    List<T> best = exact.isEmpty() ? sockets : exact;
+    return binding.apply(best.getLast()).reusesPort
+        ? best.get(Math.floorMod(Mix.finish(sender.getPort()), best.size()))
+        : best.getLast();
+  }
+}

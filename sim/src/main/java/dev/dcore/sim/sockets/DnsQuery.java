@@ -1,0 +1,83 @@
+package dev.dcore.sim.sockets;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/// A DNS query with one question, and its replies (RFC 1035, 4.1).
+///
+/// ```text
+/// header    id:2 flags:2 questions:2 answers:2 authorities:2 additional:2
+/// question  (length:1 label)* 0 type:2 class:2
+/// answer    pointer to the name:2 type:2 class:2 ttl:4 length:2 address:4
+/// ```
+///
+/// @param bytes the header and the question
+record DnsQuery(String name, byte[] bytes) {
+  private static final int HEADER_BYTES = 12;
+  private static final int TYPE_AND_CLASS_BYTES = 4;
+  private static final int ANSWER_BYTES = 16;
+  private static final int RESPONSE_AND_OPCODE = 0xf800;
+  private static final int RECURSION_DESIRED = 0x0100;
+
+  /// An authoritative response of a server that offers recursion.
+  private static final int RESPONSE = 0x8480;
+
+  private static final int SERVER_FAILURE = 2;
+  private static final int NO_SUCH_NAME = 3;
+  private static final short POINTER = (short) (0xc000 | HEADER_BYTES);
+  private static final short TYPE_A = 1;
+  private static final short TYPE_ANY = 255;
+  private static final short INTERNET = 1;
+
+  /// @return null if it is no such query
+  static @Nullable DnsQuery parse(byte[] datagram) {
+    StringJoiner name = new StringJoiner(".");
+    int at = HEADER_BYTES;
+    while (at < datagram.length && datagram[at] > 0 && at + datagram[at] < datagram.length) {
+      name.add(new String(datagram, at + 1, datagram[at], StandardCharsets.ISO_8859_1));
+      at += 1 + datagram[at];
+    }
+    int end = at + 1 + TYPE_AND_CLASS_BYTES;
+    ByteBuffer header = ByteBuffer.wrap(datagram);
+    boolean valid =
+        end <= datagram.length
+            && datagram[at] == 0
+            && (header.getShort(2) & RESPONSE_AND_OPCODE) == 0
+            && header.getShort(4) == 1;
+    return valid ? new DnsQuery(name.toString(), Arrays.copyOf(datagram, end)) : null;
+  }
+
+  /// A host has an IPv4 address, and no record of another type.
+  byte[] answer(InetAddress address) {
+    short type = ByteBuffer.wrap(bytes).getShort(bytes.length - TYPE_AND_CLASS_BYTES);
+    if (type != TYPE_A && type != TYPE_ANY) {
+      return reply(0, 0);
+    }
+    byte[] reply = reply(0, 1);
+    byte[] data = address.getAddress();
+    ByteBuffer answer = ByteBuffer.wrap(reply, bytes.length, ANSWER_BYTES);
+    answer.putShort(POINTER).putShort(TYPE_A).putShort(INTERNET);
+    answer.putInt(NameService.TTL_SECONDS).putShort((short) data.length).put(data);
+    return reply;
+  }
+
+  byte[] noSuchName() {
+    return reply(NO_SUCH_NAME, 0);
+  }
+
+  byte[] serverFailure() {
+    return reply(SERVER_FAILURE, 0);
+  }
+
+  private byte[] reply(int code, int answers) {
+    byte[] reply = Arrays.copyOf(bytes, bytes.length + answers * ANSWER_BYTES);
+    ByteBuffer header = ByteBuffer.wrap(reply);
+    int flags = RESPONSE | (header.getShort(2) & RECURSION_DESIRED) | code;
+    header.putShort(2, (short) flags).putShort(6, (short) answers).putInt(8, 0);
+    return reply;
+  }
+}

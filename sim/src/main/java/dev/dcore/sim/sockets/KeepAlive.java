@@ -1,0 +1,62 @@
+package dev.dcore.sim.sockets;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import dev.dcore.sim.time.Event;
+import dev.dcore.sim.time.EventQueue;
+
+/// The keepalive timer of one [TcpEnd] (RFC 1122, 4.2.3.6). It probes a silent peer, and drops the
+/// connection when too many probes in a row get no answer.
+final class KeepAlive extends Event {
+  private final TcpEnd end;
+  private final EventQueue queue;
+  private long heardNanos;
+  private int unanswered;
+
+  KeepAlive(TcpEnd end, EventQueue queue) {
+    this.end = end;
+    this.queue = queue;
+    this.heardNanos = queue.nowNanos();
+  }
+
+  /// A segment or an acknowledgement has arrived.
+  void onHeard() {
+    heardNanos = queue.nowNanos();
+    unanswered = 0;
+  }
+
+  long idleNanos() {
+    return queue.nowNanos() - heardNanos;
+  }
+
+  /// Sets or cancels the timer after a change of the connection's state or options.
+  void update() {
+    if (scheduled()) {
+      queue.cancel(this);
+    }
+    if (end.needsKeepAlive()) {
+      long left = Math.max(0, nanos("TCP_KEEPIDLE") - idleNanos());
+      queue.in(unanswered > 0 ? nanos("TCP_KEEPINTERVAL") : left, this);
+    }
+  }
+
+  @Override
+  protected void run() {
+    if (end.isSending()) {
+      // Retransmission decides instead, and takes much longer.
+      queue.in(nanos("TCP_KEEPIDLE"), this);
+      return;
+    }
+    if (unanswered >= end.options.number("TCP_KEEPCOUNT")) {
+      end.drop(TcpEnd.Failure.TIMED_OUT);
+    } else if (idleNanos() >= nanos("TCP_KEEPIDLE")) {
+      unanswered++;
+      end.probe();
+    }
+    update();
+  }
+
+  private long nanos(String option) {
+    return SECONDS.toNanos(end.options.number(option));
+  }
+}

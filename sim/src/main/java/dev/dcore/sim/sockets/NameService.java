@@ -1,0 +1,123 @@
+package dev.dcore.sim.sockets;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.Security;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves the names of a run's hosts, for the JDK and for resolvers that send DNS queries
+/// themselves. Faults strike only a process that looks up another host.
+public final class NameService {
+  static final int PORT = 53;
+
+  /// Of an answer, and the default of the JDK's cache.
+  static final int TTL_SECONDS = 30;
+
+  /// What happens to a machine's lookups until a time.
+  public record Outage(boolean fails, long delayNanos, long endNanos) {}
+
+  private static final Outage NONE = new Outage(false, 0, 0);
+
+  private final IpNetwork network;
+  private final Map<Integer, Outage> outages = new TreeMap<>();
+  private final Waiters delayed = new Waiters();
+  private IntConsumer beforeLookup = _ -> {};
+
+  NameService(IpNetwork network) {
+    this.network = network;
+  }
+
+  /// @param action gets the index of a machine that has no outage, and may [#begin] one
+  public void beforeLookup(IntConsumer action) {
+    beforeLookup = action;
+  }
+
+  public void begin(int machine, Outage outage) {
+    outages.put(machine, outage);
+  }
+
+  /// Ends all outages.
+  public void heal() {
+    outages.clear();
+    delayed.wake();
+  }
+
+  static String canonical(String typed) {
+    String name = typed.toLowerCase(Locale.ROOT);
+    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+  }
+
+  @Nullable InetAddress addressOf(String name) {
+    for (Host host : network.hosts()) {
+      if (host.name.equals(name)) {
+        return host.address;
+      }
+    }
+    return name.equals("localhost") ? InetAddress.getLoopbackAddress() : null;
+  }
+
+  private Outage outage(Host asking, InetAddress found) {
+    if (asking.isShared() || asking.has(found)) {
+      return NONE;
+    }
+    if (outages.getOrDefault(asking.machine, NONE).endNanos <= network.queue().nowNanos()) {
+      outages.remove(asking.machine);
+      beforeLookup.accept(asking.machine);
+    }
+    return outages.getOrDefault(asking.machine, NONE);
+  }
+
+  /// Subjects a lookup of the JDK to faults, unless the process has the answer in its cache. Like
+  /// `getaddrinfo`, it blocks and ignores interrupts.
+  void await(SimTcp process, String name, InetAddress found) throws UnknownHostException {
+    Long cachedNanos = process.lookedUpNanos.get(name);
+    if (cachedNanos != null && network.queue().nowNanos() - cachedNanos < cacheNanos()) {
+      return;
+    }
+    Outage outage = outage(process.host(), found);
+    if (outage.delayNanos > 0) {
+      delayed.await(outage.delayNanos, false);
+    }
+    if (outage.fails) {
+      throw new UnknownHostException(name + ": Temporary failure in name resolution");
+    }
+    process.lookedUpNanos.put(name, network.queue().nowNanos());
+  }
+
+  private static long cacheNanos() {
+    String set = Security.getProperty("networkaddress.cache.ttl");
+    int seconds =
+        set != null && set.matches("-?\\d{1,9}")
+            ? Integer.parseInt(set)
+            : Integer.getInteger("sun.net.inetaddr.ttl", TTL_SECONDS);
+    return seconds < 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toNanos(seconds);
+  }
+
+  /// Answers a datagram as a host's local name server. An unknown name does not fail the run,
+  /// because resolvers try their search domains.
+  ///
+  /// @return false if the datagram is no query
+  boolean serve(Host asking, byte[] datagram, Consumer<byte[]> reply) {
+    DnsQuery query = DnsQuery.parse(datagram);
+    if (query == null) {
+      return false;
+    }
+    InetAddress found = addressOf(canonical(query.name()));
+    if (found == null) {
+      var text = new PacketText(SimTcp.strange("a DNS query for " + query.name()), true);
+      network.report(asking.machine, asking.machine, network.queue().nowNanos(), false, text);
+      reply.accept(query.noSuchName());
+    } else {
+      Outage outage = outage(asking, found);
+      byte[] answer = outage.fails ? query.serverFailure() : query.answer(found);
+      network.queue().in(outage.delayNanos, () -> reply.accept(answer));
+    }
+    return true;
+  }
+}

@@ -1,0 +1,87 @@
+package dev.dcore.sim.sockets;
+
+import java.net.SocketException;
+import java.net.SocketOption;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A socket's options, with Linux's defaults and limits. They go by name, because the module
+/// `jdk.net` may be absent.
+final class SocketOptions {
+  private static final int SEND_BYTES_MIN = 2_304;
+  private static final int RECEIVE_BYTES_MIN = 1_152;
+
+  /// `net.core.wmem_max` and `rmem_max`.
+  private static final int BUFFER_BYTES_MAX = 4 << 20;
+
+  private static final int LINGER_SECONDS_MAX = 65_535;
+
+  private final Map<String, Object> values = new TreeMap<>();
+
+  /// Those with which the JDK opens a server socket.
+  static SocketOptions ofServer() {
+    SocketOptions options = new SocketOptions();
+    options.values.put("SO_REUSEADDR", true);
+    return options;
+  }
+
+  SocketOptions copy() {
+    SocketOptions copy = new SocketOptions();
+    copy.values.putAll(values);
+    return copy;
+  }
+
+  void set(String name, @Nullable Object value) throws SocketException {
+    if (value == null) {
+      throw new IllegalArgumentException("Invalid value of " + name);
+    }
+    values.put(name, value instanceof Integer number ? limited(name, number) : value);
+  }
+
+  private static int limited(String name, int value) throws SocketException {
+    if (name.equals("SO_LINGER")) {
+      return Math.clamp(value, -1, LINGER_SECONDS_MAX);
+    }
+    int keepAliveMax = name.equals("TCP_KEEPCOUNT") ? Byte.MAX_VALUE : Short.MAX_VALUE;
+    if (name.startsWith("TCP_KEEP") && (value < 1 || value > keepAliveMax)) {
+      throw new SocketException("Invalid argument (set option " + name + " failed)");
+    }
+    if (value < 0 || (name.startsWith("IP_") && value > 0xff)) {
+      throw new IllegalArgumentException("Invalid value of " + name);
+    }
+    return switch (name) {
+      case "SO_SNDBUF" -> Math.clamp(value, SEND_BYTES_MIN, BUFFER_BYTES_MAX);
+      case "SO_RCVBUF" -> Math.clamp(value, RECEIVE_BYTES_MIN, BUFFER_BYTES_MAX);
+      default -> value;
+    };
+  }
+
+  Object get(SocketOption<?> option) {
+    return option.type() == Boolean.class ? (Object) isOn(option.name()) : number(option.name());
+  }
+
+  boolean isOn(String name) {
+    return values.get(name) instanceof Boolean on ? on : name.equals("IP_MULTICAST_LOOP");
+  }
+
+  int number(String name) {
+    if (values.get(name) instanceof Integer set) {
+      return set;
+    }
+    return switch (name) {
+      case "SO_LINGER" -> -1;
+      case "SO_RCVBUF", "SO_SNDBUF" -> TcpEnd.WINDOW_BYTES / 2;
+      case "IP_MULTICAST_TTL" -> 1;
+      case "TCP_KEEPIDLE" -> 7_200;
+      case "TCP_KEEPINTERVAL" -> 75;
+      case "TCP_KEEPCOUNT" -> 9;
+      default -> 0;
+    };
+  }
+
+  /// The capacity of a buffer. Linux doubles the size that a program asks for.
+  int bufferBytes(String name, int unlessSet) {
+    return values.get(name) instanceof Integer set ? 2 * set : unlessSet;
+  }
+}

@@ -1,0 +1,78 @@
+package dev.dcore.sim.sockets;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What holds the TCP ports of one host: bound sockets, connections, and TIME_WAIT.
+final class TcpPorts {
+  private static final long TIME_WAIT_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /// The ends that their processes have not closed.
+  final Set<TcpEnd> ends = new LinkedHashSet<>();
+
+  /// The sockets of each port. A closed one stays until the port is bound again, because its
+  /// machine decides whether a client is refused or hears nothing.
+  private final Map<Integer, List<Backlog>> sockets = new TreeMap<>();
+
+  private final Map<Binding, Long> timeWaitEndNanos = new LinkedHashMap<>();
+
+  private List<Backlog> at(int port) {
+    return sockets.getOrDefault(port, List.of());
+  }
+
+  void add(Backlog socket) {
+    List<Backlog> all = sockets.computeIfAbsent(socket.address.getPort(), _ -> new ArrayList<>());
+    all.removeIf(each -> !each.isBound());
+    all.add(socket);
+  }
+
+  boolean isTaken(Binding wanted, long nowNanos) {
+    timeWaitEndNanos.values().removeIf(end -> end <= nowNanos);
+    return at(wanted.address().getPort()).stream().anyMatch(each -> each.excludes(wanted))
+        || ends.stream().anyMatch(each -> each.excludes(wanted))
+        || timeWaitEndNanos.keySet().stream().anyMatch(each -> each.excludes(wanted, false));
+  }
+
+  /// Several sockets can bind a port with `SO_REUSEADDR`, but only one can listen there.
+  boolean mayListen(Backlog socket) {
+    return at(socket.address.getPort()).stream()
+        .noneMatch(
+            each -> !each.equals(socket) && each.listens() && each.excludes(socket.binding()));
+  }
+
+  void beginTimeWait(Binding binding, long nowNanos) {
+    timeWaitEndNanos.put(binding, nowNanos + TIME_WAIT_NANOS);
+  }
+
+  void onPowerLoss() {
+    timeWaitEndNanos.clear();
+  }
+
+  boolean wasEverBound(int port) {
+    return sockets.containsKey(port);
+  }
+
+  boolean hasListener(int port) {
+    return at(port).stream().anyMatch(Backlog::listens);
+  }
+
+  /// The listener that gets this client, or else the port's last socket.
+  @Nullable Backlog find(InetSocketAddress target, InetSocketAddress client) {
+    List<Backlog> all = at(target.getPort());
+    if (all.size() <= 1) {
+      return all.isEmpty() ? null : all.getFirst();
+    }
+    List<Backlog> matching = all.stream().filter(each -> each.listensAt(target)).toList();
+    return matching.isEmpty()
+        ? all.getLast()
+        : Binding.receiver(matching, Backlog::binding, client);
+  }
+}
