@@ -87,7 +87,11 @@ public final class Preemptible implements CodeTransform {
     this.shared = shared;
     this.locks = isSynchronized() && !shared;
     this.spare = original.maxLocals();
-    this.site = (name(type) + method.methodName() + method.methodType()).hashCode() * 1_021;
+    this.site = firstSite(type, method);
+  }
+
+  static int firstSite(ClassModel type, MethodModel method) {
+    return (name(type) + method.methodName() + method.methodType()).hashCode() * 1_021;
   }
 
   /// Returns the class with its points, for a [ReusableLoader].
@@ -102,7 +106,11 @@ public final class Preemptible implements CodeTransform {
   static byte[] change(byte[] file, Points points, boolean shared) {
     for (int codeBytesMax : List.of(Integer.MAX_VALUE, SAFE_CODE_BYTES)) {
       try {
-        return change(FILES.parse(file), points, shared, codeBytesMax);
+        ClassModel type = FILES.parse(file);
+        if (!shared) {
+          type = MonitorsAndWaits.change(type, points.within(name(type)), codeBytesMax);
+        }
+        return change(type, points, shared, codeBytesMax);
       } catch (IllegalArgumentException _) {
         // A method has become too long, or the JVM will say what is wrong with the class.
       }
@@ -300,17 +308,18 @@ public final class Preemptible implements CodeTransform {
       frames.add(
           StackMapFrameInfo.of(
               failed, List.of(), List.of(ObjectVerificationTypeInfo.of(CD_Throwable))));
-      frames.replaceAll(this::withMonitor);
+      frames.replaceAll(frame -> withObject(frame, spare));
     }
     if (!frames.isEmpty() && type.majorVersion() >= ClassFile.JAVA_6_VERSION) {
       code.with(StackMapTableAttribute.of(frames));
     }
   }
 
-  private StackMapFrameInfo withMonitor(StackMapFrameInfo frame) {
+  /// Adds a variable beyond those of the frame.
+  static StackMapFrameInfo withObject(StackMapFrameInfo frame, int slot) {
     List<VerificationTypeInfo> locals = new ArrayList<>(frame.locals());
     int slots = locals.stream().mapToInt(each -> isWide(each) ? 2 : 1).sum();
-    for (; slots < spare; slots++) {
+    for (; slots < slot; slots++) {
       locals.add(SimpleVerificationTypeInfo.TOP);
     }
     locals.add(ObjectVerificationTypeInfo.of(CD_Object));

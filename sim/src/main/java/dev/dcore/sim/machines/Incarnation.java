@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,6 +65,7 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
 
   private final JdkStatics statics = new JdkStatics();
   private final Preemptions preemptions;
+  private final SpuriousWakeUps wakeUps;
   private final SimFiles files;
   private final SimClock clock;
   private final long originNanos;
@@ -87,6 +89,7 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     Choices around = world.simulation().choices("world").of(name);
     this.processor = new Processor(world, around.choice("turn"), this::isPaused, this::slowness);
     this.preemptions = new Preemptions(world, machine == null ? null : machine.process, name);
+    this.wakeUps = new SpuriousWakeUps(this, name);
     this.platform = new SimPlatform(this);
   }
 
@@ -164,6 +167,11 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   @Override
   public long preemptionNanos(int site, Supplier<String> line) {
     return preemptions.nanosAt(site, line, alive);
+  }
+
+  @Override
+  public void beforeWait(int site, Supplier<String> line, Predicate<String> wake) {
+    wakeUps.beforeWait(site, line, wake);
   }
 
   @Override

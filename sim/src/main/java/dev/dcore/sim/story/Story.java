@@ -59,6 +59,7 @@ public final class Story implements Observer {
   private final Deque<Line> ownEvents = new ArrayDeque<>();
   private final Deque<Line> faults = new ArrayDeque<>();
   private final Deque<Line> failures = new ArrayDeque<>();
+  private final Deque<Line> wakeUps = new ArrayDeque<>();
 
   /// Each has the number of the line that follows it, so that they leave no gaps.
   private final Deque<Line> preemptions = new ArrayDeque<>();
@@ -137,7 +138,7 @@ public final class Story implements Observer {
   /// These own lines among all others, each once and in order.
   private Collection<Line> chosen(List<Line> own) {
     Collection<Line> lines = new TreeSet<>(Comparator.comparingLong(Line::number));
-    List.of(faults, failures, events, own).forEach(lines::addAll);
+    List.of(faults, failures, wakeUps, events, own).forEach(lines::addAll);
     return lines;
   }
 
@@ -213,6 +214,11 @@ public final class Story implements Observer {
   public void preempted(@Nullable SimProcess process, String words) {
     String node = process == null ? "main" : process.name();
     keep(preemptions, PREEMPTIONS_KEPT, new Line(told, node, words, simulation.line(node, words)));
+  }
+
+  @Override
+  public void wokeSpuriously(@Nullable SimProcess process, String words) {
+    keep(wakeUps, PREEMPTIONS_KEPT, process == null ? "main" : process.name(), words);
   }
 
   private String words(Traffic packet, SimProcess at) {

@@ -260,6 +260,7 @@ public final class Carrier extends Thread {
       if (thread.isListed()) {
         platformThreads(thread.home).live.remove(thread);
       }
+      ProcessMonitors.forget(thread);
       Jvm jvm = thread.home.jvm();
       if (jvm != null && !over) {
         jvm.onEnded(thread);
@@ -613,6 +614,7 @@ public final class Carrier extends Thread {
       }
       noteInUse(locking.wanted());
       noteInUse(thread.lastWait);
+      ProcessMonitors.forget(thread);
       Internals.drop(thread.virtual);
     }
     Failure failed = failure();

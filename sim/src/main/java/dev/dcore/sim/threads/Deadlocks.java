@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import java.util.concurrent.locks.AbstractQueuedSynchronizer;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Fails a run as soon as some of its threads wait for each other without a timeout: at monitors,
 /// at locks of `java.util.concurrent`, or in `Thread.join`.
 ///
-/// Only the thread that has just blocked can close such a cycle. The search follows the rule of
-/// [Monitors].
+/// Only the thread that has just blocked can close such a cycle.
 @SuppressWarnings({"ReferenceEquality", "UnusedVariable"})
 final class Deadlocks {
   private static final Field OWNER =
@@ -26,6 +26,8 @@ final class Deadlocks {
   private static final Field READER =
       Privates.field(ReentrantReadWriteLock.class.getName() + "$Sync", "firstReader");
 
+  private static final Field SYNC = Privates.field(ReentrantReadWriteLock.class.getName(), "sync");
+
   private static final Field LOCK_OF_CONDITION =
       Privates.field(AbstractQueuedSynchronizer.ConditionObject.class.getName(), "this$0");
 
@@ -34,12 +36,11 @@ final class Deadlocks {
 
   private Deadlocks() {}
 
-  @Patch("java/lang/Object.wait(J)")
-  static void noteWait(Carrier carrier, Object monitor) {
-    SimThread thread = carrier.running();
-    if (thread != null) {
-      thread.lastWait = monitor;
-    }
+  /// Reads each field once, for [Internals#link].
+  static void link() {
+    Object lock = Privates.get(LOCK_OF_CONDITION, new ReentrantLock().newCondition());
+    Object _ = Privates.get(OWNER, lock);
+    Object _ = Privates.get(READER, Privates.get(SYNC, new ReentrantReadWriteLock()));
   }
 
   @Patch("java/lang/VirtualThread.joinNanos(J)")
@@ -157,7 +158,8 @@ final class Deadlocks {
     String holds = " that \"" + other.name() + "\" holds";
     Object monitor = monitorOf(thread);
     if (thread.blocked != null && monitor != null) {
-      String of = monitor instanceof Class<?> type ? type.toString() : "a " + name(monitor);
+      Object object = ProcessMonitors.objectOf(monitor);
+      String of = object instanceof Class<?> type ? type.toString() : "a " + name(object);
       return "waits for the monitor of " + of + holds;
     }
     Object lock = lockOf(thread);

@@ -3,6 +3,7 @@ package dev.dcore.sim.threads;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,12 @@ public interface Home {
   /// @param line is costly; gives `Stock.java:41`, or an empty text if preemption is not allowed
   /// @return the thread's delay; 0 if the thread is not preempted
   long preemptionNanos(int site, Supplier<String> line);
+
+  /// The calling thread is about to begin a wait that may end spuriously.
+  ///
+  /// @param line as for [#preemptionNanos]
+  /// @param wake ends the wait between two steps, if the thread still waits at the given line
+  void beforeWait(int site, Supplier<String> line, Predicate<String> wake);
 
   /// Cancels the next turn of a preempted thread, because the caller runs that thread now.
   void withdraw(SimThread thread);

@@ -72,9 +72,12 @@ final class IdentityHashes {
     return (w ^ (w >>> 19)) & HASH_MASK;
   }
 
-  /// Replaces the call.
+  /// Replaces the call. The shortcut is for common keys that cannot inherit `Object.hashCode`.
   static int hashCode(Thread carrier, Object object) {
-    return object instanceof String || object instanceof Number || object instanceof Record
+    return object instanceof String
+            || object instanceof Integer
+            || object instanceof Long
+            || object instanceof Record
         ? object.hashCode()
         : draw(carrier, object, false);
   }

@@ -46,6 +46,8 @@ public final class Installation implements ClassFileTransformer {
           JvmHooks.class,
           PreemptionHooks.class,
           JdkMonitors.class,
+          ProcessMonitors.class,
+          WakeUpHooks.class,
           Deadlocks.class,
           JdkStatics.class,
           InitializationHooks.class,

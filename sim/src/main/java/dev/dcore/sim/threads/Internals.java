@@ -118,6 +118,7 @@ final class Internals {
       unblock(unstarted);
       unparkCarrier(carrier());
       parkCarrier(1);
+      Deadlocks.link();
       synchronized (monitor) {
         Locking _ = Locking.of(Thread.currentThread());
       }

@@ -4,8 +4,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
-/// The monitors of a thread that is not running, as the JVM reads them for a thread dump. The rule
-/// of [Monitors] applies here too.
+/// The monitors of a thread that is not running, as the JVM reads them for a thread dump.
 @SuppressWarnings("ReferenceEquality") // A monitor belongs to an object's identity.
 final class Locking {
   private static final String SNAPSHOT = "jdk.internal.vm.ThreadSnapshot";

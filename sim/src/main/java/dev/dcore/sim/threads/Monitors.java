@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// The JVM wakes such a thread from a thread of its own, at a real time. That wake-up is dropped
 /// ([ThreadHooks#unblock]); instead each blocked thread tries again after the step of another.
 ///
-/// The monitor's other waiters are blocked until that retry. So nothing here may load a class or
-/// link a lambda or a [method handle][Internals#link]: the monitor could be that of a jar, or a
-/// bucket of the JDK's method types.
+/// The monitor's other waiters are blocked until that retry, so `LinksNothingTest` checks that this
+/// code needs no lock of the JDK.
 final class Monitors {
   /// Tries for something that a thread outside the run holds: at least ten seconds.
   static final int TRIES_MAX = 200_000;
@@ -33,7 +32,7 @@ final class Monitors {
     Locking blocked = ifBlocked(thread);
     for (int tries = 0; blocked != null && !mayWait(thread, blocked); tries++) {
       if (tries == TRIES_MAX) {
-        thread.carrier.fail(Stacks.line(thread.stack()) + " " + HELD_OUTSIDE);
+        giveUp(thread);
         break;
       }
       Internals.parkCarrier(TRY_PAUSE_NANOS);
@@ -49,6 +48,10 @@ final class Monitors {
     if (state == Internals.BLOCKED || state == Internals.WAIT || state == Internals.TIMED_WAIT) {
       waiting.add(thread);
     }
+  }
+
+  private static void giveUp(SimThread thread) {
+    thread.carrier.fail(Stacks.line(thread.stack()) + " " + HELD_OUTSIDE);
   }
 
   private static @Nullable Locking ifBlocked(SimThread thread) {

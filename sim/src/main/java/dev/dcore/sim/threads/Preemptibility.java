@@ -155,7 +155,7 @@ final class Preemptibility {
   }
 
   /// Whether a user's class belongs to a checker that the test shares with the process.
-  private static boolean isOfTest(Class<?> type, Jvm jvm) {
+  static boolean isOfTest(Class<?> type, Jvm jvm) {
     ClassLoader loader = type.getClassLoader();
     if (loader == null || loader.equals(ClassLoader.getPlatformClassLoader())) {
       return false;

@@ -25,6 +25,15 @@ final class Redirected {
   private static final int INVOKE_INTERFACE = 0xb9;
   private static final int[] INSTRUCTION_BYTES = new int[256];
 
+  /// Common types whose specification defines their hash, so that their calls need no hook.
+  private static final List<String> HASHED_BY_VALUE =
+      List.of(
+          "java/lang/String",
+          "java/util/List",
+          "java/util/Set",
+          "java/util/Map",
+          "java/util/Map$Entry");
+
   static {
     for (Opcode each : Opcode.values()) {
       if (!each.isWide()) {
@@ -75,7 +84,7 @@ final class Redirected {
     for (int i = 1; i < constants.length && count < CONSTANTS_MAX; i++) {
       int tag = constants[i] == 0 ? 0 : original[constants[i]];
       if (tag == PoolEntry.TAG_METHODREF || tag == PoolEntry.TAG_INTERFACE_METHODREF) {
-        redirect(i, tag == PoolEntry.TAG_INTERFACE_METHODREF, calls);
+        redirect(i, calls);
       }
     }
     if (bridge == 0) {
@@ -96,7 +105,7 @@ final class Redirected {
     return 1L << (length * 7 + first);
   }
 
-  private void redirect(int method, boolean ofInterface, List<Redirects.Call> calls) {
+  private void redirect(int method, List<Redirects.Call> calls) {
     int at = constants[method];
     int nameAndType = constants[index(at + 3)];
     int nameAt = constants[index(nameAndType + 1)];
@@ -110,9 +119,7 @@ final class Redirected {
       }
       String owner = ownerOf(method);
       String type = text(index(nameAndType + 3));
-      // A compiler names an interface as the owner of Object's methods. Collections have their own.
-      boolean inherited = ofInterface && name.equals("hashCode") && !owner.startsWith("java/util/");
-      if (owner.equals(call.owner()) || (inherited && type.equals("()I"))) {
+      if (owner.equals(call.owner()) || isOfObject(method)) {
         redirect(method, call, type);
         return;
       }
@@ -191,14 +198,40 @@ final class Redirected {
     String type = text(index(nameAndType + 3));
     if (!type.startsWith("()")) {
       // A captured receiver is now an argument, which must have exactly the hook's type.
-      String owner = isHash(method) ? "java/lang/Object" : ownerOf(method);
+      String owner = isOfObject(method) ? "java/lang/Object" : ownerOf(method);
       String widened = "(L".concat(owner).concat(";").concat(type.substring(type.indexOf(')')));
       bytes.putShort(site + 3, (short) addName(text(index(nameAndType + 1)), widened));
     }
   }
 
-  private boolean isHash(int method) {
-    return text(index(constants[index(constants[method] + 3)] + 1)).equals("hashCode");
+  /// Whether the call can reach a native method of `Object`. A compiler may name any subtype as its
+  /// owner.
+  private boolean isOfObject(int method) {
+    return switch (nameAndTypeOf(method)) {
+      case "hashCode()I" -> mayInheritHash(method);
+      case "notify()V", "notifyAll()V" -> true;
+      default -> false;
+    };
+  }
+
+  /// Unlike the compilers of other languages, javac names a class only if that has its own hash.
+  private boolean mayInheritHash(int method) {
+    return !HASHED_BY_VALUE.contains(ownerOf(method))
+        && (original[constants[method]] == PoolEntry.TAG_INTERFACE_METHODREF || !namesJavaSource());
+  }
+
+  private boolean namesJavaSource() {
+    for (int i = constants.length - 1; i > 0; i--) {
+      if (original[constants[i]] == PoolEntry.TAG_UTF8 && text(i).endsWith(".java")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private String nameAndTypeOf(int method) {
+    int at = constants[index(constants[method] + 3)];
+    return text(index(at + 1)).concat(text(index(at + 3)));
   }
 
   private String ownerOf(int method) {
@@ -225,7 +258,9 @@ final class Redirected {
   }
 
   private boolean isObjectsHash(int method, int[] targets) {
-    return targets[method] != 0 && ownerOf(method).equals("java/lang/Object");
+    return targets[method] != 0
+        && ownerOf(method).equals("java/lang/Object")
+        && nameAndTypeOf(method).equals("hashCode()I");
   }
 
   private int instructionBytes(int start, int at) {

@@ -28,7 +28,13 @@ final class Redirects {
 
   private static final List<Call> IDENTITIES = with(CLOCKS, new Call(THREAD, "currentThread"));
 
-  private static final List<Call> THREADS = with(IDENTITIES, new Call(THREAD, "onSpinWait"));
+  private static final List<Call> THREADS =
+      with(
+          IDENTITIES,
+          new Call(THREAD, "onSpinWait"),
+          new Call(THREAD, "holdsLock"),
+          new Call("java/lang/Object", "notify", "notifyOneWaiter"),
+          new Call("java/lang/Object", "notifyAll", "notifyAllWaiters"));
 
   private static final List<Call> OF_PROGRAMS =
       with(

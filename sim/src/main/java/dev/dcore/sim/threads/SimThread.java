@@ -1,6 +1,8 @@
 package dev.dcore.sim.threads;
 
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinWorkerThread;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,8 @@ public final class SimThread implements Executor {
 
   /// Caches the monitors of the thread until its next step.
   @Nullable Locking locking;
+
+  final List<ProcessMonitors.Claim> claims = new ArrayList<>();
 
   /// The monitor of the last `Object.wait`.
   @Nullable Object lastWait;

@@ -1,0 +1,182 @@
+package dev.dcore.sim.loading;
+
+import dev.dcore.sim.threads.WaitHook;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.MethodTransform;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.classfile.attribute.StackMapFrameInfo;
+import java.lang.classfile.attribute.StackMapTableAttribute;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.MonitorInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// Makes one method lock the monitors of its own process, and lets its waits end spuriously. See
+/// [WaitHook].
+///
+/// HotSpot compiles a method only if it can pair each `monitorexit` with a `monitorenter`. So each
+/// variable that holds a locked object gets a *shadow*, which holds what was locked in its place.
+final class MonitorsAndWaits implements CodeTransform {
+  private static final int NO_VARIABLE = -1;
+
+  private static final Pattern WAITS =
+      Pattern.compile(
+          ".*\\.wait\\((JI?)?\\)V|java/util/concurrent/(TimeUnit\\.timedWait"
+              + "|locks/(LockSupport\\.park|[\\w$]*Condition(Object)?\\.await)).*");
+
+  private final ClassModel type;
+  private final CodeAttribute original;
+  private final Points points;
+
+  /// For each monitor instruction that is yet to come, the variable that holds its operand.
+  private final List<Integer> operands = new ArrayList<>();
+
+  /// The variables that have shadows; empty if the instructions cannot be paired.
+  private final List<Integer> shadowed;
+
+  private int site;
+
+  private MonitorsAndWaits(
+      ClassModel type, MethodModel method, CodeAttribute original, Points points) {
+    this.type = type;
+    this.original = original;
+    this.points = points;
+    this.site = Preemptible.firstSite(type, method);
+    this.shadowed = findOperands();
+  }
+
+  /// Returns the same model if the class has neither monitors nor waits.
+  static ClassModel change(ClassModel type, Points points, int codeBytesMax) {
+    if (type.methods().stream().noneMatch(each -> isNeeded(each, points))) {
+      return type;
+    }
+    return Preemptible.FILES.parse(
+        Preemptible.FILES.transformClass(
+            type,
+            (out, element) -> {
+              if (element instanceof MethodModel method
+                  && method.code().orElse(null) instanceof CodeAttribute code
+                  && code.codeLength() <= codeBytesMax
+                  && isNeeded(method, points)) {
+                var change = new MonitorsAndWaits(type, method, code, points);
+                out.transformMethod(method, MethodTransform.transformingCode(change));
+              } else {
+                out.with(element);
+              }
+            }));
+  }
+
+  private static boolean isNeeded(MethodModel method, Points points) {
+    if (method.code().orElse(null) instanceof CodeAttribute code) {
+      for (CodeElement each : code) {
+        if (each instanceof MonitorInstruction
+            || (each instanceof InvokeInstruction call
+                && (waits(call, points) || isInheritedHoldsLock(call, points)))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean waits(InvokeInstruction call, Points points) {
+    String name = call.name().stringValue();
+    return !points.areNone()
+        && (name.contains("ait") || name.startsWith("park")) // The pattern is costly.
+        && WAITS.matcher(call.owner().asInternalName() + "." + name + call.type()).matches();
+  }
+
+  /// Only a call that names `Thread` itself is redirected.
+  private static boolean isInheritedHoldsLock(InvokeInstruction call, Points points) {
+    return call.opcode() == Opcode.INVOKESTATIC
+        && call.name().equalsString("holdsLock")
+        && call.type().equalsString("(Ljava/lang/Object;)Z")
+        && !call.owner().name().equalsString("java/lang/Thread")
+        && points.outlines().base(call.owner().asInternalName()).endsWith("Thread");
+  }
+
+  private List<Integer> findOperands() {
+    Set<Integer> entered = new TreeSet<>();
+    Set<Integer> left = new TreeSet<>();
+    int onTop = NO_VARIABLE;
+    Opcode last = Opcode.NOP;
+    for (CodeElement element : original) {
+      if (element instanceof MonitorInstruction monitor) {
+        operands.add(onTop);
+        (monitor.opcode() == Opcode.MONITORENTER ? entered : left).add(onTop);
+      }
+      if (element instanceof Instruction instruction) {
+        onTop =
+            switch (instruction) {
+              case LoadInstruction load -> load.slot();
+              case StoreInstruction store -> last == Opcode.DUP ? store.slot() : NO_VARIABLE;
+              default -> NO_VARIABLE;
+            };
+        last = instruction.opcode();
+      }
+    }
+    return entered.equals(left) && !left.contains(NO_VARIABLE) ? List.copyOf(left) : List.of();
+  }
+
+  @Override
+  public void atStart(CodeBuilder code) {
+    // Even without shadows, since the frames may name variables that no instruction uses.
+    for (int i = 0; i < Math.max(1, shadowed.size()); i++) {
+      code.aconst_null().astore(original.maxLocals() + i);
+    }
+  }
+
+  @Override
+  public void accept(CodeBuilder code, CodeElement element) {
+    switch (element) {
+      case MonitorInstruction monitor -> replaceOperand(code, monitor);
+      case InvokeInstruction call when waits(call, points) ->
+          WaitHook.BEFORE_WAIT.call(code.loadConstant(site++));
+      case InvokeInstruction call when isInheritedHoldsLock(call, points) ->
+          WaitHook.HELD_MONITOR.call(code);
+      default -> {}
+    }
+    code.with(element);
+  }
+
+  private void replaceOperand(CodeBuilder code, MonitorInstruction monitor) {
+    int shadow = original.maxLocals() + shadowed.indexOf(operands.removeFirst());
+    if (monitor.opcode() == Opcode.MONITORENTER) {
+      boolean namesItself = type.majorVersion() >= ClassFile.JAVA_5_VERSION;
+      WaitHook.MONITOR.call(namesItself ? code.ldc(type.thisClass()) : code.aconst_null());
+      if (!shadowed.isEmpty()) {
+        code.dup().astore(shadow);
+      }
+    } else if (shadowed.isEmpty()) {
+      WaitHook.HELD_MONITOR.call(code);
+    } else {
+      code.pop().aload(shadow);
+    }
+  }
+
+  @Override
+  public void atEnd(CodeBuilder code) {
+    StackMapTableAttribute table = original.findAttribute(Attributes.stackMapTable()).orElse(null);
+    if (table != null) {
+      List<StackMapFrameInfo> frames = new ArrayList<>(table.entries());
+      for (int i = 0; i < shadowed.size(); i++) {
+        int shadow = original.maxLocals() + i;
+        frames.replaceAll(frame -> Preemptible.withObject(frame, shadow));
+      }
+      code.with(StackMapTableAttribute.of(frames));
+    }
+  }
+}

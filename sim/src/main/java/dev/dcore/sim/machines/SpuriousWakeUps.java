@@ -1,0 +1,94 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.threads.SimThread;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Draws which waits of one process end spuriously, and when. As with [Preemptions], the *n*th wait
+/// at a site is chosen with a probability proportional to 1/*n*.
+final class SpuriousWakeUps {
+  /// Only one run in so many has any, because a spurious wake-up hides a lost notification.
+  private static final int RUNS = 4;
+
+  private static final double RATE = 0.5;
+
+  /// The logarithm of the time until the wake-up is uniform, over so many halvings of the longest.
+  private static final int HALVINGS = 18;
+
+  private static final long LONGEST_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final class Site {
+    /// Each wake-up is a surprise, which shrinking can remove.
+    final Choice wakes;
+
+    long visits;
+
+    Site(Choice wakes) {
+      this.wakes = wakes;
+    }
+  }
+
+  private final Incarnation process;
+  private final Simulation simulation;
+  private final String name;
+  private final Map<Integer, Site> sites = new TreeMap<>();
+  private @Nullable Boolean occur;
+
+  /// @param name as for the [Incarnation]
+  SpuriousWakeUps(Incarnation process, String name) {
+    this.process = process;
+    this.simulation = process.world.simulation();
+    this.name = name;
+  }
+
+  /// As [dev.dcore.sim.threads.Home#beforeWait].
+  void beforeWait(int number, Supplier<String> line, Predicate<String> wake) {
+    if (process.world.preemption() == Preemption.NONE || !occur()) {
+      return;
+    }
+    Site site = sites.computeIfAbsent(number, this::newSite);
+    String at = site.wakes.chance(RATE / (double) ++site.visits) ? line.get() : "";
+    if (at.isEmpty()) {
+      return;
+    }
+    SimThread thread = Objects.requireNonNull(process.world.carrier().running());
+    Choice delay = simulation.choices("wake-ups").of(name).choice(number + "#" + site.visits);
+    var _ =
+        process.schedule(
+            LONGEST_NANOS >> delay.below(HALVINGS),
+            () -> {
+              if (wake.test(at)) {
+                tell("wakes \"" + thread.name() + "\" spuriously at " + at);
+              }
+            });
+  }
+
+  private boolean occur() {
+    if (occur == null) {
+      occur = simulation.choices("wake-ups").choice("occur").below(RUNS) == 0;
+    }
+    return occur;
+  }
+
+  private Site newSite(int number) {
+    Choices surprises = simulation.choices("world").of(name).of("wake-ups");
+    return new Site(surprises.choice(Integer.toUnsignedString(number)));
+  }
+
+  private void tell(String words) {
+    Machine machine = process.machine;
+    simulation
+        .observer()
+        .wokeSpuriously(machine == null ? null : machine.process, ShownText.of(words));
+  }
+}

@@ -1,0 +1,69 @@
+package dev.dcore.sim.threads;
+
+import java.lang.ref.Reference;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Searches objects by identity, without calling or hashing them.
+@SuppressWarnings("ReferenceEquality")
+final class ObjectGraph {
+  /// Without hashes, a search takes quadratic time.
+  private static final int OBJECTS_MAX = 2_000;
+
+  private ObjectGraph() {}
+
+  static boolean contains(List<Object> objects, Object wanted) {
+    for (int i = 0; i < objects.size(); i++) {
+      if (objects.get(i) == wanted) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether the roots' fields lead to the object. Also true if they lead to too many to tell.
+  static boolean mayReach(List<Object> roots, Object wanted) {
+    List<Object> found = new ArrayList<>(roots);
+    for (int i = 0; i < found.size(); i++) {
+      if (found.get(i) == wanted) {
+        return true;
+      }
+      for (Object part : partsOf(found.get(i))) {
+        if (part == wanted || found.size() >= OBJECTS_MAX) {
+          return true;
+        } else if (part != null && !isLeaf(part) && !contains(found, part)) {
+          found.add(part);
+        }
+      }
+    }
+    return false;
+  }
+
+  /// These lead either nowhere or to the whole JVM.
+  private static boolean isLeaf(Object object) {
+    return SharedState.isJvmWide(object)
+        || object instanceof Class
+        || object instanceof ClassLoader
+        || object instanceof Thread
+        || object instanceof Reference;
+  }
+
+  private static List<@Nullable Object> partsOf(Object object) {
+    List<@Nullable Object> parts = new ArrayList<>();
+    if (object instanceof Object[] array) {
+      parts.addAll(Arrays.asList(array));
+    }
+    for (Class<?> type = object.getClass(); type != null; type = type.getSuperclass()) {
+      for (Field field : type.getDeclaredFields()) {
+        if (!Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive()) {
+          parts.add(RawFields.Slot.of(field).reference(object));
+        }
+      }
+    }
+    return parts;
+  }
+}

@@ -1,0 +1,219 @@
+package dev.dcore.sim.threads;
+
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Gives each process its own monitor for an object that exists once in the JVM, such as an
+/// interned string or `Locale.ROOT`. Rewritten code asks [#monitorOf] what to lock.
+///
+/// Nothing tells whether an instance of a JDK class is private to a process, and the JDK's own code
+/// may lock it too. So the first process to *claim* an object gets its real monitor. While that
+/// claim lasts, every other process, of any run, locks a [StandIn]. An object that is [known to be
+/// JVM-wide][SharedState#isJvmWide] always has a stand-in, since code outside the runs may need it.
+///
+/// No object is hashed here: that would change the identity hashes that the program sees.
+@SuppressWarnings({"ReferenceEquality", "WaitNotInLoop"}) // The program has the loop.
+final class ProcessMonitors {
+  /// Leaving a monitor has no hook. A thread drops its stale claims once it has this many claims.
+  private static final int CLAIMS_KEPT = 8;
+
+  /// The claims of all threads of all runs. Guarded by itself.
+  private static final List<Claim> CLAIMS = new ArrayList<>();
+
+  private static final ClassValue<Boolean> MAY_BE_JVM_WIDE =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return isOfJdk(type) && !isContainer(type);
+        }
+      };
+
+  /// Locked in place of the object.
+  private record StandIn(Object object) {}
+
+  /// A thread may hold or await the monitor, for the object.
+  static final class Claim {
+    private final Object object;
+    private final Object monitor;
+
+    /// A process's [Jvm], or the [Carrier] for the test and its nodes.
+    private final Object owner;
+
+    private Claim(Object object, Object monitor, Object owner) {
+      this.object = object;
+      this.monitor = monitor;
+      this.owner = owner;
+    }
+  }
+
+  private ProcessMonitors() {}
+
+  /// Returns what the calling thread locks for this object.
+  ///
+  /// @param code the class that locks; null if its class file is too old to name itself
+  static @Nullable Object monitorOf(
+      Thread carrier, @Nullable Object object, @Nullable Class<?> code) {
+    if (object == null || !mayBeJvmWide(object, code)) {
+      return object;
+    }
+    SimThread thread = caller(carrier);
+    if (thread == null) {
+      return object;
+    }
+    Jvm jvm = thread.home.jvm();
+    boolean inChecker = jvm != null && code != null && Preemptibility.isOfTest(code, jvm);
+    if (inChecker && !SharedState.isJvmWide(object)) {
+      return held(thread, object);
+    }
+    Object owner = jvm == null || inChecker ? thread.carrier : jvm;
+    Claim claim = find(thread.claims, object, owner);
+    if (claim == null) {
+      dropStale(thread);
+      claim = claim(object, owner, thread.home.sharedObjects());
+      thread.claims.add(claim);
+    }
+    return claim.monitor;
+  }
+
+  /// Returns what the calling thread has locked for this object.
+  static Object heldMonitorOf(Thread carrier, Object object) {
+    SimThread thread = caller(carrier);
+    return thread == null ? object : held(thread, object);
+  }
+
+  /// Replaces the call.
+  static void notifyOneWaiter(Thread carrier, Object object) {
+    heldMonitorOf(carrier, object).notify();
+  }
+
+  /// Replaces the call.
+  static void notifyAllWaiters(Thread carrier, Object object) {
+    heldMonitorOf(carrier, object).notifyAll();
+  }
+
+  /// Replaces the call.
+  static boolean holdsLock(Thread carrier, Object object) {
+    return Thread.holdsLock(heldMonitorOf(carrier, object));
+  }
+
+  @Patch("java/lang/Object.wait(J)")
+  static @Nullable Object waitAtMonitor(Thread carrier, Object object, long millis)
+      throws InterruptedException {
+    SimThread thread = caller(carrier);
+    if (thread == null) {
+      return null;
+    }
+    Object monitor = held(thread, object);
+    thread.lastWait = monitor;
+    if (monitor == object) {
+      return null;
+    }
+    monitor.wait(millis);
+    return Patch.DONE;
+  }
+
+  /// The object that the program means to lock with this monitor.
+  static Object objectOf(Object monitor) {
+    return monitor instanceof StandIn standIn ? standIn.object : monitor;
+  }
+
+  /// Drops the claims of a thread that will never run again.
+  static void forget(SimThread thread) {
+    while (!thread.claims.isEmpty()) {
+      drop(thread.claims.removeLast());
+    }
+  }
+
+  private static @Nullable SimThread caller(Thread carrier) {
+    Carrier own = Carrier.of(carrier);
+    SimThread thread = own == null ? null : own.running();
+    return thread != null && thread.virtual == Thread.currentThread() ? thread : null;
+  }
+
+  private static Object held(SimThread thread, Object object) {
+    for (int i = thread.claims.size() - 1; i >= 0; i--) {
+      Claim claim = thread.claims.get(i);
+      if (claim.object == object && Thread.holdsLock(claim.monitor)) {
+        return claim.monitor;
+      }
+    }
+    return object;
+  }
+
+  private static Claim claim(Object object, Object owner, List<Object> ofTest) {
+    boolean isJvmWide = SharedState.isJvmWide(object);
+    synchronized (CLAIMS) {
+      Claim sibling = find(CLAIMS, object, owner);
+      if (sibling != null) {
+        return add(new Claim(object, sibling.monitor, owner));
+      } else if (!isJvmWide && find(CLAIMS, object, null) == null) {
+        return add(new Claim(object, object, owner));
+      }
+    }
+    // A checker that merely refers to a string does not share it as a lock.
+    boolean isShared =
+        isJvmWide ? ObjectGraph.contains(ofTest, object) : ObjectGraph.mayReach(ofTest, object);
+    return add(new Claim(object, isShared ? object : new StandIn(object), owner));
+  }
+
+  /// @param owner null for any
+  private static @Nullable Claim find(List<Claim> claims, Object object, @Nullable Object owner) {
+    for (int i = claims.size() - 1; i >= 0; i--) {
+      Claim claim = claims.get(i);
+      if (claim.object == object && (owner == null || claim.owner == owner)) {
+        return claim;
+      }
+    }
+    return null;
+  }
+
+  private static Claim add(Claim claim) {
+    synchronized (CLAIMS) {
+      CLAIMS.add(claim);
+    }
+    return claim;
+  }
+
+  private static void drop(Claim claim) {
+    synchronized (CLAIMS) {
+      CLAIMS.remove(CLAIMS.lastIndexOf(claim));
+    }
+  }
+
+  private static void dropStale(SimThread caller) {
+    if (caller.claims.size() >= CLAIMS_KEPT) {
+      for (int i = caller.claims.size() - 1; i >= 0; i--) {
+        if (!Thread.holdsLock(caller.claims.get(i).monitor)) {
+          drop(caller.claims.remove(i));
+        }
+      }
+    }
+  }
+
+  private static boolean mayBeJvmWide(Object object, @Nullable Class<?> code) {
+    Class<?> type = object.getClass();
+    if (type == code || type == Object.class) {
+      return false;
+    }
+    return object instanceof Class<?> locked ? isOfJdk(locked) : MAY_BE_JVM_WIDE.get(type);
+  }
+
+  private static boolean isOfJdk(Class<?> type) {
+    ClassLoader loader = type.getClassLoader();
+    return loader == null || loader == ClassLoader.getPlatformClassLoader();
+  }
+
+  /// The JDK publishes no mutable container, so two processes have one only through the test.
+  private static boolean isContainer(Class<?> type) {
+    boolean isCollection =
+        Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+    return type.isArray()
+        || type.getPackageName().equals(AtomicLong.class.getPackageName())
+        || (isCollection && Modifier.isPublic(type.getModifiers()));
+  }
+}

@@ -1,0 +1,95 @@
+package dev.dcore.sim.threads;
+
+import java.lang.reflect.Field;
+import java.util.Objects;
+import java.util.concurrent.locks.AbstractQueuedLongSynchronizer;
+import java.util.concurrent.locks.AbstractQueuedSynchronizer;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/// Ends a wait spuriously, as `Object.wait`, `Condition.await` and `LockSupport.park` allow. The
+/// thread's [Home] decides when.
+@SuppressWarnings("ReferenceEquality")
+final class WakeUpHooks {
+  /// The status bit of a node that awaits a signal.
+  private static final int AWAITS_SIGNAL = 2;
+
+  private WakeUpHooks() {}
+
+  /// Precedes each such call in a program.
+  static void beforeWait(Carrier carrier, int site) {
+    SimThread thread = carrier.running();
+    if (thread != null && carrier.isOnThread()) {
+      thread.home.beforeWait(site, Preemptibility::inOwnClass, line -> wake(thread, line));
+    }
+  }
+
+  /// Returns false if the thread no longer waits at that line.
+  private static boolean wake(SimThread thread, String line) {
+    if (thread.frozen || thread.pin != null || thread.continuation != null || !isAt(thread, line)) {
+      return false;
+    }
+    int state = Internals.state(thread.virtual);
+    if (state == Internals.WAIT || state == Internals.TIMED_WAIT) {
+      // As after a timeout, the thread itself leaves the wait set when it resumes.
+      Field field = Privates.field("java.lang.VirtualThread", "state");
+      Privates.set(field, thread.virtual, Internals.BLOCKED);
+      Internals.unblock(thread.virtual);
+      return true;
+    }
+    Object blocker = LockSupport.getBlocker(thread.virtual);
+    boolean atCondition =
+        blocker instanceof AbstractQueuedSynchronizer.ConditionObject
+            || blocker instanceof AbstractQueuedLongSynchronizer.ConditionObject;
+    boolean wakes = atCondition ? signal(thread, blocker) : isParkedByProgram(thread);
+    if (wakes) {
+      LockSupport.unpark(thread.virtual);
+    }
+    return wakes;
+  }
+
+  private static boolean isAt(SimThread thread, String line) {
+    return Stream.of(thread.stack())
+        .dropWhile(WakeUpHooks::isWithinWait)
+        .limit(1)
+        .anyMatch(frame -> Stacks.lineOf(frame).equals(line));
+  }
+
+  /// The JDK's own callers of `park` would only park again.
+  private static boolean isParkedByProgram(SimThread thread) {
+    return Stream.of(thread.stack())
+        .takeWhile(WakeUpHooks::isWithinWait)
+        .reduce((_, outer) -> outer)
+        .filter(frame -> frame.getClassName().equals(LockSupport.class.getName()))
+        .isPresent();
+  }
+
+  private static boolean isWithinWait(StackTraceElement frame) {
+    return "java.base".equals(frame.getModuleName()) || Stacks.isOfHook(frame);
+  }
+
+  /// Does what `signal` does, for this waiter. Returns false if it has been signalled already.
+  private static boolean signal(SimThread thread, Object condition) {
+    String lockType =
+        condition instanceof AbstractQueuedSynchronizer.ConditionObject
+            ? AbstractQueuedSynchronizer.class.getName()
+            : AbstractQueuedLongSynchronizer.class.getName();
+    String conditionType = lockType + "$ConditionObject";
+    Field waiter = Privates.field(lockType + "$Node", "waiter");
+    Field status = Privates.field(lockType + "$Node", "status");
+    Field next = Privates.field(lockType + "$ConditionNode", "nextWaiter");
+    Object node = Privates.get(Privates.field(conditionType, "firstWaiter"), condition);
+    for (; node != null; node = Privates.get(next, node)) {
+      Object waiting = Privates.get(waiter, node);
+      int bits = (int) Objects.requireNonNull(Privates.get(status, node));
+      if ((waiting == thread.virtual || waiting == thread.known) && (bits & AWAITS_SIGNAL) != 0) {
+        Object lock = Privates.get(Privates.field(conditionType, "this$0"), condition);
+        Privates.set(status, node, bits & ~AWAITS_SIGNAL);
+        Privates.call(Privates.method(conditionType, "unlinkCancelledWaiters", 1), condition, node);
+        Privates.call(Privates.method(lockType, "enqueue", 1), lock, node);
+        return true;
+      }
+    }
+    return false;
+  }
+}
