@@ -20,12 +20,13 @@ final class Surprise {
 
   private Surprise() {}
 
-  /// Whether a fault or a preemption tells it, or it is the first draw of a buggify point, which
-  /// only arms it.
+  /// Whether an event of the run tells it, or it is the first draw of a buggify point, which only
+  /// arms it.
   static boolean isToldOtherwise(Drawn drawn) {
     String label = drawn.label();
     return (TOLD_AS_FAULTS.stream().anyMatch(label::startsWith) && !label.equals(PACE))
         || label.contains("/preemption/")
+        || label.contains("/wake-ups/")
         || (drawn.ordinal() == 0 && label.contains("buggify:"));
   }
 
