@@ -73,7 +73,12 @@ final class SimProgramTest {
 
     assertPrints(
         0,
-        "Shop.java, seeds 1 to 2: all 2 runs pass, in \\S+ s\n  faults: crash \\d+\n",
+        """
+        Shop.java, seeds 1 to 2: all 2 runs pass, in \\S+ s
+          faults: crash \\d+
+          verified: 2 seeds ran twice, with the same events, contents and output
+          not explored: other kinds of faults; data races \\(add --preempt fields\\); weak memory
+        """,
         run(program, "--runs=2", "--faults=crash", "--strength=heavy", "--verify"));
   }
 
@@ -423,8 +428,9 @@ final class SimProgramTest {
 
     assertPrints(
         0,
-        ".*all 2 runs pass.*\n  4 restarts in 2 runs, first with seed 1: "
-            + (failed + "  2 restarts in 2 runs, first with seed 1: " + refused),
+        ".*all 2 runs pass.*\n  4 errors in 2 runs, first with seed 1: "
+            + (failed + "  2 errors in 2 runs, first with seed 1: " + refused)
+            + "  not explored: faults;[^\n]*\n",
         run(program, "--runs=2", "--faults=none"));
 
     Ended one = run(program, "--seed=1", "--faults=none", "--json", "--report=" + page());
@@ -488,6 +494,35 @@ final class SimProgramTest {
         ".*deadlock: [^\n]*Shop.java:10, Shop.java:10\\)"
             + "(?=.*\"main\" waits.*:4\\))(?=.*\"packer\" waits.*:3\\)).*run.html\n",
         run(program, "--runs=1"));
+  }
+
+  @Test
+  void verifyComparesOutputThatTheTraceOmits() throws IOException {
+    String program =
+        """
+        void main() throws Exception {
+          Path log = Path.of("%s");
+          Files.writeString(log, "x", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+          System.err.println("size " + Files.size(log));
+        }
+        """
+            .formatted(directory.resolve("outlives"));
+
+    assertPrints(
+        1, ".*In the first run main prints \"size.*", run(program, "--runs=1", "--verify"));
+  }
+
+  @Test
+  void aFailedAssumptionSkipsItsSeed() throws IOException {
+    String program =
+        """
+        class Shop {
+          @dev.dcore.sim.junit.Seeds(3)
+          void sells(long seed) { org.junit.jupiter.api.Assumptions.assumeTrue(seed != 2); }
+        }
+        """;
+
+    assertPrints(0, ".*: 2 of 3 runs pass, assumptions skip 1, .*", run(program, "--runs=3"));
   }
 
   @Test

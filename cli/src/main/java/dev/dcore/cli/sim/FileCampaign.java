@@ -72,14 +72,29 @@ final class FileCampaign {
 
   /// On fresh classes, and then on reused ones. Only a proven leak excuses a difference.
   private FileRun runTwice(long seed, RunLimit limited) {
-    Supplier<FileRun> work = () -> limited.run(plan.trial(seed));
-    FileRun run = Reuse.onFreshClasses(work);
-    if (!run.endless()) {
-      FileRun again =
-          guard.run(seed, work, FileCampaign::verdict, each -> !run.equalTo(each)).result();
-      boolean _ = agree(run, again);
+    Supplier<ComparedRun> work = () -> ComparedRun.of(seed, plan, limited);
+    ComparedRun fresh = Reuse.onFreshClasses(work);
+    if (fresh.run().endless()) {
+      return fresh.run();
     }
-    return run;
+    ComparedRun again =
+        guard.run(seed, work, each -> verdict(each.run()), each -> !fresh.equalTo(each)).result();
+    if (again.run().endless()) {
+      return again.run(); // It cannot be compared, so the seed must not pass.
+    }
+    onCompared(seed, fresh.equalTo(again));
+    return fresh.run();
+  }
+
+  private synchronized void onCompared(long seed, boolean same) {
+    if (FinalReport.isInterrupted()) {
+      return;
+    }
+    if (same) {
+      findings.verified++;
+    } else {
+      differing.add(seed);
+    }
   }
 
   private static ReuseGuard.Verdict verdict(FileRun run) {

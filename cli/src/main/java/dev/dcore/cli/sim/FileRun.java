@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// The end of one run of a [SourceFile].
 ///
 /// @param why it failed, in one sentence; null if it passed
-/// @param details lines that explain it, such as the stacks of a deadlock; may be empty
+/// @param details lines that explain it, such as the stacks of a deadlock, or why it was skipped;
+///   may be empty
 /// @param endless whether it had to be stopped
 /// @param nanos of virtual time that passed
 /// @param faults that had an effect, by kind; empty if they never began
@@ -38,6 +39,11 @@ record FileRun(
 
   boolean passed() {
     return why == null;
+  }
+
+  /// Whether a failed assumption has ended it.
+  boolean skipped() {
+    return passed() && !details.isEmpty();
   }
 
   /// Returns why the run failed. It must not have passed.

@@ -1,10 +1,13 @@
 package dev.dcore.cli.sim;
 
+import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.shrink.Attempt;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// keeps only a few whole runs, since a campaign can have millions. Not thread-safe.
 final class Findings {
   private static final int SEEDS_LISTED = 8;
+  private static final int FAULTS_LISTED = 6;
 
   /// Among this many runs, a named fault occurs unless it is impossible.
   private static final int RUNS_WITH_A_FAULT = 20;
@@ -29,11 +33,13 @@ final class Findings {
   /// What was run.
   ///
   /// @param nodes as in [FilePlan]
-  record Subject(String file, int nodes, boolean faultsWanted, boolean faultsNamed) {
+  record Subject(
+      String file, int nodes, boolean faultsWanted, boolean faultsNamed, Preemption preemption) {
     static Subject of(FilePlan plan) {
       boolean wanted =
           plan.draws().only() == null && plan.faults().strength() != FaultChoice.Strength.NONE;
-      return new Subject(plan.name(), plan.nodes(), wanted, !plan.faults().kinds().isEmpty());
+      return new Subject(
+          plan.name(), plan.nodes(), wanted, !plan.faults().kinds().isEmpty(), plan.preemption());
     }
   }
 
@@ -98,6 +104,12 @@ final class Findings {
   long firstSeed;
   long lastSeed;
 
+  /// The runs that a failed assumption has ended.
+  long skipped;
+
+  /// The seeds for which `--verify` has found no difference.
+  long verified;
+
   /// Of the first seed.
   @Nullable String traceHash;
 
@@ -114,6 +126,7 @@ final class Findings {
   /// Counts a run. The caller adds its [Failure], which needs a replay command.
   void add(FileRun run) {
     addSeeds(1, run.seed(), run.seed(), run.traceHash());
+    skipped += run.skipped() ? 1 : 0;
     addEvents(run.faults(), run.reached());
     warningsOfRuns.addAll(run.warnings());
     run.applicationFailures()
@@ -133,6 +146,8 @@ final class Findings {
     if (other.runs > 0) {
       addSeeds(other.runs, other.firstSeed, other.lastSeed, other.traceHash);
     }
+    skipped += other.skipped;
+    verified += other.verified;
     addEvents(other.faults, other.reached);
     warningsOfRuns.addAll(other.warningsOfRuns);
     other.failures.values().forEach(this::add);
@@ -195,13 +210,18 @@ final class Findings {
   void warn() {
     warnings().stream()
         .filter(warning -> !warning.fatal)
-        .forEach(warning -> System.err.println("dcore: warning: " + ShownText.lines(warning.text)));
+        .map(Warning::text)
+        .forEach(Findings::warn);
+  }
+
+  static void warn(String text) {
+    System.err.println("dcore: warning: " + ShownText.lines(text));
   }
 
   /// Warns if faults were wanted and the runs passed without any. A few seeds may have none by
   /// chance.
   private Optional<Warning> noFaults() {
-    if (runs == 0
+    if (runs == skipped
         || failed() > 0
         || !subject.faultsWanted
         || faults.values().stream().anyMatch(times -> times > 0)) {
@@ -221,7 +241,7 @@ final class Findings {
         : Optional.of(new Warning(text, subject.faultsNamed && runs >= RUNS_WITH_A_FAULT));
   }
 
-  private List<String> unreached() {
+  List<String> unreached() {
     return reached.keySet().stream().filter(each -> !reached.getOrDefault(each, false)).toList();
   }
 
@@ -241,6 +261,9 @@ final class Findings {
         .with("restarts", restarts().stream().map(Restarts::json).toList())
         .with("differs", differs == null ? "" : differs)
         .with("warnings", warnings().stream().map(Warning::text).toList())
+        .with("skipped", skipped)
+        .with("verified", verified)
+        .with("unexplored", unexplored())
         .with("unreached", unreached())
         .with("failed", failures().stream().map(Failure::json).toList());
   }
@@ -255,21 +278,70 @@ final class Findings {
       text.append(", seed ")
           .append(firstSeed)
           .append(": ")
-          .append(SimReport.verdict(failed() == 0));
+          .append(skipped > 0 ? "skipped" : SimReport.verdict(failed() == 0));
     } else {
       text.append(", seeds ").append(firstSeed).append(" to ").append(lastSeed).append(": ");
-      text.append(
-          failed() == 0
-              ? String.format(Locale.ROOT, "all %,d runs pass", runs)
-              : String.format(Locale.ROOT, "%,d of %,d runs fail", failed(), runs));
+      text.append(tally());
     }
     text.append(String.format(Locale.ROOT, ", in %.1f s\n", wallSeconds));
     text.append("  faults: ").append(counts(faults)).append('\n');
     text.append(Restarts.text(restarts(), runs));
-    if (failed() == 0) { // a run that fails ends early
-      unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
+    if (verified > 0 && differs == null) {
+      String same = subject.nodes == FilePlan.NODES_OWN ? "events, contents and output" : "events";
+      text.append("  verified: ").append(Output.count(verified, "seed"));
+      text.append(" ran twice, with the same ").append(same).append('\n');
+    }
+    return text + (failed() == 0 ? gaps() : ""); // A run that fails ends early.
+  }
+
+  /// The lines that say what the runs have not covered.
+  String gaps() {
+    StringBuilder text = new StringBuilder();
+    unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
+    if (!unexplored().isEmpty()) {
+      text.append("  not explored: ").append(String.join("; ", unexplored())).append('\n');
     }
     return text.toString();
+  }
+
+  private String tally() {
+    String rest = skipped == 0 ? "" : String.format(Locale.ROOT, ", assumptions skip %,d", skipped);
+    if (failed() > 0) {
+      return String.format(Locale.ROOT, "%,d of %,d runs fail%s", failed(), runs, rest);
+    }
+    return skipped == 0
+        ? String.format(Locale.ROOT, "all %,d runs pass", runs)
+        : String.format(Locale.ROOT, "%,d of %,d runs pass%s", runs - skipped, runs, rest);
+  }
+
+  /// Where a program that has passed may still have bugs. Empty for a protocol.
+  List<String> unexplored() {
+    List<String> gaps = new ArrayList<>();
+    if (subject.nodes != FilePlan.NODES_OWN) {
+      return gaps;
+    }
+    List<String> absent =
+        faults.entrySet().stream()
+            .filter(each -> each.getValue() == 0)
+            .map(each -> FilePlan.word(each.getKey()))
+            .toList();
+    if (absent.size() == faults.size()) {
+      gaps.add("faults");
+    } else if (subject.faultsNamed || absent.size() > FAULTS_LISTED) {
+      gaps.add("other kinds of faults");
+    } else if (!absent.isEmpty()) {
+      gaps.add(String.join(", ", absent));
+    }
+    switch (subject.preemption) {
+      case NONE -> gaps.add("races between threads (omit --preempt none)");
+      case SYNCHRONIZATION -> gaps.add("data races (add --preempt fields)");
+      case FIELDS -> {}
+    }
+    gaps.add("weak memory");
+    if (!warningsOfRuns.isEmpty()) {
+      gaps.add("the subject of " + Output.count(warningsOfRuns.size(), "warning"));
+    }
+    return gaps;
   }
 
   /// Why no verdict counts; empty if it does.

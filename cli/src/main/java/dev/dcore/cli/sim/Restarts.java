@@ -5,8 +5,8 @@ import dev.dcore.node.admin.JsonObject;
 import java.util.List;
 import java.util.SortedSet;
 
-/// The restarts of applications that threw for one reason. They fail no run, but a program whose
-/// application never works can pass its checks.
+/// The applications, processes or threads that one kind of error has ended. They fail no run, but a
+/// program whose application never works can pass its checks.
 ///
 /// @param why the first of these failures, in words
 /// @param seeds of the runs that had one
@@ -25,7 +25,7 @@ record Restarts(String why, long times, SortedSet<Long> seeds) {
   static String text(List<Restarts> all, long runs) {
     StringBuilder text = new StringBuilder();
     for (Restarts each : all.subList(0, Math.min(REASONS_SHOWN, all.size()))) {
-      text.append("  ").append(Output.count(each.times, "restart"));
+      text.append("  ").append(Output.count(each.times, "error"));
       if (runs > 1) {
         text.append(" in ").append(Output.count(each.seeds.size(), "run"));
         text.append(", first with seed ").append(each.seeds.getFirst());
@@ -33,7 +33,7 @@ record Restarts(String why, long times, SortedSet<Long> seeds) {
       text.append(": ").append(each.why).append('\n');
     }
     if (all.size() > REASONS_SHOWN) {
-      text.append("  and restarts for ")
+      text.append("  and errors for ")
           .append(Output.count(all.size() - REASONS_SHOWN, "other reason"))
           .append(", which --json lists\n");
     }

@@ -202,7 +202,7 @@ final class RunCommand implements Callable<Integer> {
 
   private int search(SourceFile loaded, FilePlan plan) throws CommandFailed {
     GuidedReport search;
-    List<String> unreached;
+    Findings findings;
     SourceFile probed = configured(SourceFile.of(loaded.source().probed()));
     try (RunLimit limited = new RunLimit(probed, plan.preemption(), limit())) {
       GuidedFile each = new GuidedFile(plan, limited);
@@ -213,14 +213,20 @@ final class RunCommand implements Callable<Integer> {
               limits.time(),
               limits.jobs(loaded instanceof ProgramFile),
               each);
-      unreached = each.unreached();
+      findings = each.findings();
     }
     String name = loaded.source().name();
     StringBuilder text = new StringBuilder(search.text(plan.subject()));
     Variant found = search.status().failure().orElse(null);
     if (found == null) {
-      unreached.forEach(each -> text.append("  never reached: ").append(each).append('\n'));
-      JsonObject json = new JsonObject().with("file", name).with("unreached", unreached);
+      findings.warningsOfRuns.forEach(Findings::warn);
+      text.append(findings.gaps());
+      JsonObject json =
+          new JsonObject()
+              .with("file", name)
+              .with("unreached", findings.unreached())
+              .with("unexplored", findings.unexplored())
+              .with("warnings", List.copyOf(findings.warningsOfRuns));
       shrinking.print(output, search.json(json), text.toString(), null, "no run failed");
       if (report != null) {
         System.err.println("dcore: " + report + " is not written: no run failed");

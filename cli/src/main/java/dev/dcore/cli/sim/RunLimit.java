@@ -1,6 +1,7 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.SpanConverter;
+import dev.dcore.sim.campaign.Debugger;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.service.Trial;
 import java.lang.management.ManagementFactory;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Stops runs that do not end: those in which no virtual time passes, and those that take too long.
-/// Thread-safe.
+/// Under a debugger it stops none. Thread-safe.
 final class RunLimit implements AutoCloseable {
   /// A step of a simulated cluster takes microseconds.
   static final Duration STANDSTILL = Duration.ofSeconds(5);
@@ -142,7 +143,8 @@ final class RunLimit implements AutoCloseable {
             Duration.ofNanos(now - watched.movedNanos),
             Duration.ofNanos(processorNanos(worker) - watched.processorNanosWhenMoved),
             worker.getState());
-    if (stands || now - watched.beganNanos > longest.toNanos()) {
+    boolean late = Duration.ofNanos(now - watched.beganNanos).compareTo(longest) > 0;
+    if ((stands || late) && !Debugger.isEnabled()) {
       if (watched.stopped == null) {
         String line = source.line(watched.thread.getStackTrace());
         watched.line = line.isEmpty() ? null : line;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// The verdict and the report of a scenario's campaign. A campaign also fails if it tested too
 /// little: if a kind of fault never occurred, or if few runs required the stable views to agree.
-record ScenarioSummary(ScenarioPlan plan, Campaign<ScenarioResult> campaign) {
+record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double wallSeconds) {
   /// From this many runs on, every kind of fault must have occurred.
   private static final int RUNS_ENOUGH = 50;
 
@@ -39,10 +39,6 @@ record ScenarioSummary(ScenarioPlan plan, Campaign<ScenarioResult> campaign) {
 
   /// The violations listed per seed; its replay shows all.
   private static final int VIOLATIONS_LISTED = 3;
-
-  private List<ScenarioResult> results() {
-    return campaign.runs();
-  }
 
   boolean passed() {
     return failed().isEmpty() && NOT_DEMANDED.containsAll(neverFired()) && agreementIsAsked();
@@ -123,7 +119,7 @@ record ScenarioSummary(ScenarioPlan plan, Campaign<ScenarioResult> campaign) {
             .with("nodes", plan.nodes())
             .with("traceHash", traceHash())
             .with("virtualSeconds", SimReport.rounded(virtualSeconds()))
-            .with("wallSeconds", SimReport.rounded(campaign.wallSeconds()))
+            .with("wallSeconds", SimReport.rounded(wallSeconds))
             .with("events", results().stream().mapToLong(ScenarioResult::events).sum())
             .with("verdict", SimReport.verdict(passed()))
             .with("faults", faults())
@@ -131,9 +127,7 @@ record ScenarioSummary(ScenarioPlan plan, Campaign<ScenarioResult> campaign) {
             .with("neverFired", neverFired())
             .with("stableMustAgree", mustAgree())
             .with("stableNeedNotAgree", needNotAgree())
-            .with(
-                "speed",
-                SimReport.rounded(SimReport.speed(virtualSeconds(), campaign.wallSeconds())));
+            .with("speed", SimReport.rounded(SimReport.speed(virtualSeconds(), wallSeconds)));
     List<Map<String, Object>> failures = new ArrayList<>();
     for (ScenarioResult result : failed()) {
       Map<String, Object> failure = new LinkedHashMap<>();
@@ -164,8 +158,8 @@ record ScenarioSummary(ScenarioPlan plan, Campaign<ScenarioResult> campaign) {
             Locale.ROOT,
             "  %,.0f s of virtual time in %.1f s, %.0f times as fast as real time\n",
             virtualSeconds(),
-            campaign.wallSeconds(),
-            SimReport.speed(virtualSeconds(), campaign.wallSeconds())));
+            wallSeconds,
+            SimReport.speed(virtualSeconds(), wallSeconds)));
     if (!faults().isEmpty()) {
       text.append("  faults: ").append(SimReport.counts(faults())).append('\n');
     }

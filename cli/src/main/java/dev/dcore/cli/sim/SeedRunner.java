@@ -1,24 +1,18 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.campaign.FirstFailures;
 import dev.dcore.sim.campaign.Shard;
 import dev.dcore.sim.campaign.Workers;
 import dev.dcore.sim.runtime.ParallelSeeds;
-import dev.dcore.sim.shrink.Attempt;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Hands seeds to workers in order, and reports progress and failures on stderr. A seed that has
 /// started always finishes. Runs once. Thread-safe.
 final class SeedRunner {
-  /// Bounds the log if each failure has a reason of its own.
-  private static final int REASONS_ANNOUNCED = 100;
-
   /// @param seeds the number of consecutive seeds that all shards share
   /// @param time after which no seed starts; null for no limit
   /// @param jobs the number of concurrent runs
@@ -42,7 +36,7 @@ final class SeedRunner {
   private final Scope scope;
   private final Progress progress = new Progress();
   private final long beganNanos = System.nanoTime();
-  private final Set<String> announced = new TreeSet<>();
+  private final FirstFailures failures = new FirstFailures(this::announce);
   private int started;
   private int ended;
   private boolean stopped;
@@ -92,17 +86,16 @@ final class SeedRunner {
     }
   }
 
-  /// Prints the first failure for each reason at once, so that even a killed campaign has named it.
   synchronized void onFailure(long seed, String why, String replay) {
     stopped |= scope.failFast;
-    if (scope.seeds > 1
-        && announced.size() < REASONS_ANNOUNCED
-        && announced.add(Attempt.reason(why))) {
-      progress.over();
-      String line = why.lines().findFirst().orElse("");
-      System.err.println(
-          ShownText.lines("dcore: seed " + seed + " fails: " + line + "\n  again: " + replay));
+    if (scope.seeds > 1) {
+      failures.onFailure(seed, why, replay);
     }
+  }
+
+  private void announce(String failure) {
+    progress.over();
+    System.err.println(failure);
   }
 
   synchronized double wallSeconds() {

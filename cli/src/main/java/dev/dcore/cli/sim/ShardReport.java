@@ -6,6 +6,7 @@ import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.campaign.Shard;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.runtime.Preemption;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.zip.CRC32;
 ///
 /// ```text
 /// shard: format, name ("3/20"), campaign, jdk, lastSeed, faultsWanted, faultsNamed, reached,
-///        warnings (of single runs), shortest (a run for each element of "failed")
+///        preemption, warnings (of single runs), shortest (a run for each element of "failed")
 /// ```
 ///
 /// @param campaign a checksum of all that the shards of one campaign have in common
@@ -59,6 +60,7 @@ record ShardReport(
         .with("lastSeed", findings.lastSeed)
         .with("faultsWanted", findings.subject.faultsWanted())
         .with("faultsNamed", findings.subject.faultsNamed())
+        .with("preemption", findings.subject.preemption().name())
         .with("reached", findings.reached)
         .with("warnings", List.copyOf(findings.warningsOfRuns))
         .with("shortest", shortest(findings));
@@ -111,8 +113,14 @@ record ShardReport(
     Findings findings =
         new Findings(
             new Findings.Subject(
-                json.exact("file"), nodes, shard.flag("faultsWanted"), shard.flag("faultsNamed")));
+                json.exact("file"),
+                nodes,
+                shard.flag("faultsWanted"),
+                shard.flag("faultsNamed"),
+                Preemption.valueOf(shard.text("preemption"))));
     findings.runs = json.number("runs");
+    findings.skipped = json.number("skipped");
+    findings.verified = json.number("verified");
     findings.firstSeed = json.number("seed");
     findings.lastSeed = shard.number("lastSeed");
     findings.traceHash = json.textOrNull("traceHash");

@@ -215,9 +215,7 @@ public final class SimCommand implements Callable<Integer> {
     SeedRunner runner = new SeedRunner(limits.scope(seed, count, Shard.ALL, false));
     Map<Long, ScenarioResult> results = new ConcurrentSkipListMap<>();
     Supplier<ScenarioSummary> soFar =
-        () ->
-            new ScenarioSummary(
-                plan, new Campaign<>(List.copyOf(results.values()), runner.wallSeconds()));
+        () -> new ScenarioSummary(plan, List.copyOf(results.values()), runner.wallSeconds());
     try (FinalReport last = new FinalReport(() -> printInterrupted(soFar.get()))) {
       runner.run(
           each -> {
@@ -242,7 +240,7 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private void printInterrupted(ScenarioSummary summary) {
-    boolean none = summary.campaign().runs().isEmpty();
+    boolean none = summary.results().isEmpty();
     JsonObject json = none ? new JsonObject().with("runs", 0) : summary.json();
     output.lines(
         json.with("verdict", SimReport.verdict(false)).with("incomplete", true),

@@ -1,12 +1,13 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.sim.runtime.ParallelSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 
 /// The result of running every protocol in every variant with every seed.
@@ -25,18 +26,18 @@ record Sweep(List<Variant> variants, List<Long> seeds, List<Point> points, List<
     requireKnown(contenders, variants);
     // Seed by seed, so that light and heavy runs alternate and the time left can be estimated.
     int perSeed = contenders.size() * variants.size();
-    List<Contender.Run> runs =
-        Campaign.run(
-                ParallelSeeds.range(0, perSeed * seeds.size()),
-                number ->
-                    contenders
-                        .get((int) (number % perSeed / variants.size()))
-                        .run(
-                            variants.get((int) (number % variants.size())),
-                            seeds.get((int) (number / perSeed)),
-                            longest),
-                Contender.Run::endless)
-            .runs();
+    Map<Long, Contender.Run> ended = new ConcurrentSkipListMap<>();
+    new SeedRunner(new SeedRunner.Scope(0, (long) perSeed * seeds.size()))
+        .run(
+            number -> {
+              Contender contender = contenders.get((int) (number % perSeed / variants.size()));
+              Variant variant = variants.get((int) (number % variants.size()));
+              Contender.Run run =
+                  contender.run(variant, seeds.get((int) (number / perSeed)), longest);
+              ended.put(number, run);
+              return !run.endless();
+            });
+    List<Contender.Run> runs = List.copyOf(ended.values());
     for (Contender.Run run : runs) {
       if (run.endless()) {
         throw new CommandFailed(run.why());

@@ -23,7 +23,7 @@ final class ScenarioSummaryTest {
     ScenarioPlan plan =
         new ScenarioPlan(
             SimScenario.MEMBERSHIP, nodes, null, Duration.ZERO, true, List.of(), Draws.ALL);
-    return new ScenarioSummary(plan, new Campaign<>(results, 1));
+    return new ScenarioSummary(plan, results, 1);
   }
 
   @Test
@@ -87,6 +87,6 @@ final class ScenarioSummaryTest {
     ScenarioPlan plan =
         new ScenarioPlan(
             SimScenario.MEMBERSHIP, nodes, null, Duration.ZERO, true, List.of(), Draws.ALL);
-    return new ScenarioSummary(plan, new Campaign<>(results, 1));
+    return new ScenarioSummary(plan, results, 1);
   }
 }

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Marks a property test that must pass for each of many seeds. The seeds run on all cores. A
-/// failure lists every failing seed with the command that replays it.
+/// failure lists every failing seed with the command that replays it. A failed assumption skips its
+/// seed, and the test is skipped if all seeds are.
 ///
 /// ```java
 /// final class CounterTest {

@@ -128,7 +128,12 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       LongFunction<String> command =
           seed ->
               replay.isEmpty()
-                  ? command(property) + seed + " -D" + ORIGIN_PROPERTY + "=" + ThisJvm.ORIGIN
+                  ? command(test.getClass(), property)
+                      + seed
+                      + " -D"
+                      + ORIGIN_PROPERTY
+                      + "="
+                      + ThisJvm.ORIGIN
                   : replay + " " + seed;
       List<Object> instances = context.getRequiredTestInstances().getAllInstances();
       ParallelSeeds.check(
@@ -144,8 +149,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     }
 
     /// The command that runs one seed of this test, up to the seed.
-    private static String command(Method property) {
-      Class<?> test = property.getDeclaringClass();
+    private static String command(Class<?> test, Method property) {
       boolean ours = test.getPackageName().startsWith("dev.dcore.");
       return (ours ? "./dcore test" : "mvn test")
           + " -Dtest="

@@ -1,6 +1,7 @@
 package dev.dcore.sim.loading;
 
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.threads.Carrier;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -222,8 +223,15 @@ public final class ClassPath {
     return finder.getResource(name);
   }
 
+  /// Mockito's default plug-ins attach an agent and change classes for the whole JVM, which all
+  /// processes share. Unless the program chooses its own, it gets those that need no agent.
   Enumeration<URL> resources(String name) throws IOException {
-    return finder.getResources(name);
+    Enumeration<URL> own = finder.getResources(name);
+    URL preset =
+        name.startsWith("mockito-extensions/org.") && !own.hasMoreElements()
+            ? Carrier.outside(() -> ClassPath.class.getResource(name))
+            : null;
+    return preset == null ? own : Collections.enumeration(List.of(preset));
   }
 
   @Nullable ClassFile find(String type) {

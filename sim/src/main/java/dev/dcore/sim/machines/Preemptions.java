@@ -3,6 +3,7 @@ package dev.dcore.sim.machines;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.campaign.Decimals;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
@@ -174,8 +175,7 @@ final class Preemptions {
 
   private void tell(String line, long nanos) {
     String thread = Objects.requireNonNull(world.carrier().running()).name();
-    long hundredths = (nanos + 5_000) / 10_000; // A formatter would cost more than the preemption.
-    String millis = hundredths / 100 + (hundredths % 100 < 10 ? ".0" : ".") + hundredths % 100;
+    String millis = Decimals.of(nanos, 1_000_000, 2);
     String words = "preempts \"" + thread + "\" at " + line + " for " + millis + " ms";
     simulation.observer().preempted(process, ShownText.of(words));
   }

@@ -108,7 +108,7 @@ final class ProgramRun {
       case null -> "";
       case AssertionError broken
           when broken.getMessage() != null && !broken.getMessage().isBlank() ->
-          broken.getMessage() + " (" + Stacks.line(broken.getStackTrace()) + ")";
+          broken.getMessage().strip() + " (" + Stacks.line(broken.getStackTrace()) + ")";
       case Throwable other -> Stacks.line(other.getStackTrace()) + " throws " + other;
     };
   }

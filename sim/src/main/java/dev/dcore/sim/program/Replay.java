@@ -1,5 +1,6 @@
 package dev.dcore.sim.program;
 
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceText;
@@ -10,7 +11,7 @@ import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.story.ApplicationFailure;
-import dev.dcore.sim.story.Caveat;
+import dev.dcore.sim.story.Content;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where two runs of one seed part. The first notes its turns, output and trace, and the
+/// Finds where two runs of one seed part. The first notes its turns, contents and trace, and the
 /// second compares its own with them.
 final class Replay implements World.Diary, Observer {
   /// @param what cheap to make, so without a stack
@@ -29,6 +30,8 @@ final class Replay implements World.Diary, Observer {
       return String.format(Locale.ROOT, "%s at %.6f s", what, nanos / 1e9);
     }
   }
+
+  private static final int QUOTED_MAX = 200;
 
   private final Simulation simulation;
   private final List<Entry> first;
@@ -87,7 +90,6 @@ final class Replay implements World.Diary, Observer {
   public void traced(SimProcess process, TraceEvent event) {
     if (!(event instanceof Remark
         || event instanceof NodeLog
-        || event instanceof Caveat
         || event instanceof ApplicationFailure)) {
       note(process + " says \"" + TraceText.of(event) + "\"", () -> "");
     }
@@ -102,6 +104,23 @@ final class Replay implements World.Diary, Observer {
   @Override
   public boolean wants(TraceEvent.Level level) {
     return false;
+  }
+
+  @Override
+  public void noted(TraceEvent event) {
+    if (event instanceof Content content) {
+      note(
+          content.machine() + " " + content.name() + " " + quoted(content.text().get()),
+          Replay::caller);
+    }
+  }
+
+  /// A long text is cut, and its hash stands for the rest.
+  private static String quoted(String text) {
+    String start = '"' + ShownText.of(text.substring(0, Math.min(text.length(), QUOTED_MAX))) + '"';
+    return text.length() <= QUOTED_MAX
+        ? start
+        : start + " and more (hash " + Integer.toHexString(text.hashCode()) + ")";
   }
 
   private static String caller() {

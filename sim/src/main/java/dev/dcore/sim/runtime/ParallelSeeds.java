@@ -2,12 +2,16 @@ package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.campaign.Assumption;
+import dev.dcore.sim.campaign.FirstFailures;
 import dev.dcore.sim.campaign.Shard;
 import dev.dcore.sim.campaign.Workers;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,8 +32,8 @@ public final class ParallelSeeds {
 
   private static final String SHARD_PROPERTY = "dcore.seeds.shard";
 
-  /// This many failures are printed when they are found, in case the build is stopped.
-  private static final int FAILURES_ANNOUNCED = 10;
+  /// Further reasons whose first failure is attached whole. All seeds are listed.
+  private static final int OTHER_REASONS_SHOWN = 2;
 
   /// The first fresh seed lies between these: far from the fixed seeds, and short enough to type.
   private static final long FRESH_MIN = 100_000_000;
@@ -59,8 +63,7 @@ public final class ParallelSeeds {
   ///
   /// @param replay the command that runs one seed alone
   public static void check(List<Long> seeds, LongFunction<String> replay, Property property) {
-    record Failure(long seed, Throwable cause) {}
-    AtomicInteger found = new AtomicInteger();
+    FirstFailures first = new FirstFailures(System.err::println);
     List<Optional<Failure>> ends =
         Workers.run(
             Workers.fitting(),
@@ -70,35 +73,61 @@ public final class ParallelSeeds {
                 property.check(seed);
                 return Optional.empty();
               } catch (Throwable e) {
-                if (seeds.size() > 1 && found.incrementAndGet() <= FAILURES_ANNOUNCED) {
-                  String why = e.toString().lines().findFirst().orElse("");
-                  System.err.println(
-                      "dcore: seed "
-                          + seed
-                          + " fails: "
-                          + why
-                          + "\n  again: "
-                          + replay.apply(seed));
+                if (seeds.size() > 1 && !Assumption.hasFailed(e)) {
+                  first.onFailure(seed, e.toString(), replay.apply(seed));
                 }
                 return Optional.of(new Failure(seed, e));
               }
             });
-    List<Failure> failures = ends.stream().flatMap(Optional::stream).toList();
-    if (failures.isEmpty()) {
-      return;
+    List<Failure> thrown = ends.stream().flatMap(Optional::stream).toList();
+    List<Failure> failures =
+        thrown.stream().filter(each -> !Assumption.hasFailed(each.cause)).toList();
+    if (!failures.isEmpty()) {
+      throw report(failures, seeds.size(), replay);
+    } else if (!thrown.isEmpty()) {
+      onSkipped(thrown, seeds.size());
     }
-    StringBuilder text = new StringBuilder();
-    text.append(failures.size()).append(" of ").append(seeds.size()).append(" seeds fail:");
+  }
+
+  private record Failure(long seed, Throwable cause) {
+    String headline() {
+      return FirstFailures.headline(cause.toString());
+    }
+
+    /// The stack and the causes, without an excerpt that the report has already.
+    Throwable abridged() {
+      if (headline().equals(cause.toString())) {
+        return cause;
+      }
+      Throwable brief = new AssertionError(ShownText.of(headline()), cause.getCause());
+      brief.setStackTrace(cause.getStackTrace());
+      Stream.of(cause.getSuppressed()).forEach(brief::addSuppressed);
+      return brief;
+    }
+  }
+
+  private static void onSkipped(List<Failure> skipped, int seeds) {
+    if (skipped.size() == seeds && skipped.getFirst().cause instanceof RuntimeException all) {
+      throw all;
+    }
+    String why = ShownText.of(skipped.getFirst().headline());
+    System.err.println("dcore: " + skipped.size() + " of " + seeds + " seeds are skipped: " + why);
+  }
+
+  private static AssertionError report(
+      List<Failure> failures, int seeds, LongFunction<String> replay) {
+    Failure first = failures.getFirst();
+    Map<String, Throwable> reasons = new LinkedHashMap<>();
+    StringBuilder text = new StringBuilder(failures.size() + " of " + seeds + " seeds fail:");
     for (Failure failure : failures) {
-      String why = failure.cause.toString();
-      boolean whole = failure.seed == failures.getFirst().seed;
+      reasons.putIfAbsent(FirstFailures.reason(failure.headline()), failure.cause);
       text.append("\n  seed ").append(failure.seed).append(": ");
-      text.append(whole ? why : why.lines().findFirst().orElse(""));
+      text.append(failure.seed == first.seed ? failure.cause.toString() : failure.headline());
       text.append("\n    again with: ").append(replay.apply(failure.seed));
     }
-    AssertionError all = new AssertionError(text.toString(), failures.getFirst().cause);
-    failures.stream().skip(1).map(Failure::cause).forEach(all::addSuppressed);
-    throw all;
+    AssertionError all = new AssertionError(ShownText.lines(text.toString()), first.abridged());
+    reasons.values().stream().skip(1).limit(OTHER_REASONS_SHOWN).forEach(all::addSuppressed);
+    return all;
   }
 
   /// This many seeds from the first on, unless `-Ddcore.seed=N` names one, or
@@ -139,7 +168,9 @@ public final class ParallelSeeds {
         + seed
         + Stream.of(java.arguments().get())
             .filter(word -> !word.startsWith(property))
-            .map(word -> WORD.matcher(word).matches() ? word : "'" + word + "'")
+            .map(
+                word ->
+                    WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'")
             .collect(Collectors.joining(" ", " ", ""));
   }
 

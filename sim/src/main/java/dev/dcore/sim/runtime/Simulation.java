@@ -14,6 +14,7 @@ import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.sim.campaign.Decimals;
 import dev.dcore.sim.costs.Costs;
 import dev.dcore.sim.costs.Hardware;
 import dev.dcore.sim.monitoring.TraceHash;
@@ -154,9 +155,7 @@ public final class Simulation {
 
   /// Describes an event at a node, or around it, with the current time: as a line for people.
   public String line(String node, String what) {
-    // As "%8.3f", which is too slow for every line that a program logs.
-    long millis = (queue.nowNanos() + 500_000) / 1_000_000;
-    String seconds = millis / 1_000 + "." + Long.toString(1_000 + millis % 1_000).substring(1);
+    String seconds = Decimals.of(queue.nowNanos(), 1_000_000_000, 3);
     return " ".repeat(Math.max(0, 8 - seconds.length())) + seconds + " " + node + " " + what;
   }
 

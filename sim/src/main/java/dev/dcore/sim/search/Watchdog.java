@@ -1,5 +1,6 @@
 package dev.dcore.sim.search;
 
+import dev.dcore.sim.campaign.Debugger;
 import dev.dcore.sim.check.NotCheckable;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class Watchdog {
   /// @throws NotCheckable with the stack of the call, if so many looks have seen the same one
   void look(int looksMax) {
     Call call = current;
-    if (call != null && ++call.looks >= looksMax) {
+    if (call != null && ++call.looks >= looksMax && !Debugger.isEnabled()) {
       NotCheckable stuck =
           new NotCheckable("a step or a property does not return: it blocks, or loops without end");
       stuck.setStackTrace(call.thread.getStackTrace());

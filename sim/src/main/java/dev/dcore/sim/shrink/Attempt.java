@@ -1,6 +1,7 @@
 package dev.dcore.sim.shrink;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.sim.campaign.FirstFailures;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
@@ -195,12 +196,6 @@ public record Attempt(
   /// A violation without what differs between runs that fail alike: times, numbers, and which nodes
   /// they are. Lines of a source stay.
   public static String reason(String violation) {
-    return withoutTime(violation)
-        .lines()
-        .findFirst()
-        .orElse("")
-        .replaceFirst(";.*", "")
-        .replaceAll("\\[.*]", "")
-        .replaceAll("(?<!\\.java:)\\b[0-9a-f]*\\d[0-9a-f.]*\\b|\\bn\\d+\\b", "#");
+    return FirstFailures.reason(withoutTime(violation));
   }
 }

@@ -1,10 +1,16 @@
 package dev.dcore.sim.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.ParallelSeeds;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -70,6 +76,12 @@ final class SeedsTest {
       DRAWN.put(run.seed(), run.choices().choice("bits").bits());
     }
 
+    @Seeds(3)
+    void assumes(long seed) {
+      Simulated.run(seed, () -> assumeTrue(seed != 2, "too small"));
+      RUN.add(seed);
+    }
+
     @Seeds(1)
     void takesNoSeed() {}
   }
@@ -126,6 +138,28 @@ final class SeedsTest {
         message.contains(
             "again with: ./dcore test -Dtest=Properties#failsForTwo -Ddcore.seed=11 -Ddcore.seeds.origin="),
         message);
+  }
+
+  @Test
+  void failedAssumptionSkipsItsSeed() {
+    assertEquals(List.of(), run("assumes", long.class));
+    assertEquals(List.of(1L, 3L), List.copyOf(RUN));
+
+    System.setProperty(Seeds.SEED_PROPERTY, "2");
+    assertEquals(List.of("Assumption failed: too small"), run("assumes", long.class));
+  }
+
+  @Test
+  void reportHasOneExcerptForAReasonAndNoControlCharacters() {
+    AssertionError all =
+        assertThrows(
+            AssertionError.class,
+            () -> ParallelSeeds.check(4, seed -> fail("order " + seed + "\033[2J\nexcerpt")));
+
+    StringWriter printed = new StringWriter();
+    all.printStackTrace(new PrintWriter(printed));
+    assertEquals(1, printed.toString().lines().filter("excerpt"::equals).count());
+    assertEquals(-1, printed.toString().indexOf('\033'));
   }
 
   @Test
