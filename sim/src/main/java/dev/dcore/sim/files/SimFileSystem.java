@@ -29,10 +29,6 @@ public final class SimFileSystem extends FileSystem {
     this.provider = new SimFiles(mounts, choices, caller);
   }
 
-  public SimFileSystem(SimDisk root, Supplier<@Nullable DiskUser> caller) {
-    this(root, Choices.seeded(1, "files"), caller);
-  }
-
   /// The path of this file system with the same name, absolute.
   public Path own(Path named) {
     return getPath(named.toString()).toAbsolutePath().normalize();

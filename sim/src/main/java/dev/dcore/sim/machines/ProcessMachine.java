@@ -81,7 +81,7 @@ public final class ProcessMachine extends Machine {
   }
 
   public void write(String name, byte[] content) {
-    tree.load(name, content);
+    files.load(name, content);
   }
 
   public byte[] read(String name) throws IOException {

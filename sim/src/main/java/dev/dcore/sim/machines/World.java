@@ -117,7 +117,8 @@ public final class World {
     this.carrier = Invariant.present(Carrier.current(), "a world is made on its carrier");
     this.shares = new Shares();
     this.diary = diary;
-    this.files = new SimFileSystem(spareDisk(), World::caller);
+    this.files =
+        new SimFileSystem(spareDisk(), simulation.choices("world").of("files"), World::caller);
     this.network =
         new IpNetwork(queue, simulation.network(), simulation.choices("world").of("tcp"));
     this.effects = new Effects(simulation, network);

@@ -5,8 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
+import static java.nio.file.StandardWatchEventKinds.OVERFLOW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.persistence.PrivateFiles;
@@ -18,12 +22,16 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -246,5 +254,138 @@ final class DisksTest {
   void theSystemWritesBackAfterHalfAMinute() {
     assertFalse(LongStream.range(0, 10).allMatch(seed -> survives(seed, Duration.ofSeconds(29))));
     assertTrue(LongStream.range(0, 10).allMatch(seed -> survives(seed, Duration.ofSeconds(31))));
+  }
+
+  static final class Lists {
+    static void main() throws IOException {
+      Path directory = Files.createTempDirectory("segments");
+      for (int i = 0; i < 10; i++) {
+        Files.createFile(directory.resolve("segment-" + i));
+      }
+      say(List.of(directory.toFile().list()));
+    }
+  }
+
+  private static List<String> listings(long seed) {
+    List<String> all = new ArrayList<>();
+    Trials.assertPassed(
+        Trials.attempt(
+            seed,
+            Trials.heavy(FaultKind.CRASH),
+            said -> {
+              Simulated.heal();
+              Lists.main();
+              Simulated.machine("one").start(Lists.class).awaitExit();
+              all.addAll(said);
+            }));
+    return all;
+  }
+
+  @Test
+  void theSeedDecidesTheOrderOfADirectory() {
+    List<String> first = listings(1);
+    List<String> second = listings(2);
+
+    assertEquals(first, listings(1));
+    assertNotEquals(first.getFirst(), second.getFirst());
+    assertNotEquals(first.getLast(), second.getLast());
+  }
+
+  static final class Maps {
+    void main(String[] changed) throws IOException {
+      try (FileChannel file = FileChannel.open(Path.of("/index"))) {
+        file.map(FileChannel.MapMode.READ_ONLY, 0, 3);
+      }
+      new Writes().main(changed);
+    }
+  }
+
+  @Test
+  void aMapLastsAsLongAsItsProcess() {
+    Trials.passes(
+        _ -> {
+          Simulated.machine("one").write("/index", "old").start(Maps.class).awaitExit();
+          Simulated.machine("one").start(Writes.class, "/index").awaitExit();
+        });
+    String why =
+        Trials.calmly(
+                _ ->
+                    Simulated.machine("one")
+                        .write("/index", "old")
+                        .start(Maps.class, "/index")
+                        .awaitExit())
+            .why();
+
+    assertTrue(why.contains("while it is mapped"), why);
+  }
+
+  static final class Reloads {
+    void main() throws Exception {
+      WatchService watcher = FileSystems.getDefault().newWatchService();
+      Path.of("/settings").register(watcher, ENTRY_MODIFY);
+      say(watcher.take().pollEvents().getFirst().context());
+    }
+  }
+
+  @Test
+  void aWatchEndsWithItsProcessAndSeesWhatTheTestWrites() {
+    Trials.passes(
+        said -> {
+          SimulatedMachine one = Simulated.machine("one").write("/settings/port", "1");
+          one.start(Reloads.class);
+          Thread.sleep(5_000);
+          one.losePower();
+          one.start(Reloads.class);
+          Thread.sleep(5_000);
+          one.write("/settings/port", "2").awaitExit();
+          assertEquals(List.of("port"), said);
+        });
+  }
+
+  @Test
+  void theTestsOwnFilesHaveUrisWatchesAndCreationTimes() {
+    Trials.passes(
+        _ -> {
+          Path directory = Files.createTempDirectory("own");
+          Object created = Files.getAttribute(directory, "creationTime");
+          WatchService watcher = directory.getFileSystem().newWatchService();
+          WatchKey key = directory.register(watcher, ENTRY_CREATE);
+          Thread.sleep(1_000);
+          for (int i = 0; i < 513; i++) {
+            Files.writeString(directory.resolve("file-" + i), "text");
+          }
+          assertEquals("text", Files.readString(Path.of(directory.toUri().resolve("file-0"))));
+          assertEquals(OVERFLOW, key.pollEvents().getFirst().kind());
+          assertEquals(created, Files.getAttribute(directory, "creationTime"));
+          assertNotEquals(created, Files.getLastModifiedTime(directory));
+        });
+  }
+
+  static final class Links {
+    void main() throws IOException {
+      Path first = Files.writeString(Path.of("/first"), "text");
+      Files.setAttribute(first, "user:origin", new byte[] {7});
+      Files.setAttribute(first, "dos:hidden", true);
+      Path link =
+          Files.createSymbolicLink(Path.of("/link"), Files.createLink(Path.of("/second"), first));
+      Files.delete(first);
+      say(((byte[]) Files.getAttribute(link, "user:origin"))[0]);
+      say(Files.getAttribute(link, "dos:hidden"));
+      try (FileChannel file = FileChannel.open(link)) {
+        file.force(true);
+      }
+    }
+  }
+
+  @Test
+  void linksShareAttributesAndSurviveAPowerLossOnceSynced() {
+    Trials.passes(
+        said -> {
+          SimulatedMachine one = Simulated.machine("one").start(Links.class);
+          one.awaitExit();
+          one.losePower();
+          assertEquals(List.of("7", "true"), said);
+          assertEquals("text", new String(one.read("/link"), UTF_8));
+        });
   }
 }
