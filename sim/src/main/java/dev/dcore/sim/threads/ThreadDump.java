@@ -64,14 +64,14 @@ final class ThreadDump {
             INFO,
             thread.known,
             flagsOf(thread.state()),
-            snapshot.awaited,
+            snapshot.awaited == null ? null : ProcessMonitors.objectOf(snapshot.awaited),
             owner == null ? null : owner.known,
             /* blockedCount */ 0L,
             /* blockedTime */ -1L,
             /* waitedCount */ 0L,
             /* waitedTime */ -1L,
             snapshot.stack.stream().limit(depth).toArray(StackTraceElement[]::new),
-            held.stream().map(Monitor::object).toArray(),
+            held.stream().map(it -> ProcessMonitors.objectOf(it.object)).toArray(),
             held.stream().mapToInt(Monitor::depth).toArray(),
             locks ? contendedLocksOf(thread) : null);
   }

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -211,7 +213,7 @@ final class ThreadHooks {
 
   @Patch("jdk/internal/vm/SharedThreadContainer.start(Ljava/lang/Thread;)")
   static @Nullable Object startInPool(Carrier carrier, @Nullable Object pool, Thread thread) {
-    if (servesTheJvm(thread) || !SharedState.isSimulated(carrier)) {
+    if (servesTheJvm(thread) || !(SharedState.isSimulated(carrier) || isOfCallersPool(thread))) {
       return null;
     }
     if (carrier.isOver() && carrier.home().jvm() != null) {
@@ -225,6 +227,12 @@ final class ThreadHooks {
     }
     carrier.startStandIn(thread, pool);
     return Patch.DONE;
+  }
+
+  /// A worker forks into its own pool even within the initializer of a shared class.
+  private static boolean isOfCallersPool(Thread thread) {
+    return thread instanceof ForkJoinWorkerThread worker
+        && worker.getPool() == ForkJoinTask.getPool();
   }
 
   /// As the threads of cleaners do. Those of HTTP clients serve their program.

@@ -83,6 +83,22 @@ final class PoolsTest {
     }
   }
 
+  private static final class Table {
+    static final int SUM = IntStream.range(0, 100).parallel().sum();
+  }
+
+  @Test
+  void sharedInitializerAddsNoRealWorker() {
+    Trials.passes(
+        _ -> {
+          int before = ManagementFactory.getThreadMXBean().getThreadCount();
+          ForkJoinPool pool = new ForkJoinPool(2);
+
+          assertEquals(4_950, pool.submit(() -> Table.SUM).get());
+          assertEquals(before + 2, ManagementFactory.getThreadMXBean().getThreadCount());
+        });
+  }
+
   @Test
   void queuedTaskDoesNotRunWhenTheRunEnds() {
     List<Object> seen = new ArrayList<>();
