@@ -79,6 +79,25 @@ final class SimRacesTest {
     assertTrue(again.matches("(?s).* main preempts \"\\w+\" at " + mistake.file + ":\\d.*"), again);
   }
 
+  @Test
+  void aFailureIsShrunkToItsSpuriousWakeUp() throws IOException {
+    String source =
+        """
+        void main() {
+          long start = System.nanoTime();
+          LockSupport.parkNanos(2_000_000_000);
+          assert System.nanoTime() - start >= 2_000_000_000 : "too early";
+        }
+        """;
+    Path file = Files.writeString(directory.resolve("Nap.java"), source);
+
+    String out = run(file, "--runs=40", "--shrink", "--json").out();
+
+    List<?> causes = JsonObject.parse(out).object("shrunk").list("failsWith");
+    assertEquals(1, causes.size(), out);
+    assertTrue(causes.toString().contains("spuriously at Nap.java:3"), out);
+  }
+
   @ParameterizedTest
   @MethodSource("mistakes")
   void itsMendedFormPasses(Mistake mistake) throws IOException {

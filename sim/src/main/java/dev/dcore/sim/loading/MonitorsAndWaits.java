@@ -14,6 +14,8 @@ import java.lang.classfile.Opcode;
 import java.lang.classfile.attribute.CodeAttribute;
 import java.lang.classfile.attribute.StackMapFrameInfo;
 import java.lang.classfile.attribute.StackMapTableAttribute;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.LoadInstruction;
 import java.lang.classfile.instruction.MonitorInstruction;
@@ -60,7 +62,8 @@ final class MonitorsAndWaits implements CodeTransform {
 
   /// Returns the same model if the class has neither monitors nor waits.
   static ClassModel change(ClassModel type, Points points, int codeBytesMax) {
-    if (type.methods().stream().noneMatch(each -> isNeeded(each, points))) {
+    boolean namesCalls = namesCalls(type, points);
+    if (type.methods().stream().noneMatch(each -> isNeeded(each, points, namesCalls))) {
       return type;
     }
     return Preemptible.FILES.parse(
@@ -70,7 +73,7 @@ final class MonitorsAndWaits implements CodeTransform {
               if (element instanceof MethodModel method
                   && method.code().orElse(null) instanceof CodeAttribute code
                   && code.codeLength() <= codeBytesMax
-                  && isNeeded(method, points)) {
+                  && isNeeded(method, points, namesCalls)) {
                 var change = new MonitorsAndWaits(type, method, code, points);
                 out.transformMethod(method, MethodTransform.transformingCode(change));
               } else {
@@ -79,12 +82,32 @@ final class MonitorsAndWaits implements CodeTransform {
             }));
   }
 
-  private static boolean isNeeded(MethodModel method, Points points) {
-    if (method.code().orElse(null) instanceof CodeAttribute code) {
+  private static boolean namesCalls(ClassModel type, Points points) {
+    for (PoolEntry entry : type.constantPool()) {
+      if (entry instanceof MemberRefEntry member
+          && (waits(member, points) || member.name().equalsString("holdsLock"))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Much quicker than decoding the instructions.
+  private static boolean mayLock(CodeAttribute code) {
+    for (byte each : code.codeArray()) {
+      if (each == (byte) Opcode.MONITORENTER.bytecode()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isNeeded(MethodModel method, Points points, boolean namesCalls) {
+    if (method.code().orElse(null) instanceof CodeAttribute code && (namesCalls || mayLock(code))) {
       for (CodeElement each : code) {
         if (each instanceof MonitorInstruction
             || (each instanceof InvokeInstruction call
-                && (waits(call, points) || isInheritedHoldsLock(call, points)))) {
+                && (waits(call.method(), points) || isInheritedHoldsLock(call, points)))) {
           return true;
         }
       }
@@ -92,7 +115,7 @@ final class MonitorsAndWaits implements CodeTransform {
     return false;
   }
 
-  private static boolean waits(InvokeInstruction call, Points points) {
+  private static boolean waits(MemberRefEntry call, Points points) {
     String name = call.name().stringValue();
     return !points.areNone()
         && (name.contains("ait") || name.startsWith("park")) // The pattern is costly.
@@ -143,7 +166,7 @@ final class MonitorsAndWaits implements CodeTransform {
   public void accept(CodeBuilder code, CodeElement element) {
     switch (element) {
       case MonitorInstruction monitor -> replaceOperand(code, monitor);
-      case InvokeInstruction call when waits(call, points) ->
+      case InvokeInstruction call when waits(call.method(), points) ->
           WaitHook.BEFORE_WAIT.call(code.loadConstant(site++));
       case InvokeInstruction call when isInheritedHoldsLock(call, points) ->
           WaitHook.HELD_MONITOR.call(code);
