@@ -75,7 +75,7 @@ class LibrariesIT {
     return output(Seeded.class, reuses, words).sorted().toList();
   }
 
-  /// Runs a class in a new JVM.
+  /// Runs a class in a new JVM. One that reuses classes also seems to be on another computer.
   private static Stream<String> output(Class<?> main, boolean reuses, Stream<String> words)
       throws Exception {
     Stream<String> java =
@@ -87,6 +87,10 @@ class LibrariesIT {
             "-XX:+EnableDynamicAgentLoading",
             "-Djdk.attach.allowAttachSelf=true",
             "-D" + Reuse.PROPERTY + "=" + reuses,
+            "-XX:ActiveProcessorCount=" + (reuses ? 16 : 1),
+            "-XX:MaxRAMPercentage=" + (reuses ? 30 : 25),
+            "-Duser.language=" + (reuses ? "de" : "en"),
+            "-Duser.timezone=" + (reuses ? "Asia/Kathmandu" : "UTC"),
             "-cp",
             System.getProperty("java.class.path"),
             main.getName());

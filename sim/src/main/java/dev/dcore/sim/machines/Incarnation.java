@@ -14,6 +14,7 @@ import dev.dcore.sim.threads.JdkStatics;
 import dev.dcore.sim.threads.Jvm;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.threads.StandardStreams;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -264,7 +265,8 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     }
   }
 
-  /// A process's logs describe the JVM too, so they do not count for the trace's hash.
+  /// A process's output and all logs depend on the JVM too, so they do not count for the trace's
+  /// hash.
   private void onLine(String line, boolean error) {
     if (jvm != null) {
       noteComplaint(line);
@@ -272,7 +274,8 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     if (error || jvm != null) {
       world.onContent(name(), "prints", () -> line);
     }
-    world.onLine(machine == null ? null : machine.process, line, !error && jvm == null);
+    boolean counts = !error && jvm == null && !StandardStreams.isLogging();
+    world.onLine(machine == null ? null : machine.process, line, counts);
   }
 
   /// A root cause says more than the farewell that follows it.

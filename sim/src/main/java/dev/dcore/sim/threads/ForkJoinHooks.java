@@ -66,13 +66,6 @@ final class ForkJoinHooks {
     return Privates.call(ASYNC, null);
   }
 
-  @Patch(
-      value = "java/lang/Runtime.availableProcessors()",
-      callsIn = {POOL, "java/util/concurrent/Executors"})
-  static @Nullable Integer processorsOfPool(Carrier carrier, Runtime runtime) {
-    return SharedState.isSimulated(carrier) ? JvmHooks.availableProcessors(carrier, runtime) : null;
-  }
-
   /// The JDK computes this and the next number only once, from the real common pool.
   @Patch("java/util/stream/AbstractTask.getLeafTarget()")
   static @Nullable Integer partsOfStream(Carrier carrier) {

@@ -50,6 +50,11 @@ public final class Installation implements ClassFileTransformer {
           WakeUpHooks.class,
           Deadlocks.class,
           JdkStatics.class,
+          JdkClasses.class,
+          JdkProperties.class,
+          HostHooks.class,
+          HandleHooks.class,
+          StandardStreams.class,
           InitializationHooks.class,
           DefinitionHooks.class,
           IdentityHashes.class);
@@ -171,6 +176,8 @@ public final class Installation implements ClassFileTransformer {
     // These load what the transformer and the hashes need.
     boolean _ = needsRedirects(Timer.class) && needsRedirects(Objects.class);
     int _ = IdentityHashes.hashCode(Internals.carrier(), Thread.State.NEW);
+    JdkAccesses.prepare();
+    JdkProperties.prepare(jvm.getAllLoadedClasses());
     jvm.addTransformer(this, true);
     retransform(jvm, affected(jvm));
     if (!patches.missing().isEmpty()) {
@@ -229,7 +236,8 @@ public final class Installation implements ClassFileTransformer {
   /// Reading a class is much quicker than retransforming it in vain.
   private static boolean needsRedirects(Class<?> type) {
     List<Redirects.Call> calls = Redirects.of(nameOf(type), type.getClassLoader());
-    if (calls.isEmpty()) {
+    boolean accesses = JdkAccesses.concerns(nameOf(type), type.getClassLoader());
+    if (calls.isEmpty() && !accesses) {
       return false;
     }
     try (InputStream file = type.getResourceAsStream("/" + nameOf(type) + ".class")) {
@@ -237,7 +245,8 @@ public final class Installation implements ClassFileTransformer {
         return true;
       }
       byte[] bytes = file.readAllBytes();
-      return Redirected.apply(bytes, calls) != bytes;
+      return Redirected.apply(bytes, calls) != bytes
+          || (accesses && JdkAccesses.apply(bytes) != bytes);
     } catch (IOException | IllegalArgumentException _) {
       return true;
     }
@@ -258,6 +267,7 @@ public final class Installation implements ClassFileTransformer {
       return null;
     }
     byte[] bytes = patches.concerns(name) ? patches.apply(name, original) : original;
+    bytes = JdkAccesses.concerns(name, loader) ? JdkAccesses.apply(bytes) : bytes;
     bytes = Redirected.apply(bytes, Redirects.of(name, loader));
     return bytes == original ? null : bytes;
   }

@@ -77,6 +77,9 @@ final class JdkPatches {
   }
 
   private static boolean isInThisJdk(String member) {
+    if (member.startsWith("sun/rmi/")) {
+      return ModuleLayer.boot().findModule("java.rmi").isPresent();
+    }
     if (member.startsWith("com/sun/jndi/dns/")) {
       return ModuleLayer.boot().findModule("jdk.naming.dns").isPresent();
     }

@@ -7,15 +7,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TimeZone;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// One process's own values of static fields of the JDK. A class loader cannot separate these, so
-/// the instructions that read and write them are patched.
+/// the instructions that read and write them are patched. For whole classes, see [JdkClasses].
 public final class JdkStatics {
   /// Gives a field's value in a new process.
   @FunctionalInterface
@@ -37,7 +35,6 @@ public final class JdkStatics {
   private static final String LOG_MANAGER = "java/util/logging/LogManager";
   private static final String LOGGER = "java/util/logging/Logger";
   private static final String LEVELS = "java/util/logging/Level$KnownLevel";
-  private static final String DRIVERS = "java/sql/DriverManager";
   private static final String FILE_SYSTEMS = "java/nio/file/spi/FileSystemProvider";
   private static final String LOCALE = "java/util/Locale";
   private static final String HTTP = "sun/net/www/http/HttpClient";
@@ -56,10 +53,16 @@ public final class JdkStatics {
       List.of(
           own("props", (_, home) -> Jvm.of(home).properties(), "java/lang/System"),
           own("defaultUncaughtExceptionHandler", EMPTY, "java/lang/Thread"),
-          own("defaultTimeZone", (_, _) -> TimeZone.getTimeZone("UTC"), "java/util/TimeZone"),
-          own("defaultLocale", INHERITED, LOCALE),
-          own("defaultDisplayLocale", EMPTY, LOCALE),
-          own("defaultFormatLocale", EMPTY, LOCALE),
+          ofAll("defaultTimeZone", (_, home) -> HostHooks.zone(home), "java/util/TimeZone"),
+          ofAll("defaultLocale", (_, home) -> HostHooks.locale(home, ""), LOCALE),
+          ofAll("defaultDisplayLocale", (_, home) -> HostHooks.locale(home, ".display"), LOCALE),
+          ofAll("defaultFormatLocale", (_, home) -> HostHooks.locale(home, ".format"), LOCALE),
+          ofAll("defaultCharset", (_, home) -> HostHooks.charset(home), "java/nio/charset/Charset"),
+          ofAll("br", EMPTY, "java/lang/IO"),
+          own("props", (real, _) -> copy(real), "java/security/Security"),
+          own("factory", EMPTY, "java/net/Socket"),
+          own("factory", EMPTY, "java/net/ServerSocket"),
+          own("factory", EMPTY, "java/net/DatagramSocket"),
           ofAll("nextSerialNumber", (_, _) -> new AtomicInteger(), "java/util/Timer"),
           ofAll(
               "poolNumber",
@@ -85,15 +88,12 @@ public final class JdkStatics {
               LOGGER,
               LOG_MANAGER,
               LOG_MANAGER + "$LoggerContext"),
-          own("nameToLevels", (real, _) -> copyOfLists(real), LEVELS),
-          own("intToLevels", (real, _) -> copyOfLists(real), LEVELS),
+          ofAll("nameToLevels", (real, _) -> copyOfLists(real), LEVELS),
+          ofAll("intToLevels", (real, _) -> copyOfLists(real), LEVELS),
           own("locks", (_, _) -> new LinkedHashSet<>(), "java/util/logging/FileHandler"),
           // A provider remembers the file systems that are open, such as those of zip files.
           own("installedProviders", EMPTY, FILE_SYSTEMS),
           own("loadingProviders", (_, _) -> false, FILE_SYSTEMS),
-          own("registeredDrivers", (_, _) -> new CopyOnWriteArrayList<>(), DRIVERS),
-          own("driversInitialized", (_, _) -> false, DRIVERS),
-          own("lockForInitDrivers", (_, _) -> new Object(), DRIVERS),
           own("platformMBeanServer", EMPTY, "java/lang/management/ManagementFactory"),
           own(
               "mBeanServerList",

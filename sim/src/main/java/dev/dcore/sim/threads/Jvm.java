@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,11 @@ public final class Jvm {
   final long startNanos;
   final long startMillis;
   final List<Thread> shutdownHooks = new ArrayList<>();
+
+  final JdkClasses classes = new JdkClasses();
+
+  /// The JDK's properties in which it differs from the real JVM.
+  final Set<String> changedProperties = new TreeSet<>();
 
   /// The JDK's handlers, by the names of their signals.
   final Map<String, Map.Entry<Object, Object>> signals = new TreeMap<>();
@@ -91,6 +98,8 @@ public final class Jvm {
         () -> {
           try {
             mainStatus = 1;
+            command.properties.forEach(
+                (key, value) -> JdkProperties.setProperty(carrier, key, value));
             var _ = main.call();
             mainStatus = 0;
           } catch (Exception e) {
@@ -189,7 +198,7 @@ public final class Jvm {
         own.setProperty(name, real.getProperty(name));
       }
     }
-    own.setProperty("user.timezone", "UTC");
+    HostHooks.standardize(own);
     own.putAll(command.properties);
     return own;
   }

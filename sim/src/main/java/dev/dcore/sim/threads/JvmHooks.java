@@ -18,11 +18,6 @@ import org.jspecify.annotations.Nullable;
 // Only generated code calls hooks, with the arguments before those that they need.
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester", "ReferenceEquality"})
 final class JvmHooks {
-  /// Libraries size their pools and caches by these, so they are the same on every computer.
-  private static final int PROCESSORS = 2;
-
-  private static final long HEAP_BYTES = 512L << 20;
-
   private JvmHooks() {}
 
   // --------------------------------------------------------------------------------------- its end
@@ -156,23 +151,28 @@ final class JvmHooks {
   @Patch("sun/management/RuntimeImpl.getStartTime()")
   static @Nullable Long startTime(Carrier carrier) {
     Jvm jvm = Jvm.current(carrier);
-    return jvm != null ? jvm.startMillis : null;
+    if (jvm != null) {
+      return jvm.startMillis;
+    }
+    // Without a JVM of its own, code counts from the time at which it first asks.
+    return SharedState.isSimulated(carrier)
+        ? (Long)
+            carrier
+                .home()
+                .statics()
+                .values
+                .computeIfAbsent("startTime", _ -> carrier.home().now().toEpochMilli())
+        : null;
   }
 
   @Patch("sun/management/RuntimeImpl.getUptime()")
   static @Nullable Long uptime(Carrier carrier) {
     Jvm jvm = Jvm.current(carrier);
-    return jvm != null
-        ? TimeUnit.NANOSECONDS.toMillis(carrier.home().nanoTime() - jvm.startNanos)
-        : null;
-  }
-
-  /// Diagnostic commands act on the real JVM, and describing them takes longer than a server's
-  /// start.
-  @Patch(
-      "java/lang/management/ManagementFactory.addMXBean(Ljavax/management/MBeanServer;Ljava/lang/String;Ljava/lang/Object;)")
-  static @Nullable Object addPlatformBean(Carrier carrier, Object server, String name) {
-    return name.endsWith("=DiagnosticCommand") ? ignore(carrier) : null;
+    if (jvm != null) {
+      return TimeUnit.NANOSECONDS.toMillis(carrier.home().nanoTime() - jvm.startNanos);
+    }
+    Long start = startTime(carrier);
+    return start == null ? null : carrier.home().now().toEpochMilli() - start;
   }
 
   @Patch("java/lang/Thread.genThreadName()")
@@ -191,22 +191,6 @@ final class JvmHooks {
 
   static long getId(Thread carrier, Thread thread) {
     return threadId(carrier, thread);
-  }
-
-  static int availableProcessors(Thread carrier, Runtime runtime) {
-    return Carrier.of(carrier) != null ? PROCESSORS : runtime.availableProcessors();
-  }
-
-  static long maxMemory(Thread carrier, Runtime runtime) {
-    return Carrier.of(carrier) != null ? HEAP_BYTES : runtime.maxMemory();
-  }
-
-  static long totalMemory(Thread carrier, Runtime runtime) {
-    return Carrier.of(carrier) != null ? HEAP_BYTES / 2 : runtime.totalMemory();
-  }
-
-  static long freeMemory(Thread carrier, Runtime runtime) {
-    return Carrier.of(carrier) != null ? HEAP_BYTES / 4 : runtime.freeMemory();
   }
 
   static ClassLoader getSystemClassLoader(Thread carrier) {
@@ -228,12 +212,10 @@ final class JvmHooks {
 
   // -------------------------------------------------------- what the real JVM would keep or decide
 
-  /// Output stays with the process whatever stream it installs, and no collection is announced. The
-  /// real JVM would call a listener outside the run, and keep all classes of its process.
+  /// No collection is requested or announced. The real JVM would call a listener outside the run,
+  /// and keep all classes of its process.
   @Patch({
-    "java/lang/System.setOut(Ljava/io/PrintStream;)",
-    "java/lang/System.setErr(Ljava/io/PrintStream;)",
-    "java/lang/System.setIn(Ljava/io/InputStream;)",
+    "sun/rmi/transport/GC$Daemon.create()",
     "java/lang/System.gc()",
     "jdk/jfr/FlightRecorder.addListener(Ljdk/jfr/FlightRecorderListener;)",
     "jdk/jfr/FlightRecorder.addPeriodicEvent(Ljava/lang/Class;Ljava/lang/Runnable;)",

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Applies [Redirects] to a class file (JVMS 4). A static call changes only in the constant pool.
-/// An instance call becomes a static one of the same length. So no offset and no stack map changes,
-/// and no other class is needed.
+/// An instance call or the read of a static field becomes a static call of the same length. So no
+/// offset and no stack map changes, and no other class is needed.
 final class Redirected {
   private static final int POOL_COUNT_OFFSET = 8;
   private static final int CONSTANTS_MAX = 0xffff - 64;
@@ -19,6 +19,7 @@ final class Redirected {
   private static final int LOOKUP_SWITCH = 0xab;
   private static final int WIDE = 0xc4;
   private static final int INCREMENT = 0x84;
+  private static final int GET_STATIC = 0xb2;
   private static final int INVOKE_VIRTUAL = 0xb6;
   private static final int INVOKE_SPECIAL = 0xb7;
   private static final int INVOKE_STATIC = 0xb8;
@@ -83,7 +84,9 @@ final class Redirected {
     }
     for (int i = 1; i < constants.length && count < CONSTANTS_MAX; i++) {
       int tag = constants[i] == 0 ? 0 : original[constants[i]];
-      if (tag == PoolEntry.TAG_METHODREF || tag == PoolEntry.TAG_INTERFACE_METHODREF) {
+      if (tag == PoolEntry.TAG_FIELDREF
+          || tag == PoolEntry.TAG_METHODREF
+          || tag == PoolEntry.TAG_INTERFACE_METHODREF) {
         redirect(i, calls);
       }
     }
@@ -136,8 +139,11 @@ final class Redirected {
       bytes.putShort(constants[method] + 3, (short) addName(call.hook(), type));
     } else {
       hooks = hooks == null ? new int[constants.length] : hooks;
-      String withReceiver = "(L".concat(call.owner()).concat(";").concat(type.substring(1));
-      hooks[method] = add(PoolEntry.TAG_METHODREF, bridge, addName(call.hook(), withReceiver));
+      String called =
+          !type.startsWith("(")
+              ? "()".concat(type)
+              : "(L".concat(call.owner()).concat(";").concat(type.substring(1));
+      hooks[method] = add(PoolEntry.TAG_METHODREF, bridge, addName(call.hook(), called));
     }
   }
 
@@ -242,7 +248,7 @@ final class Redirected {
     for (int at = start; at < start + length; at += instructionBytes(start, at)) {
       int opcode = Byte.toUnsignedInt(original[at]);
       int hook = 0;
-      if (opcode == INVOKE_VIRTUAL || opcode == INVOKE_INTERFACE) {
+      if (opcode == GET_STATIC || opcode == INVOKE_VIRTUAL || opcode == INVOKE_INTERFACE) {
         hook = targets[index(at + 1)];
       } else if (opcode == INVOKE_SPECIAL && isObjectsHash(index(at + 1), targets)) {
         int name = addName("identityHashCode", "(Ljava/lang/Object;)I");

@@ -23,8 +23,23 @@ final class Redirects {
   private static final List<Call> HASHES =
       List.of(new Call("java/lang/Object", "hashCode"), new Call(SYSTEM, "identityHashCode"));
 
+  private static final List<Call> TIMES =
+      List.of(new Call(SYSTEM, "nanoTime"), new Call(SYSTEM, "currentTimeMillis"));
+
+  private static final List<Call> STREAMS =
+      with(
+          HASHES,
+          new Call(SYSTEM, "in", "standardInput"),
+          new Call(SYSTEM, "out", "standardOutput"),
+          new Call(SYSTEM, "err", "standardError"));
+
   private static final List<Call> CLOCKS =
-      with(HASHES, new Call(SYSTEM, "nanoTime"), new Call(SYSTEM, "currentTimeMillis"));
+      with(
+          with(STREAMS, TIMES.toArray(new Call[0])),
+          new Call(RUNTIME, "availableProcessors"),
+          new Call(RUNTIME, "maxMemory"),
+          new Call(RUNTIME, "totalMemory"),
+          new Call(RUNTIME, "freeMemory"));
 
   private static final List<Call> IDENTITIES = with(CLOCKS, new Call(THREAD, "currentThread"));
 
@@ -41,10 +56,6 @@ final class Redirects {
           THREADS,
           new Call(THREAD, "threadId"),
           new Call(THREAD, "getId"),
-          new Call(RUNTIME, "availableProcessors"),
-          new Call(RUNTIME, "maxMemory"),
-          new Call(RUNTIME, "totalMemory"),
-          new Call(RUNTIME, "freeMemory"),
           new Call(LOADER, "getSystemClassLoader"),
           new Call(LOADER, "getSystemResource"),
           new Call(LOADER, "getSystemResources"),
@@ -82,6 +93,7 @@ final class Redirects {
           "java/util/Timer",
           "java/util/Date",
           "java/util/GregorianCalendar",
+          "java/util/JapaneseImperialCalendar",
           "java/util/Random",
           "java/util/zip/ZipOutputStream",
           "java/time/Clock",
@@ -90,9 +102,28 @@ final class Redirects {
           "java/net/SocksSocketImpl",
           "sun/net/www/",
           "sun/nio/ch/",
+          "sun/rmi/",
+          "jdk/internal/misc/ThreadFlock",
           "sun/security/ssl/",
           "sun/security/util/MemoryCache",
           "sun/util/locale/provider/CalendarProviderImpl");
+
+  /// The parts of the JDK that use a program's standard streams.
+  private static final List<String> JDK_WITH_STREAMS =
+      List.of("java/lang/IO", "java/lang/Throwable", "java/lang/ThreadGroup");
+
+  /// The parts of the JDK that work for the real JVM, and keep its time. All others get the run's.
+  private static final List<String> JDK_IN_REAL_TIME =
+      List.of(
+          Bridge.NAME,
+          "com/sun/tools/",
+          "java/net/InetAddress",
+          "java/net/URLClassLoader",
+          "jdk/internal/",
+          "jdk/jfr/",
+          "sun/security/provider/NativePRNG",
+          "sun/security/provider/SeedGenerator",
+          "sun/util/calendar/ZoneInfoFile");
 
   /// The parts of the JDK that hash the objects of programs.
   private static final List<String> JDK_WITH_HASHES =
@@ -137,7 +168,26 @@ final class Redirects {
     if (beginsWithAny(name, JDK_WITH_CLOCKS)) {
       return CLOCKS;
     }
-    return beginsWithAny(name, JDK_WITH_HASHES) && !name.equals(Bridge.NAME) ? HASHES : List.of();
+    if (beginsWithAny(name, JDK_WITH_STREAMS)) {
+      return STREAMS;
+    }
+    if (beginsWithAny(name, JDK_WITH_HASHES) && !name.equals(Bridge.NAME)) {
+      return HASHES;
+    }
+    if (name.equals("java/io/ObjectInputFilter$Config")) {
+      return OF_PROGRAMS; // It loads a program's filter factory.
+    }
+    return beginsWithAny(name, JDK_IN_REAL_TIME) ? List.of() : TIMES;
+  }
+
+  /// The hook that replaces a program's calls of this method, or null.
+  static @Nullable String hookOf(Class<?> owner, String method) {
+    for (Call call : OF_PROGRAMS) {
+      if (call.method.equals(method) && call.owner.equals(owner.getName().replace('.', '/'))) {
+        return call.hook;
+      }
+    }
+    return null;
   }
 
   private static boolean beginsWithAny(String name, List<String> prefixes) {

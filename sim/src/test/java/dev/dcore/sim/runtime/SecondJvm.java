@@ -29,6 +29,7 @@ final class SecondJvm {
     List<String> lines = new ArrayList<>();
     lines.add(line(seed, MembershipScenario.run(MembershipScenario.Settings.of(seed, MEMBERS))));
     lines.add(line(seed, RaftScenario.run(RaftScenario.Settings.swarm(seed, REPLICAS))));
+    lines.add(HostFacts.of(seed));
     if (Soak.ON) {
       lines.add(product(ProductScenario.Settings.swarm(seed, 3)));
     } else if (seed == 1) {

@@ -12,16 +12,40 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A run is a function of its seed and of nothing that a JVM brings: hash codes of objects, the
-/// order of hash tables, timing, the compiler.
+/// order of hash tables, timing, the compiler, processors, the heap and regional settings.
 @Tag("slow")
 @Tag("soak")
 final class SecondJvmTest {
   private static final int SEEDS = 2;
 
+  /// Only a soak goes beyond the first.
+  private static final List<List<String>> HOSTS =
+      List.of(
+          host(16, "700m", "tr", "Asia/Kathmandu", "ISO-8859-9"),
+          host(1, "1g", "de", "America/St_Johns", "US-ASCII"),
+          host(2, "3g", "ja", "Pacific/Auckland", "UTF-8"));
+
+  private static List<String> host(
+      int processors, String heap, String language, String zone, String charset) {
+    return List.of(
+        "-XX:ActiveProcessorCount=" + processors,
+        "-Xmx" + heap,
+        "-Duser.language=" + language,
+        "-Duser.timezone=" + zone,
+        "-Dfile.encoding=" + charset,
+        "-Dstdout.encoding=" + charset);
+  }
+
   @Test
   void anotherJvmDoesTheSame() throws IOException, InterruptedException {
+    for (List<String> host : Soak.ON ? HOSTS : HOSTS.subList(0, 1)) {
+      compareWith(host);
+    }
+  }
+
+  private static void compareWith(List<String> host) throws IOException, InterruptedException {
     List<Long> seeds = ParallelSeeds.chosen(1, SEEDS);
-    System.out.println("seeds in two JVMs: " + seeds);
+    System.out.println("seeds in two JVMs: " + seeds + ", the second with " + host);
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -36,6 +60,7 @@ final class SecondJvmTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 SecondJvm.class.getName()));
+    command.addAll(1, host);
     seeds.forEach(seed -> command.add(seed.toString()));
     Process second =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();

@@ -1,0 +1,64 @@
+package dev.dcore.sim.threads;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import org.jspecify.annotations.Nullable;
+
+/// Applies [Redirects] to method handles, and so to reflection, which the JDK builds on them. A
+/// handle may be made outside a run and used inside, so these hooks act on every thread. See
+/// [Patch].
+@SuppressWarnings("UnusedVariable") // A hook takes the arguments before those that it needs.
+final class HandleHooks {
+  private static final String LOOKUP = "java/lang/invoke/MethodHandles$Lookup.";
+  private static final String NAMED = "Ljava/lang/String;Ljava/lang/invoke/MethodType;)";
+
+  private HandleHooks() {}
+
+  @Patch(LOOKUP + "findStatic(Ljava/lang/Class;" + NAMED)
+  static @Nullable MethodHandle findStaticMethod(
+      Thread carrier, Object lookup, Class<?> owner, String name, MethodType type)
+      throws ReflectiveOperationException {
+    String hook = Redirects.hookOf(owner, name);
+    return hook == null ? null : handle(hook, type);
+  }
+
+  @Patch(LOOKUP + "findVirtual(Ljava/lang/Class;" + NAMED)
+  static @Nullable MethodHandle findVirtualMethod(
+      Thread carrier, Object lookup, Class<?> owner, String name, MethodType type)
+      throws ReflectiveOperationException {
+    String hook = Redirects.hookOf(owner, name);
+    return hook == null ? null : handle(hook, type.insertParameterTypes(0, owner));
+  }
+
+  @Patch(LOOKUP + "bind(Ljava/lang/Object;" + NAMED)
+  static @Nullable MethodHandle bindMethod(
+      Thread carrier, Object lookup, Object receiver, String name, MethodType type)
+      throws ReflectiveOperationException {
+    MethodHandle found = findVirtualMethod(carrier, lookup, receiver.getClass(), name, type);
+    return found == null ? null : found.bindTo(receiver);
+  }
+
+  @Patch(LOOKUP + "unreflect(Ljava/lang/reflect/Method;)")
+  static @Nullable MethodHandle unreflectMethod(Thread carrier, Object lookup, Method method)
+      throws ReflectiveOperationException {
+    Class<?> owner = method.getDeclaringClass();
+    String hook = Redirects.hookOf(owner, method.getName());
+    if (hook == null) {
+      return null;
+    }
+    MethodType type = MethodType.methodType(method.getReturnType(), method.getParameterTypes());
+    boolean isStatic = Modifier.isStatic(method.getModifiers());
+    return handle(hook, isStatic ? type : type.insertParameterTypes(0, owner));
+  }
+
+  private static @Nullable MethodHandle handle(String hook, MethodType type)
+      throws ReflectiveOperationException {
+    return Bridge.has(hook.concat(type.descriptorString()))
+        ? MethodHandles.publicLookup()
+            .findStatic(Class.forName(Bridge.TYPE_NAME, false, null), hook, type)
+        : null;
+  }
+}

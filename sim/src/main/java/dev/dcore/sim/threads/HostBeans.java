@@ -1,0 +1,113 @@
+package dev.dcore.sim.threads;
+
+import com.sun.management.GarbageCollectorMXBean;
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ClassLoadingMXBean;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.MemoryMXBean;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.lang.management.PlatformManagedObject;
+import java.lang.reflect.Array;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import javax.management.JMException;
+import javax.management.MBeanNotificationInfo;
+import javax.management.MBeanServer;
+import javax.management.NotificationEmitter;
+import javax.management.ObjectName;
+import org.jspecify.annotations.Nullable;
+
+/// The management beans of an idle computer, which is the same in every run. They never ask the
+/// real ones: a figure that is not named here is zero, and a setter does nothing.
+final class HostBeans {
+  private static final String HEAP = "Tenured Gen";
+  private static final String COLLECTOR = "MarkSweepCompact";
+  private static final long MEMORY_BYTES = 4 * HostHooks.HEAP_BYTES;
+  private static final long DESCRIPTORS_MAX = 1 << 20;
+
+  private static final MemoryUsage USAGE =
+      new MemoryUsage(0, HostHooks.HEAP_BYTES / 4, HostHooks.HEAP_BYTES / 2, HostHooks.HEAP_BYTES);
+
+  private static final List<PlatformManagedObject> ALL =
+      List.of(
+          bean(UnixOperatingSystemMXBean.class, "java.lang:type=OperatingSystem"),
+          bean(MemoryMXBean.class, "java.lang:type=Memory"),
+          bean(MemoryPoolMXBean.class, "java.lang:type=MemoryPool,name=" + HEAP),
+          bean(GarbageCollectorMXBean.class, "java.lang:type=GarbageCollector,name=" + COLLECTOR),
+          bean(ClassLoadingMXBean.class, "java.lang:type=ClassLoading"),
+          bean(CompilationMXBean.class, "java.lang:type=Compilation"),
+          bean(BufferPoolMXBean.class, "java.nio:type=BufferPool,name=direct"),
+          bean(BufferPoolMXBean.class, "java.nio:type=BufferPool,name=mapped"));
+
+  private HostBeans() {}
+
+  private static PlatformManagedObject bean(Class<?> type, String name) {
+    Class<?>[] interfaces = {type, NotificationEmitter.class};
+    return (PlatformManagedObject)
+        Proxy.newProxyInstance(ClassLoader.getPlatformClassLoader(), interfaces, new Figures(name));
+  }
+
+  /// Empty if the real beans of this interface are used.
+  static List<PlatformManagedObject> of(Class<?> type) {
+    return ALL.stream().filter(type::isInstance).toList();
+  }
+
+  /// Registers all these beans when the real memory bean has its turn.
+  ///
+  /// @return whether they replace the real bean of this name
+  static boolean replace(Object server, String name) {
+    try {
+      String type = new ObjectName(name).getKeyProperty("type");
+      boolean replaced = "MemoryManager".equals(type);
+      for (PlatformManagedObject bean : ALL) {
+        replaced |= bean.getObjectName().getKeyProperty("type").equals(type);
+        if ("Memory".equals(type)) {
+          ((MBeanServer) server).registerMBean(bean, bean.getObjectName());
+        }
+      }
+      return replaced;
+    } catch (JMException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private record Figures(String name) implements InvocationHandler {
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public @Nullable Object invoke(Object bean, Method method, Object[] arguments)
+        throws JMException {
+      return switch (method.getName()) {
+        case "equals" -> bean == arguments[0];
+        case "hashCode" -> name.hashCode();
+        case "toString" -> name;
+        case "getObjectName" -> new ObjectName(name);
+        case "getName" ->
+            bean instanceof UnixOperatingSystemMXBean
+                ? System.getProperty("os.name")
+                : name.substring(name.lastIndexOf('=') + 1);
+        case "getArch" -> System.getProperty("os.arch");
+        case "getVersion" -> System.getProperty("os.version");
+        case "getAvailableProcessors" -> HostHooks.PROCESSORS;
+        case "getTotalMemorySize", "getTotalPhysicalMemorySize" -> MEMORY_BYTES;
+        case "getFreeMemorySize", "getFreePhysicalMemorySize" -> MEMORY_BYTES / 2;
+        case "getMaxFileDescriptorCount" -> DESCRIPTORS_MAX;
+        case "getHeapMemoryUsage", "getUsage", "getPeakUsage", "getCollectionUsage" -> USAGE;
+        case "getNonHeapMemoryUsage" -> new MemoryUsage(0, 0, 0, -1);
+        case "getType" -> MemoryType.HEAP;
+        case "getMemoryManagerNames" -> new String[] {COLLECTOR};
+        case "getMemoryPoolNames" -> new String[] {HEAP};
+        case "getNotificationInfo" -> new MBeanNotificationInfo[0];
+        case "isValid", "isUsageThresholdSupported", "isCollectionUsageThresholdSupported" -> true;
+        default ->
+            method.getReturnType() == void.class
+                ? null
+                : Array.get(Array.newInstance(method.getReturnType(), 1), 0);
+      };
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.dcore.sim.threads;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.TimeZone;
+import org.jspecify.annotations.Nullable;
+
+/// Gives every run the same computer: processors, memory, load, locale, time zone and charset.
+/// Libraries size their pools and format their data by these. See [Patch].
+@SuppressWarnings("UnusedVariable") // A hook takes the arguments before those that it needs.
+final class HostHooks {
+  static final int PROCESSORS = 2;
+  static final long HEAP_BYTES = 512L << 20;
+
+  private static final String FACTORY = "java/lang/management/ManagementFactory.";
+
+  private static final List<String> REGIONAL =
+      List.of(
+          "user.language",
+          "user.country",
+          "user.region",
+          "user.script",
+          "user.variant",
+          "user.extensions");
+
+  private static final List<String> ENCODED =
+      List.of("file", "native", "stdin", "stdout", "stderr", "sun.jnu");
+
+  private HostHooks() {}
+
+  /// A shared class keeps what its initializer sees, so that sees the real computer.
+  private static boolean isSimulated(Thread carrier) {
+    Carrier own = Carrier.of(carrier);
+    return own != null && SharedState.isSimulated(own);
+  }
+
+  // The hooks without a patch replace the calls of their names: see Redirects.
+
+  static int availableProcessors(Thread carrier, Runtime runtime) {
+    return isSimulated(carrier) ? PROCESSORS : runtime.availableProcessors();
+  }
+
+  static long maxMemory(Thread carrier, Runtime runtime) {
+    return isSimulated(carrier) ? HEAP_BYTES : runtime.maxMemory();
+  }
+
+  static long totalMemory(Thread carrier, Runtime runtime) {
+    return isSimulated(carrier) ? HEAP_BYTES / 2 : runtime.totalMemory();
+  }
+
+  static long freeMemory(Thread carrier, Runtime runtime) {
+    return isSimulated(carrier) ? HEAP_BYTES / 4 : runtime.freeMemory();
+  }
+
+  // ------------------------------------------------------------------------------ management beans
+
+  @Patch(FACTORY + "getPlatformMXBeans(Ljava/lang/Class;)")
+  static @Nullable List<?> platformBeans(Carrier carrier, Class<?> type) {
+    List<?> own = isSimulated(carrier) ? HostBeans.of(type) : List.of();
+    return own.isEmpty() ? null : own;
+  }
+
+  @Patch(FACTORY + "getPlatformMXBean(Ljava/lang/Class;)")
+  static @Nullable Object platformBean(Carrier carrier, Class<?> type) {
+    List<?> own = platformBeans(carrier, type);
+    return own == null ? null : own.getFirst();
+  }
+
+  /// Diagnostic commands act on the real JVM, and describing them takes longer than a server's
+  /// start.
+  @Patch(FACTORY + "addMXBean(Ljavax/management/MBeanServer;Ljava/lang/String;Ljava/lang/Object;)")
+  static @Nullable Object addPlatformBean(Carrier carrier, Object server, String name) {
+    boolean skipped =
+        Jvm.current(carrier) != null
+            && (name.endsWith("=DiagnosticCommand") || HostBeans.replace(server, name));
+    return skipped ? Patch.DONE : null;
+  }
+
+  @Patch("sun/management/RuntimeImpl.getInputArguments()")
+  static @Nullable List<String> jvmArguments(Carrier carrier) {
+    return isSimulated(carrier) ? List.of() : null;
+  }
+
+  /// Libraries compute the addresses of fields from some options, so those must be real.
+  @Patch("com/sun/management/internal/HotSpotDiagnostic.getVMOption(Ljava/lang/String;)")
+  static void jvmOption(Carrier carrier, Object bean, String name) {
+    warn(carrier, "the option " + name);
+  }
+
+  @Patch("java/lang/ProcessHandleImpl.info()")
+  static void processInfo(Carrier carrier) {
+    warn(carrier, "the command and the times");
+  }
+
+  private static void warn(Carrier carrier, String what) {
+    if (isSimulated(carrier)) {
+      carrier
+          .home()
+          .warn(
+              Stacks.line(Thread.currentThread().getStackTrace())
+                  + " reads "
+                  + what
+                  + " of the real JVM: if the program depends on that, its seeds may not repeat");
+    }
+  }
+
+  // ----------------------------------------------------------------------------- regional settings
+
+  /// Replaces the real computer's settings in the properties of a new process.
+  static void standardize(Properties properties) {
+    properties.keySet().removeIf(name -> Stacks.isAmong(REGIONAL, name.toString()));
+    properties.setProperty("user.language", "en");
+    properties.setProperty("user.country", "US");
+    properties.setProperty("user.timezone", "UTC");
+    ENCODED.forEach(each -> properties.setProperty(each + ".encoding", "UTF-8"));
+  }
+
+  /// @param category the suffix of its properties, such as `.format`; may be empty
+  static Locale locale(Home home, String category) {
+    return Locale.of(
+        option(home, "user.language".concat(category), option(home, "user.language", "en")),
+        option(home, "user.country".concat(category), option(home, "user.country", "US")),
+        option(home, "user.variant".concat(category), option(home, "user.variant", "")));
+  }
+
+  static Charset charset(Home home) {
+    return Charset.forName(option(home, "file.encoding", "UTF-8"), StandardCharsets.UTF_8);
+  }
+
+  /// As in a real JVM, a process can set this property until it first uses the zone.
+  static TimeZone zone(Home home) {
+    String name = home.jvm() == null ? "" : System.getProperty("user.timezone", "");
+    return TimeZone.getTimeZone(name.isEmpty() ? "UTC" : name);
+  }
+
+  /// Reached after `TimeZone.setDefault(null)`.
+  @Patch("java/util/TimeZone.setDefaultZone()")
+  static @Nullable TimeZone resetZone(Carrier carrier) {
+    return isSimulated(carrier) ? zone(carrier.home()) : null;
+  }
+
+  private static String option(Home home, String name, String usual) {
+    Jvm jvm = home.jvm();
+    return jvm == null ? usual : jvm.command.properties().getOrDefault(name, usual);
+  }
+}

@@ -1,0 +1,211 @@
+package dev.dcore.sim.threads;
+
+import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
+
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.security.Security;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Warns when a process sets a system or security property that the JDK reads once for the whole
+/// JVM. No list names these properties: they are what the initializers of its classes ask for,
+/// unless [JdkClasses] copies the class. See [Patch].
+final class JdkProperties {
+  private static final List<String> OF_JDK =
+      List.of(
+          "java.",
+          "javax.",
+          "jdk.",
+          "sun.",
+          "com.sun.",
+          "jsse.",
+          "http.",
+          "https.",
+          "user.",
+          "line.",
+          "networkaddress.",
+          "securerandom.",
+          "crypto.",
+          "keystore.",
+          "ssl.");
+
+  /// An initializer may read these, but each process reads its own too.
+  private static final List<String> READ_AGAIN =
+      List.of(
+          "java.class.path",
+          "java.protocol.handler.pkgs",
+          "java.util.logging.",
+          "java.util.concurrent.ForkJoinPool.common.",
+          "javax.net.ssl.",
+          "jdk.serialFilter",
+          "networkaddress.cache.ttl",
+          "sun.net.inetaddr.ttl",
+          "user.language",
+          "user.country",
+          "user.variant",
+          "user.timezone");
+
+  /// The simulated network has only IPv4.
+  private static final String IPV4 = "java.net.preferIPv4Stack";
+
+  private static final Set<String> READ_ONCE = ConcurrentHashMap.newKeySet();
+
+  /// The JDK's classes that were initialized before the hooks could see it.
+  private static final List<Class<?>> EARLY = new ArrayList<>();
+
+  /// The search takes a moment, so it waits until a process sets one of the JDK's properties.
+  private static final class Early {
+    static final Set<String> READ = new TreeSet<>();
+
+    static {
+      for (Class<?> type : EARLY) {
+        byte[] file = JdkInitializer.fileOf(type);
+        if (file != null) {
+          search(ClassFile.of().parse(file), CLASS_INIT_NAME, new TreeSet<>());
+        }
+      }
+    }
+
+    /// Collects the constants of this method, and of those that it calls in its class.
+    private static void search(ClassModel type, String name, Set<String> searched) {
+      if (!searched.add(name)) {
+        return;
+      }
+      for (MethodModel method : type.methods()) {
+        if (method.methodName().equalsString(name) && method.code().isPresent()) {
+          for (CodeElement element : method.code().get()) {
+            if (element instanceof InvokeInstruction call
+                && call.owner().equals(type.thisClass())) {
+              search(type, call.name().stringValue(), searched);
+            } else if (element instanceof ConstantInstruction constant
+                && constant.constantValue() instanceof String key
+                && matters(key)
+                && !JdkClasses.isCopied(type.thisClass().asInternalName(), key)) {
+              READ.add(key);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private JdkProperties() {}
+
+  /// Called once, with the classes that the JVM has loaded so far.
+  static void prepare(Class<?>... loaded) {
+    String _ = initializingClass(); // Loads what it needs, which a hook must not do.
+    for (Class<?> type : loaded) {
+      if (type.getClassLoader() == null
+          && !type.isHidden()
+          && !type.isArray()
+          && !type.getName().contains(".classfile.")
+          && !Memory.raw().shouldBeInitialized(type)) {
+        EARLY.add(type);
+      }
+    }
+  }
+
+  private static boolean matters(String key) {
+    return Stacks.isAmong(OF_JDK, key) && !Stacks.isAmong(READ_AGAIN, key) && !key.equals(IPV4);
+  }
+
+  @Patch({
+    "java/lang/System.getProperty(Ljava/lang/String;)",
+    "java/lang/System.getProperty(Ljava/lang/String;Ljava/lang/String;)",
+    "java/security/Security.getProperty(Ljava/lang/String;)"
+  })
+  static void readProperty(Thread carrier, @Nullable String key) {
+    if (key == null || !NativeThread.mayBeInInitializer() || !matters(key)) {
+      return;
+    }
+    String reader = initializingClass();
+    if (reader.isEmpty() || JdkClasses.isCopied(reader, key)) {
+      return;
+    }
+    READ_ONCE.add(key);
+    Carrier own = Carrier.of(carrier);
+    if (own != null) {
+      for (SimThread thread : own.threads()) {
+        Jvm jvm = thread.home.jvm();
+        if (jvm != null && jvm.changedProperties.contains(key)) {
+          warn(thread.home, key);
+        }
+      }
+    }
+  }
+
+  /// The internal name of the innermost one; empty if that is not the JDK's.
+  private static String initializingClass() {
+    for (StackTraceElement frame : new Throwable().getStackTrace()) {
+      if (frame.getMethodName().equals(CLASS_INIT_NAME)) {
+        String module = Objects.requireNonNullElse(frame.getModuleName(), "");
+        return Stacks.isAmong(OF_JDK, module) ? frame.getClassName().replace('.', '/') : "";
+      }
+    }
+    return "";
+  }
+
+  @Patch("java/lang/System.setProperty(Ljava/lang/String;Ljava/lang/String;)")
+  static void setProperty(Carrier carrier, @Nullable String key, @Nullable String value) {
+    if (key != null && matters(key) && Jvm.current(carrier) != null) {
+      change(carrier, key, value, carrier.really(() -> System.getProperty(key)));
+    }
+  }
+
+  @Patch("java/lang/System.setProperties(Ljava/util/Properties;)")
+  static void setProperties(Carrier carrier, @Nullable Properties all) {
+    if (all != null) {
+      all.stringPropertyNames().forEach(key -> setProperty(carrier, key, all.getProperty(key)));
+    }
+  }
+
+  @Patch("java/security/Security.setProperty(Ljava/lang/String;Ljava/lang/String;)")
+  static void setSecurityProperty(Carrier carrier, @Nullable String key, @Nullable String value) {
+    if (key != null && matters(key) && Jvm.current(carrier) != null) {
+      change(carrier, key, value, carrier.really(() -> Security.getProperty(key)));
+    }
+  }
+
+  private static void change(
+      Carrier carrier, String key, @Nullable String value, @Nullable String real) {
+    if (!Objects.equals(value, real)) {
+      Jvm.of(carrier.home()).changedProperties.add(key);
+      if (READ_ONCE.contains(key) || carrier.really(() -> Early.READ.contains(key))) {
+        warn(carrier.home(), key);
+      }
+    }
+  }
+
+  private static void warn(Home home, String key) {
+    home.warn(
+        "a process sets the property "
+            .concat(key)
+            .concat(", but the JDK reads it once for all processes: set it for the test's JVM"));
+  }
+
+  @Patch("jdk/internal/util/StaticProperty.jdkSerialFilter()")
+  static @Nullable String serialFilter(Carrier carrier) {
+    return ofCommand(carrier, "jdk.serialFilter");
+  }
+
+  @Patch("jdk/internal/util/StaticProperty.jdkSerialFilterFactory()")
+  static @Nullable String serialFilterFactory(Carrier carrier) {
+    return ofCommand(carrier, "jdk.serialFilterFactory");
+  }
+
+  private static @Nullable String ofCommand(Carrier carrier, String key) {
+    Jvm jvm = Jvm.current(carrier);
+    return jvm == null ? null : jvm.command.properties().get(key);
+  }
+}

@@ -1,0 +1,90 @@
+package dev.dcore.sim.threads;
+
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Gives each process its own `System.in`, `out` and `err`. [Redirects] replaces the reads of these
+/// fields. What reaches the real output streams is captured by [OutsideHooks].
+public final class StandardStreams {
+  private static final String IN = "System.in";
+  private static final String OUT = "System.out";
+  private static final String ERR = "System.err";
+
+  private static final List<String> LOGGERS =
+      List.of("ch.qos.logback.", "org.slf4j.", "org.apache.logging.", "java.util.logging.");
+
+  private StandardStreams() {}
+
+  /// Whether a logger writes the calling thread's output, which then depends on the log levels.
+  public static boolean isLogging() {
+    return StackWalker.getInstance(StackWalker.Option.DROP_METHOD_INFO)
+        .walk(frames -> frames.anyMatch(frame -> Stacks.isAmong(LOGGERS, frame.getClassName())));
+  }
+
+  /// A process's input is empty, as a service's is.
+  static @Nullable InputStream standardInput(Thread carrier) {
+    InputStream usual = Jvm.current(carrier) != null ? InputStream.nullInputStream() : System.in;
+    return (InputStream) get(carrier, IN, usual);
+  }
+
+  static @Nullable PrintStream standardOutput(Thread carrier) {
+    return (PrintStream) get(carrier, OUT, System.out);
+  }
+
+  static @Nullable PrintStream standardError(Thread carrier) {
+    return (PrintStream) get(carrier, ERR, System.err);
+  }
+
+  @Patch("java/lang/System.setIn(Ljava/io/InputStream;)")
+  static @Nullable Object setIn(Carrier carrier, @Nullable InputStream stream) {
+    return set(carrier, IN, stream);
+  }
+
+  @Patch("java/lang/System.setOut(Ljava/io/PrintStream;)")
+  static @Nullable Object setOut(Carrier carrier, @Nullable PrintStream stream) {
+    return set(carrier, OUT, stream);
+  }
+
+  @Patch("java/lang/System.setErr(Ljava/io/PrintStream;)")
+  static @Nullable Object setErr(Carrier carrier, @Nullable PrintStream stream) {
+    return set(carrier, ERR, stream);
+  }
+
+  @Patch("java/lang/System.console()")
+  static @Nullable Object noConsole(Carrier carrier) {
+    return SharedState.isSimulated(carrier) ? Patch.DONE : null;
+  }
+
+  @Patch("java/io/PrintStream.close()")
+  static @Nullable Object keepOpen(Carrier carrier, PrintStream stream) {
+    return isCaptured(carrier, stream) ? Patch.DONE : null;
+  }
+
+  @Patch("java/io/PrintStream.charset()")
+  static @Nullable Charset outputCharset(Carrier carrier, PrintStream stream) {
+    return isCaptured(carrier, stream) ? StandardCharsets.UTF_8 : null;
+  }
+
+  private static boolean isCaptured(Carrier carrier, PrintStream stream) {
+    return (stream.equals(System.out) || stream.equals(System.err)) && carrier.hasHome();
+  }
+
+  private static @Nullable Object get(Thread carrier, String name, Object usual) {
+    Carrier own = Carrier.of(carrier);
+    return own != null && SharedState.isSimulated(own)
+        ? own.home().statics().values.getOrDefault(name, usual)
+        : usual;
+  }
+
+  private static @Nullable Object set(Carrier carrier, String name, @Nullable Object stream) {
+    if (!SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    carrier.home().statics().values.put(name, stream);
+    return Patch.DONE;
+  }
+}
