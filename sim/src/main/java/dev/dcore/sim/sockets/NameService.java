@@ -110,7 +110,7 @@ public final class NameService {
     }
     InetAddress found = addressOf(canonical(query.name()));
     if (found == null) {
-      var text = new PacketText(SimTcp.strange("a DNS query for " + query.name()), true);
+      var text = new PacketText("a DNS query for " + query.name() + " (no such machine)", true);
       network.report(asking.machine, asking.machine, network.queue().nowNanos(), false, text);
       reply.accept(query.noSuchName());
     } else {
