@@ -110,7 +110,7 @@ final class CompiledSource {
   ///
   /// @param check runs in each of their methods and loops, see [LoopGuard]
   ClassLoader loader(Runnable check) {
-    return new LoopGuard.Loader(guarded, libraries, libraries.newLoader(), false)
+    return new LoopGuard.Loader(guarded, libraries, libraries.newLoader(), null)
         .reportingTo(check, BranchProbes.listener());
   }
 
@@ -125,7 +125,7 @@ final class CompiledSource {
               LoopGuard.Loader.class,
               List.of(this, preemption),
               idle -> parent.equals(idle.getParent()),
-              () -> new LoopGuard.Loader(changed, libraries, parent, true))
+              () -> new LoopGuard.Loader(changed, libraries, parent, preemption))
           .reportingTo(check, blocks);
     };
   }

@@ -3,6 +3,7 @@ package dev.dcore.cli.sim;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.Resettable;
 import dev.dcore.sim.loading.ReusableLoader;
+import dev.dcore.sim.runtime.Preemption;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -59,8 +60,8 @@ public final class LoopGuard implements CodeTransform {
         Map<String, Resettable.Code> classes,
         Libraries libraries,
         ClassLoader parent,
-        boolean rewrites) {
-      super(parent, rewrites);
+        @Nullable Preemption preemption) {
+      super(parent, preemption);
       this.libraries = libraries;
       this.classes = classes;
       setDefaultAssertionStatus(true);

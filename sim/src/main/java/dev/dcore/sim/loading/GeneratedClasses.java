@@ -20,7 +20,7 @@ final class GeneratedClasses {
   /// Classes with random names would accumulate.
   private static final int INVISIBLE_MAX = 500;
 
-  private static final String SUFFIX = "$$Again";
+  static final String SUFFIX = "$$Again";
 
   private record Generated(byte[] file, Class<?> type) {}
 

@@ -1,9 +1,9 @@
 package dev.dcore.sim.loading;
 
-import static dev.dcore.sim.threads.Initialization.ALL_FIELDS;
-import static dev.dcore.sim.threads.Initialization.LAMBDA;
 import static dev.dcore.sim.threads.InitializationHooks.ASSIGN;
 import static dev.dcore.sim.threads.InitializationHooks.CHECK;
+import static dev.dcore.sim.threads.InitializationHooks.CHECK_FIELDS;
+import static dev.dcore.sim.threads.InitializationHooks.CHECK_SUPERTYPE;
 import static dev.dcore.sim.threads.InitializationHooks.OWNER;
 import static java.lang.constant.ConstantDescs.CD_Class;
 import static java.lang.constant.ConstantDescs.CD_Double;
@@ -109,7 +109,7 @@ final class InitializationChecks implements CodeTransform {
         if (each instanceof FieldInstruction field
             && needsCheck(field)
             && checked.add(field.owner().asInternalName())) {
-          load(code, field.owner()).ldc(ALL_FIELDS).invokestatic(OWNER, CHECK, OF_FIELD);
+          load(code, field.owner()).invokestatic(OWNER, CHECK_FIELDS, OF_CLASS);
         }
       }
     }
@@ -130,7 +130,7 @@ final class InitializationChecks implements CodeTransform {
         return;
       }
     } else if (checks && element instanceof InvokeDynamicInstruction lambda) {
-      code.ldc(lambda.typeSymbol().returnType()).ldc(LAMBDA).invokestatic(OWNER, CHECK, OF_FIELD);
+      code.ldc(lambda.typeSymbol().returnType()).invokestatic(OWNER, CHECK_SUPERTYPE, OF_CLASS);
     }
     code.with(element);
     // The check follows, because a frame may name the offset of a `new`.
@@ -157,7 +157,12 @@ final class InitializationChecks implements CodeTransform {
   }
 
   private CodeBuilder load(CodeBuilder code, ClassEntry type) {
-    if (host.type.majorVersion() >= ClassFile.JAVA_5_VERSION) {
+    return load(code, type, host.type.majorVersion());
+  }
+
+  /// Pushes a class without initializing it, in a class file of this version.
+  static CodeBuilder load(CodeBuilder code, ClassEntry type, int version) {
+    if (version >= ClassFile.JAVA_5_VERSION) {
       return code.ldc(type);
     }
     // Older class files cannot load a class as a constant.

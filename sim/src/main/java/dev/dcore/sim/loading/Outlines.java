@@ -27,24 +27,45 @@ public final class Outlines {
   private record Outline(String parent, List<String> interfaces, Map<String, Integer> members) {}
 
   private final Function<String, byte @Nullable []> files;
+  private final boolean isPartial;
   private final Map<String, Optional<Outline>> known =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
   /// @param files gives a class file, or null if there is none
   Outlines(Function<String, byte @Nullable []> files) {
+    this(files, false);
+  }
+
+  private Outlines(Function<String, byte @Nullable []> files, boolean isPartial) {
     this.files = files;
+    this.isPartial = isPartial;
+  }
+
+  /// Of one class, whose program has other classes that cannot be read.
+  static Outlines ofOnly(String name, byte[] file) {
+    return new Outlines(type -> type.equals(name) ? file : null, true);
   }
 
   /// Of the classes that this loader has as resources.
   public static Outlines of(ClassLoader loader) {
-    return new Outlines(
-        type -> {
-          try (InputStream in = loader.getResourceAsStream(type + ".class")) {
-            return in == null ? null : in.readAllBytes();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return new Outlines(type -> fileOf(loader, type));
+  }
+
+  static byte @Nullable [] fileOf(ClassLoader loader, String type) {
+    try (InputStream in = loader.getResourceAsStream(type + ".class")) {
+      return in == null ? null : in.readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Whether a class that cannot be read may declare this member.
+  boolean isUnknown(String owner, String member) {
+    if (!isPartial || owner.startsWith("[") || base(owner).startsWith("java/")) {
+      return false;
+    }
+    Outline type = find(owner);
+    return type == null || !type.members.containsKey(member);
   }
 
   /// The modifiers of a declared or inherited member. One of the JDK counts as final.
@@ -87,7 +108,7 @@ public final class Outlines {
       return Serializable.class.isAssignableFrom(
           Class.forName(type.replace('/', '.'), false, ClassLoader.getPlatformClassLoader()));
     } catch (ClassNotFoundException _) {
-      return false;
+      return isPartial; // It may be.
     }
   }
 

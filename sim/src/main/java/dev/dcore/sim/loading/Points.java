@@ -61,26 +61,47 @@ record Points(Preemption preemption, Outlines outlines) {
     return preemption == Preemption.NONE;
   }
 
+  static boolean entersMonitor(CodeElement element) {
+    return element instanceof MonitorInstruction it && it.opcode() == Opcode.MONITORENTER;
+  }
+
   /// The hook that precedes the instruction, or null.
   @Nullable Hook before(CodeElement element) {
-    if (areNone()) {
+    if (entersMonitor(element)) {
+      return areNone() ? Hook.ENTER : Hook.MONITOR;
+    } else if (areNone()) {
       return element instanceof InvokeInstruction call ? ifReference(call) : null;
     }
     boolean fields = preemption == Preemption.FIELDS;
     return switch (element) {
-      case MonitorInstruction monitor ->
-          monitor.opcode() == Opcode.MONITORENTER ? Hook.MONITOR : null;
-      case FieldInstruction field -> {
-        int modifiers =
-            outlines.modifiers(field.owner().asInternalName(), field.name().stringValue());
-        yield pointIf(
-            (modifiers & ClassFile.ACC_VOLATILE) != 0
-                || (fields && (modifiers & ClassFile.ACC_FINAL) == 0));
-      }
+      case FieldInstruction field ->
+          beforeField(field.owner().asInternalName(), field.name().stringValue());
       case ArrayLoadInstruction _, ArrayStoreInstruction _ -> pointIf(fields);
       case InvokeInstruction call -> beforeCall(call);
       default -> null;
     };
+  }
+
+  /// Whether a point precedes the use of a field, or the call of a class's instance method.
+  ///
+  /// @param member as for [Outlines#modifiers]
+  boolean precedes(String owner, String member) {
+    int end = member.indexOf('(');
+    Hook hook =
+        end < 0
+            ? beforeField(owner, member)
+            : beforeJdk(outlines.base(owner), member.substring(0, end), Opcode.INVOKEVIRTUAL);
+    return hook == Hook.POINT;
+  }
+
+  private @Nullable Hook beforeField(String owner, String name) {
+    if (outlines.isUnknown(owner, name)) {
+      return Hook.LATE;
+    }
+    int modifiers = outlines.modifiers(owner, name);
+    return pointIf(
+        (modifiers & ClassFile.ACC_VOLATILE) != 0
+            || (preemption == Preemption.FIELDS && (modifiers & ClassFile.ACC_FINAL) == 0));
   }
 
   private @Nullable Hook beforeCall(InvokeInstruction call) {
@@ -91,12 +112,22 @@ record Points(Preemption preemption, Outlines outlines) {
     } else if (owner.equals("sun/misc/Unsafe")) {
       return pointIf(ATOMIC_OF_UNSAFE.matcher(method).matches());
     }
+    String member = method + call.type();
     // In a shared class, such a method has no explicit monitor: see Preemptible.
-    if ((outlines.modifiers(owner, method + call.type()) & ClassFile.ACC_SYNCHRONIZED) != 0) {
+    if ((outlines.modifiers(owner, member) & ClassFile.ACC_SYNCHRONIZED) != 0) {
       return Hook.POINT;
     }
-    boolean isStatic = call.opcode() == Opcode.INVOKESTATIC;
-    String base = isStatic || call.isInterface() ? owner : outlines.base(owner);
+    if (call.opcode() == Opcode.INVOKESTATIC) {
+      return beforeJdk(owner, method, Opcode.INVOKESTATIC);
+    } else if (call.isInterface()) {
+      return beforeJdk(owner, method, Opcode.INVOKEINTERFACE);
+    }
+    return outlines.isUnknown(owner, member) && LatePoints.mayBeInherited(member)
+        ? Hook.LATE
+        : beforeJdk(outlines.base(owner), method, Opcode.INVOKEVIRTUAL);
+  }
+
+  private @Nullable Hook beforeJdk(String base, String method, Opcode kind) {
     if (!base.startsWith("java/") || base.equals("java/lang/Object")) {
       return null;
     } else if (base.startsWith(CONCURRENT)) {
@@ -104,12 +135,12 @@ record Points(Preemption preemption, Outlines outlines) {
       return pointIf(!method.equals("unlock") && !UNSHARED.matcher(base).matches());
     } else if (base.equals("java/lang/Thread")) {
       return pointIf(OF_THREADS.contains(method));
-    } else if (isStatic || !COLLECTION.matcher(base).matches()) {
+    } else if (kind == Opcode.INVOKESTATIC || !COLLECTION.matcher(base).matches()) {
       return pointIf(SHARED.matcher(base).matches());
     } else if (preemption == Preemption.FIELDS) {
       return Hook.POINT;
     }
-    return call.isInterface() && !base.endsWith("Iterator") ? Hook.COLLECTION : null;
+    return kind == Opcode.INVOKEINTERFACE && !base.endsWith("Iterator") ? Hook.COLLECTION : null;
   }
 
   /// The hook for a call that may enter a monitor inside the JDK, or null. It is not a point.

@@ -91,7 +91,10 @@ public final class Preemptible implements CodeTransform {
   }
 
   static int firstSite(ClassModel type, MethodModel method) {
-    return (name(type) + method.methodName() + method.methodType()).hashCode() * 1_021;
+    return (name(type) + method.methodName() + method.methodType())
+            .replace(GeneratedClasses.SUFFIX, "")
+            .hashCode()
+        * 1_021;
   }
 
   /// Returns the class with its points, for a [ReusableLoader].
@@ -120,14 +123,14 @@ public final class Preemptible implements CodeTransform {
 
   private static byte[] change(ClassModel type, Points points, boolean shared, int codeBytesMax) {
     Points own = points.within(name(type));
-    boolean hasMonitors = type.methods().stream().anyMatch(each -> hasMonitor(type, each, own));
+    boolean hasMonitors = type.methods().stream().anyMatch(Preemptible::hasMonitor);
     ClassTransform methods =
         (out, element) -> {
           if (element instanceof MethodModel method
               && method.code().orElse(null) instanceof CodeAttribute code
               && code.codeLength() <= codeBytesMax) {
             Preemptible change = new Preemptible(type, method, code, own, shared);
-            if (points.areNone() ? change.isSynchronized() : change.isNeeded()) {
+            if (points.areNone() ? change.entersMonitor() : change.isNeeded()) {
               out.transformMethod(method, change.ofMethod());
               return;
             }
@@ -148,15 +151,17 @@ public final class Preemptible implements CodeTransform {
   }
 
   private boolean isSynchronized() {
-    return hasMonitor(type, method, points);
+    return hasMonitor(method);
   }
 
-  /// Even without points, a thread must wait for a class's initializer before it locks the class.
-  private static boolean hasMonitor(ClassModel type, MethodModel method, Points points) {
-    return method.flags().has(AccessFlag.SYNCHRONIZED)
-        && (!points.areNone()
-            || (method.flags().has(AccessFlag.STATIC)
-                && type.methods().stream().anyMatch(Resettable::isInitializer)));
+  private static boolean hasMonitor(MethodModel method) {
+    return method.flags().has(AccessFlag.SYNCHRONIZED);
+  }
+
+  /// Even without points, a thread may have to wait first: for an initializer, or in a class
+  /// loader.
+  private boolean entersMonitor() {
+    return isSynchronized() || original.elementStream().anyMatch(Points::entersMonitor);
   }
 
   private boolean isInitializer() {
@@ -201,7 +206,9 @@ public final class Preemptible implements CodeTransform {
       return;
     }
     loadMonitor(code);
-    if (!points.areNone()) {
+    if (points.areNone()) {
+      Hook.ENTER.call(code.dup());
+    } else {
       point(code.dup(), Hook.MONITOR);
     }
     failed = code.newLabel();
@@ -251,7 +258,10 @@ public final class Preemptible implements CodeTransform {
     switch (hook) {
       case null -> {}
       case POINT -> point(code, hook);
+      case LATE ->
+          point(LatePoints.arguments(code, instruction, type.majorVersion(), points), hook);
       case MONITOR -> point(code.dup(), hook);
+      case ENTER -> hook.call(code.dup());
       case COLLECTION -> withOperand(code, instruction, 0, () -> point(code, hook));
       case REFERENCE -> withOperand(code, instruction, 1, () -> hook.call(code));
       case READ, UPDATE -> withOperand(code, instruction, 0, () -> hook.call(code));

@@ -46,7 +46,7 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
       @Nullable Preemption preemption,
       Function<String, @Nullable ClassLoader> shared,
       @Nullable ClassLoader fallback) {
-    super(ClassLoader.getPlatformClassLoader(), preemption != null);
+    super(ClassLoader.getPlatformClassLoader(), preemption);
     this.path = path;
     this.preemption = preemption;
     this.shared = shared;

@@ -122,8 +122,8 @@ public final class Resettable implements ClassTransform {
   }
 
   /// A hidden class gets only the checks, since no later run can find it.
-  static byte[] ofHidden(byte[] file) {
-    return rewrite(file, true, false).bytes;
+  static Code ofHidden(byte[] file) {
+    return rewrite(file, true, false);
   }
 
   private static Code rewrite(byte[] file, boolean hidden, boolean preemptible) {
@@ -223,6 +223,9 @@ public final class Resettable implements ClassTransform {
           out.withMethod(
               Initialization.METHOD, MTD_void, ADDED, it -> it.transformCode(code, checks));
           out.withMethodBody(CLASS_INIT_NAME, MTD_void, ACC_STATIC, CodeBuilder::return_);
+        } else if (LoaderEntry.is(type, method)) {
+          out.transformMethod(
+              method, MethodTransform.transformingCode(checks.andThen(new LoaderEntry(type))));
         } else if (checks.areNeeded()) {
           out.transformMethod(method, MethodTransform.transformingCode(checks));
         } else {

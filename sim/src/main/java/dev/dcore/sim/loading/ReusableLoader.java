@@ -1,5 +1,6 @@
 package dev.dcore.sim.loading;
 
+import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Initialization;
 import dev.dcore.sim.threads.Mirrors;
@@ -50,7 +51,7 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
     registerAsParallelCapable();
   }
 
-  private final boolean rewrites;
+  private final @Nullable Preemption preemption;
   private final Queue<Class<?>> classes = new ConcurrentLinkedQueue<>();
   private final Queue<Initialization> initializations = new ConcurrentLinkedQueue<>();
   private final GeneratedClasses generated = new GeneratedClasses();
@@ -62,10 +63,10 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
   private volatile boolean introspects;
   private int resets;
 
-  /// @param rewrites false if its classes run without simulated threads, and so without hooks
-  protected ReusableLoader(ClassLoader parent, boolean rewrites) {
+  /// @param preemption null if its classes run without simulated threads, and so without hooks
+  protected ReusableLoader(ClassLoader parent, @Nullable Preemption preemption) {
     super(parent);
-    this.rewrites = rewrites;
+    this.preemption = preemption;
   }
 
   /// Defines a class that every run finds under this name.
@@ -81,20 +82,24 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
   @Override
   public final @Nullable Class<?> define(
       ClassLoader target, byte[] file, boolean hidden, Function<byte[], Class<?>> jvm) {
-    if (!rewrites || defining.contains(file)) {
+    Preemption points = preemption;
+    if (points == null || defining.contains(file)) {
       return null;
     } else if (hidden) {
-      return jvm.apply(Carrier.outside(() -> Resettable.ofHidden(file)));
+      return jvm.apply(Carrier.outside(() -> DefinedCode.of(file, points, true)).bytes());
     }
     Function<byte[], Class<?>> rewriting =
         given -> {
-          Resettable.Code code = Carrier.outside(() -> Resettable.of(given, false));
+          Resettable.Code code = Carrier.outside(() -> DefinedCode.of(given, points, false));
           return adopt(jvm.apply(code.bytes()), code);
         };
     return target == this ? generated.define(file, rewriting) : rewriting.apply(file);
   }
 
   private Class<?> adopt(Class<?> type, Resettable.Code code) {
+    if (preemption != null) {
+      LatePoints.note(type, code.original());
+    }
     Initialization attached = code.plan() == null ? null : Initialization.attach(type, code.plan());
     if (type.getClassLoader() == this) {
       classes.add(type);

@@ -13,6 +13,7 @@ import dev.dcore.sim.files.Keys;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.files.StreamHooks;
+import dev.dcore.sim.loading.LatePoints;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Preemption;
@@ -56,6 +57,7 @@ public final class World {
           SocketHooks.class,
           HostHooks.class,
           ClientHooks.class,
+          LatePoints.class,
           FileHooks.class,
           FileHooks.Covers.class,
           Keys.class,

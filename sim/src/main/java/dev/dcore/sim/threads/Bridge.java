@@ -127,7 +127,7 @@ final class Bridge {
         called,
         ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC,
         code -> {
-          if (hook.getName().equals(InitializationHooks.CHECK)) {
+          if (hook.getName().startsWith(InitializationHooks.CHECK)) {
             // Programs make this check all the time, so its usual case is a single load.
             code.aload(0).invokevirtual(CD_Class, "getClassData", MethodTypeDesc.of(CD_Object));
             code.ifThen(Opcode.IFNULL, CodeBuilder::return_);

@@ -57,6 +57,7 @@ public final class Carrier extends Thread {
   final int[] hashCounters = new int[IdentityHashes.COUNTERS];
 
   final PreemptedThreads preempted = new PreemptedThreads(this);
+  final Loads loads = new Loads(this);
 
   private final List<Object> kept = new ArrayList<>();
   private final List<Class<?>> classesInUse = new ArrayList<>();
@@ -243,7 +244,7 @@ public final class Carrier extends Thread {
       return;
     }
     Runnable continuation = thread.continuation;
-    if (continuation == null || (thread.frozen && !over)) {
+    if (continuation == null || (thread.frozen && !over) || loads.holdsBack(thread)) {
       return;
     }
     thread.continuation = null;
@@ -532,6 +533,9 @@ public final class Carrier extends Thread {
   /// Does what follows every step, for a step that ends with its thread pinned.
   private void afterPinning(SimThread thread) {
     monitors.retryBlocked();
+    if (Loads.Wait.of(thread) != null) {
+      Deadlocks.check(thread);
+    }
     thread.home.onPinned();
   }
 

@@ -68,8 +68,11 @@ final class Deadlocks {
   }
 
   private static @Nullable SimThread awaitedBy(SimThread thread) {
+    Loads.Wait wait = Loads.Wait.of(thread);
     if (thread.frozen) {
       return null;
+    } else if (wait != null) {
+      return wait.owner();
     } else if (thread.blocked != null) {
       return blockedOwner(thread);
     } else if (Internals.state(thread.virtual) != Internals.PARKED) {
@@ -114,7 +117,7 @@ final class Deadlocks {
       boolean stuck =
           other.blocked != null
               ? monitorOf(other) != monitor
-              : Internals.state(other.virtual) == Internals.PARKED;
+              : Internals.state(other.virtual) == Internals.PARKED || Loads.Wait.of(other) != null;
       if (stuck && monitor != null && other.locking().holds(monitor)) {
         return other;
       }
@@ -156,8 +159,9 @@ final class Deadlocks {
   /// How one thread waits for the other; empty if the stack shows that the wait can still end.
   private static String waitOf(SimThread thread, SimThread other) {
     String holds = " that \"" + other.name() + "\" holds";
-    Object monitor = monitorOf(thread);
-    if (thread.blocked != null && monitor != null) {
+    Loads.Wait wait = Loads.Wait.of(thread);
+    Object monitor = wait != null ? wait.monitor : monitorOf(thread);
+    if ((wait != null || thread.blocked != null) && monitor != null) {
       Object object = ProcessMonitors.objectOf(monitor);
       String of = object instanceof Class<?> type ? type.toString() : "a " + name(object);
       return "waits for the monitor of " + of + holds;

@@ -54,16 +54,20 @@ final class DefinitionHooks {
         loader,
         length == bytes.length ? bytes : Arrays.copyOfRange(bytes, offset, offset + length),
         false,
-        file ->
-            call(
-                DEFINE,
-                loader,
-                rewriter.equals(loader) ? null : name,
-                file,
-                0,
-                file.length,
-                domain,
-                null));
+        file -> {
+          boolean named = name != null && !rewriter.equals(loader);
+          byte[] code = named ? file : redirected(file, loader);
+          return call(DEFINE, loader, named ? name : null, code, 0, code.length, domain, null);
+        });
+  }
+
+  /// The [Installation] does not see a hidden class, or one that is defined without its name.
+  private static byte[] redirected(byte[] file, ClassLoader loader) {
+    try {
+      return Redirected.apply(file, Redirects.of("", loader));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+      return file; // The JVM says what is wrong with it.
+    }
   }
 
   @Patch(
@@ -115,19 +119,22 @@ final class DefinitionHooks {
         loader,
         Arrays.copyOfRange(bytes, offset, offset + length),
         hidden,
-        file ->
-            call(
-                DEFINE_BESIDE,
-                loader,
-                host,
-                hidden ? name : null,
-                file,
-                0,
-                file.length,
-                domain,
-                initializes,
-                flags,
-                data));
+        file -> {
+          byte[] code = redirected(file, loader);
+          String given = hidden ? name : null;
+          return call(
+              DEFINE_BESIDE,
+              loader,
+              host,
+              given,
+              code,
+              0,
+              code.length,
+              domain,
+              initializes,
+              flags,
+              data);
+        });
   }
 
   /// The JVM answers from its own table, where it also finds what earlier runs have generated.

@@ -18,12 +18,6 @@ public final class Initialization extends AbstractOwnableSynchronizer {
   /// The name of the method that has the code of `<clinit>`.
   public static final String METHOD = "$clinit";
 
-  /// In place of a field's name, it stands for all that a class declares or inherits.
-  public static final String ALL_FIELDS = "";
-
-  /// In place of a field's name, it stands for a lambda that implements the interface.
-  public static final String LAMBDA = "/";
-
   /// The JDK generates a class for a method handle at its 128th call.
   private static final int HANDLE_CALLS_MAX = 100;
 
@@ -48,6 +42,9 @@ public final class Initialization extends AbstractOwnableSynchronizer {
 
   final Class<?> type;
   final StaticFields fields;
+
+  /// Filters the stack walks of the initializer.
+  final InitializerFrames frames = new InitializerFrames();
 
   private final Plan plan;
 
@@ -88,8 +85,7 @@ public final class Initialization extends AbstractOwnableSynchronizer {
 
   private static void addTo(List<Initialization> found, @Nullable Class<?> type) {
     ClassLoader loader = type == null ? null : type.getClassLoader();
-    Initialization known = loader == null ? null : Mirrors.table(loader).get(type);
-    if (known != null) {
+    if (loader != null && Mirrors.table(loader).get(type) instanceof Initialization known) {
       found.add(known);
     }
   }
@@ -109,6 +105,10 @@ public final class Initialization extends AbstractOwnableSynchronizer {
     return hasEscaped;
   }
 
+  void escape() {
+    hasEscaped = true;
+  }
+
   boolean isDone() {
     return state == State.DONE;
   }
@@ -120,11 +120,6 @@ public final class Initialization extends AbstractOwnableSynchronizer {
     if (plan.fields.contains(name)) {
       require(carrier);
       return true;
-    } else if (name.equals(LAMBDA)) {
-      requireAsSupertype(carrier);
-      return false;
-    } else if (name.equals(ALL_FIELDS)) {
-      require(carrier);
     }
     for (int i = supertypes.size() - 1; i >= 0; i--) {
       if (supertypes.get(i).requireField(carrier, name)) {
@@ -132,6 +127,14 @@ public final class Initialization extends AbstractOwnableSynchronizer {
       }
     }
     return false;
+  }
+
+  /// Initializes every type whose static fields this one declares or inherits.
+  void requireAllFields(@Nullable Carrier carrier) {
+    require(carrier);
+    for (int i = supertypes.size() - 1; i >= 0; i--) {
+      supertypes.get(i).requireAllFields(carrier);
+    }
   }
 
   /// Returns when the calling thread may use the class.
@@ -242,7 +245,7 @@ public final class Initialization extends AbstractOwnableSynchronizer {
     }
   }
 
-  private void requireAsSupertype(@Nullable Carrier carrier) {
+  void requireAsSupertype(@Nullable Carrier carrier) {
     if (type.isInterface()) {
       requireSupertypes(carrier);
     }

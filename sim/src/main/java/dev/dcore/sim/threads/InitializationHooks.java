@@ -1,12 +1,8 @@
 package dev.dcore.sim.threads;
 
-import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
-
 import java.lang.Enum.EnumDesc;
 import java.lang.constant.ClassDesc;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,15 +15,27 @@ public final class InitializationHooks {
   /// The class in which rewritten code finds the hooks.
   public static final ClassDesc OWNER = Bridge.TYPE;
 
-  /// The name of the hooks that the [Bridge] calls only for a [pending][Mirrors#pending] class.
+  /// The [Bridge] calls a hook whose name begins with this only for a [pending][Mirrors#pending]
+  /// class.
   public static final String CHECK = "requireInitialized";
+
+  /// The check for all the fields that a class declares or inherits.
+  public static final String CHECK_FIELDS = CHECK + "Fields";
+
+  /// The check for an interface that a lambda implements.
+  public static final String CHECK_SUPERTYPE = CHECK + "Supertype";
 
   /// The name of the hooks through which an initializer writes a final field.
   public static final String ASSIGN = "assignStatic";
 
   private static final String LOOKUP = "java/lang/invoke/MethodHandles$Lookup.";
-  private static final String NAMED = "(Ljava/lang/Class;Ljava/lang/String;Ljava/lang/Class;)";
+  private static final String UNSAFE = "jdk/internal/misc/Unsafe.";
   private static final String LABELS = "java/lang/runtime/SwitchBootstraps$ResolvedEnumLabels";
+
+  private static final long STATIC_BASE =
+      Memory.raw()
+          .objectFieldOffset(
+              Privates.type("java.lang.invoke.DirectMethodHandle$StaticAccessor"), "staticBase");
 
   private InitializationHooks() {}
 
@@ -47,6 +55,20 @@ public final class InitializationHooks {
     }
   }
 
+  static void requireInitializedFields(Thread carrier, Class<?> type) {
+    Initialization pending = Mirrors.pending(type);
+    if (pending != null) {
+      pending.requireAllFields(Carrier.of(carrier));
+    }
+  }
+
+  static void requireInitializedSupertype(Thread carrier, Class<?> type) {
+    Initialization pending = Mirrors.pending(type);
+    if (pending != null) {
+      pending.requireAsSupertype(Carrier.of(carrier));
+    }
+  }
+
   static void assignStatic(Thread carrier, @Nullable Object value, Class<?> type, int index) {
     Objects.requireNonNull(Mirrors.pending(type)).fields.set(index, value, 0);
   }
@@ -63,24 +85,42 @@ public final class InitializationHooks {
     requireInitialized(carrier, type);
   }
 
-  /// No hook sees the use of such a handle, so its creation initializes the class.
-  @Patch({
-    LOOKUP + "findStaticGetter" + NAMED,
-    LOOKUP + "findStaticSetter" + NAMED,
-    LOOKUP + "findStaticVarHandle" + NAMED
-  })
-  static void findStaticField(Thread carrier, Object lookup, Class<?> owner, String field) {
-    requireInitialized(carrier, owner, field);
+  /// A method handle calls this for each access to a static field.
+  @Patch("java/lang/invoke/DirectMethodHandle.staticBase(Ljava/lang/Object;)")
+  static void accessStatic(Thread carrier, Object handle) {
+    if (Memory.raw().getReference(handle, STATIC_BASE) instanceof Class<?> type) {
+      requireInitialized(carrier, type);
+    }
   }
 
-  @Patch({
-    LOOKUP + "unreflectGetter(Ljava/lang/reflect/Field;)",
-    LOOKUP + "unreflectSetter(Ljava/lang/reflect/Field;)",
-    LOOKUP + "unreflectVarHandle(Ljava/lang/reflect/Field;)"
-  })
-  static void unreflectField(Thread carrier, Object lookup, Field field) {
-    if (Modifier.isStatic(field.getModifiers())) {
-      requireInitialized(carrier, field.getDeclaringClass());
+  /// The JDK then makes a `VarHandle` that initializes the class at its first use.
+  @Patch(
+      value = UNSAFE + "shouldBeInitialized(Ljava/lang/Class;)",
+      callsIn = "java/lang/invoke/VarHandles")
+  static @Nullable Boolean needsLazyHandle(Thread carrier, Object unsafe, Class<?> type) {
+    return Mirrors.pending(type) == null ? null : Boolean.TRUE;
+  }
+
+  @Patch(
+      value = UNSAFE + "ensureClassInitialized(Ljava/lang/Class;)",
+      callsIn = "java/lang/invoke/LazyInitializingVarHandle")
+  static @Nullable Object useLazyHandle(Thread carrier, Object unsafe, Class<?> type) {
+    requireInitialized(carrier, type);
+    return null;
+  }
+
+  /// A native method has no room for a check, but the JVM looks for its code until it finds it.
+  /// Where a library can supply that code, no later run may get the class.
+  @Patch(
+      "java/lang/ClassLoader.findNative(Ljava/lang/ClassLoader;Ljava/lang/Class;Ljava/lang/String;Ljava/lang/String;)")
+  static void linkNative(Thread carrier, @Nullable ClassLoader loader, Class<?> type) {
+    if (loader != null
+        && RewritingLoader.behind(loader) != null
+        && Mirrors.table(loader).get(type) instanceof Initialization initialization) {
+      if (!OwnLoader.covers(loader)) {
+        initialization.escape();
+      }
+      initialization.require(Carrier.of(carrier));
     }
   }
 
@@ -95,24 +135,6 @@ public final class InitializationHooks {
       }
     }
     return shown.size() == methods.length ? null : shown.toArray(new Method[0]);
-  }
-
-  /// Stack traces show an initializer under its original name, which Netty looks for.
-  @Patch("java/lang/StackTraceElement.computeFormat()")
-  static void nameInitializer(Thread carrier, StackTraceElement frame) {
-    if (Initialization.METHOD.equals(frame.getMethodName())) {
-      long name = Memory.raw().objectFieldOffset(StackTraceElement.class, "methodName");
-      Memory.raw().putReference(frame, name, CLASS_INIT_NAME);
-    }
-  }
-
-  /// So does a stack walk, except where [SharedState] looks for the initializers that the JVM runs.
-  @Patch("java/lang/StackFrameInfo.getMethodName()")
-  static @Nullable String nameWalkedInitializer(Carrier carrier, StackWalker.StackFrame frame) {
-    SimThread thread = carrier.running();
-    return thread == null || thread.initializing == null || NativeThread.mayBeInInitializer()
-        ? null
-        : frame.toStackTraceElement().getMethodName();
   }
 
   /// A pattern switch would remember the enum constants of its first run.

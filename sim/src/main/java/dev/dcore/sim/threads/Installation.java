@@ -56,7 +56,9 @@ public final class Installation implements ClassFileTransformer {
           HandleHooks.class,
           StandardStreams.class,
           InitializationHooks.class,
+          InitializerFrames.class,
           DefinitionHooks.class,
+          ProgramLoaders.class,
           IdentityHashes.class);
 
   private final List<Class<?>> hookClasses;
@@ -160,6 +162,7 @@ public final class Installation implements ClassFileTransformer {
     needed.add(PreemptedThreads.class);
     needed.addAll(List.of(Mirrors.class, Initialization.class, RewritingLoader.class));
     needed.add(PlatformThreads.class);
+    needed.addAll(List.of(Loads.class, Loads.Load.class, Loads.Wait.class));
     for (Class<?> type : needed) {
       MethodHandles.lookup().ensureInitialized(type);
     }

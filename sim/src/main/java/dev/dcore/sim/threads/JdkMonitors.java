@@ -42,8 +42,8 @@ final class JdkMonitors {
   }
 
   private static void beforeCall(Carrier carrier, @Nullable Object receiver, boolean updates) {
-    if (carrier.preempted.isEmpty()
-        || !NativeThread.mayBeInInitializer()
+    boolean loads = carrier.loads.includes(carrier.running());
+    if (!(loads || (!carrier.preempted.isEmpty() && NativeThread.mayBeInInitializer()))
         || !carrier.isOnThread()) {
       return;
     }
@@ -52,8 +52,12 @@ final class JdkMonitors {
     Object monitor = isSynchronized(target, updates) ? target : read(MUTEXES, target);
     if (monitor != null) {
       carrier.preempted.freeForInitializer(held -> held == monitor);
+      carrier.loads.awaitMonitor(monitor);
     } else if (updates && target instanceof ConcurrentHashMap<?, ?> table) {
       carrier.preempted.freeForInitializer(held -> isBucket(held, table));
+      if (loads) {
+        carrier.loads.awaitMonitors(held -> isBucket(held, table));
+      }
     }
   }
 

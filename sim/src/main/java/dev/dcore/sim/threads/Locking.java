@@ -38,9 +38,12 @@ final class Locking {
     }
     if (Privates.get(STACK, snapshot) instanceof StackTraceElement[] stack && stack.length > 0) {
       at = stack[0];
-      boolean waits = at.getClassName().equals(Object.class.getName());
-      wanted = waits ? null : Privates.get(BLOCKER, snapshot);
+      wanted = isInWait() ? null : Privates.get(BLOCKER, snapshot);
     }
+  }
+
+  boolean isInWait() {
+    return at != null && at.getClassName().equals(Object.class.getName());
   }
 
   /// The monitor that a blocked thread is entering; null within `Object.wait`.

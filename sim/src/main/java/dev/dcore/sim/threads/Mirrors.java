@@ -59,8 +59,8 @@ public final class Mirrors {
 
   /// A table that lives as long as the loader.
   @SuppressWarnings("unchecked") // Its users have keys of their own types.
-  static Map<Class<?>, Initialization> table(ClassLoader loader) {
-    return (Map<Class<?>, Initialization>) Objects.requireNonNull(Privates.call(TABLE, loader));
+  public static Map<Object, Object> table(ClassLoader loader) {
+    return (Map<Object, Object>) Objects.requireNonNull(Privates.call(TABLE, loader));
   }
 
   static MethodHandle initializer(Class<?> type) {
@@ -68,6 +68,15 @@ public final class Mirrors {
       return TRUSTED.findStatic(type, Initialization.METHOD, NO_ARGUMENTS);
     } catch (ReflectiveOperationException e) {
       throw e.getCause() instanceof LinkageError cause ? cause : new LinkageError(e.toString(), e);
+    }
+  }
+
+  /// Unlike reflection, the handle adds no frames to the stack, and wraps no exception.
+  static MethodHandle virtual(Class<?> type, String name, MethodType signature) {
+    try {
+      return TRUSTED.findVirtual(type, name, signature);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError(e.toString(), e);
     }
   }
 

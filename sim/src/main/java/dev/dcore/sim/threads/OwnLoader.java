@@ -4,10 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Marks a class loader whose static state lasts no longer than one run.
 public interface OwnLoader {
-  /// Whether this loader or one of its ancestors is marked.
+  /// Whether this loader or one of its ancestors is marked, or was created by marked code.
   static boolean covers(@Nullable ClassLoader loader) {
     for (ClassLoader each = loader; each != null; each = each.getParent()) {
-      if (each instanceof OwnLoader) {
+      if (each instanceof OwnLoader || covers(ProgramLoaders.creatorOf(each))) {
         return true;
       }
     }

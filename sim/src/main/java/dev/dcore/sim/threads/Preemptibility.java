@@ -16,10 +16,13 @@ final class Preemptibility {
   private static final StackWalker STACK =
       StackWalker.getInstance(EnumSet.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), USUAL_DEPTH);
 
-  /// Classes that call the program while they hold a JVM-wide lock, or only in a JVM's first run.
+  /// Classes that call the program while they hold a JVM-wide lock or one that class loading needs,
+  /// or only in a JVM's first run.
   private static final List<String> JVM_WIDE =
       List.of(
           "java.lang.ClassLoader",
+          "java.net.URLClassLoader",
+          "jdk.internal.loader.",
           "java.lang.ClassValue",
           "java.io.PrintStream",
           "java.util.ResourceBundle",
@@ -65,7 +68,10 @@ final class Preemptibility {
         protected Caller computeValue(Class<?> type) {
           String name = type.getName();
           boolean isTable = name.startsWith(TABLE);
-          boolean hasHooks = type.getClassLoader() instanceof OwnLoader;
+          boolean hasHooks =
+              type.getClassLoader() instanceof OwnLoader
+                  || (type.getClassLoader() != null
+                      && ProgramLoaders.creatorOf(type.getClassLoader()) != null);
           return new Caller(
               Stacks.isAmong(JVM_WIDE, name) || name.equals(CROWDED_BUCKET),
               isTable,
@@ -160,10 +166,7 @@ final class Preemptibility {
     if (loader == null || loader.equals(ClassLoader.getPlatformClassLoader())) {
       return false;
     }
-    while (loader != null && !loader.equals(jvm.command.loader())) {
-      loader = loader.getParent();
-    }
-    return loader == null;
+    return !ProgramLoaders.stemsFrom(loader, jvm.command.loader());
   }
 
   /// Whether the monitor is a shared object, or may be a bucket of a shared table.

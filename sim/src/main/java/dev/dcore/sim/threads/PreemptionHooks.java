@@ -1,6 +1,8 @@
 package dev.dcore.sim.threads;
 
+import static java.lang.constant.ConstantDescs.CD_Class;
 import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_boolean;
 import static java.lang.constant.ConstantDescs.CD_int;
 import static java.lang.constant.ConstantDescs.CD_void;
@@ -25,8 +27,14 @@ public final class PreemptionHooks {
     /// A point.
     POINT("point", CD_int, CD_boolean),
 
+    /// Takes a class and its member, and is a point if threads communicate through that member.
+    LATE("latePoint", CD_Class, CD_String, CD_boolean, CD_int, CD_boolean),
+
     /// A point that takes the object whose monitor is about to be entered.
     MONITOR("monitorPoint", CD_Object, CD_int, CD_boolean),
+
+    /// As [#MONITOR], in code without points.
+    ENTER("beforeMonitor", CD_Object),
 
     /// Takes the receiver of a call, and is a point if that is a thread-safe collection.
     COLLECTION("collectionPoint", CD_Object, CD_int, CD_boolean),
@@ -123,6 +131,11 @@ public final class PreemptionHooks {
         && carrier.isOnThread()) {
       carrier.preempted.freeForInitializer(held -> held == monitor);
     }
+    beforeMonitor(carrier, monitor);
+  }
+
+  static void beforeMonitor(Carrier carrier, @Nullable Object monitor) {
+    carrier.loads.awaitMonitor(monitor);
   }
 
   /// A boosted thread stops here, before it can need the class that is being initialized.
@@ -133,12 +146,14 @@ public final class PreemptionHooks {
     }
   }
 
-  static void point(Carrier carrier, int site, boolean shared) {
+  /// Points within a class loader do not count, because the JVM decides when it loads a class.
+  public static void point(Carrier carrier, int site, boolean shared) {
     SimThread thread = carrier.running();
     if (thread == null
         || thread.boosted
         || (shared && !carrier.preemptsSharedClasses)
         || !carrier.isOnThread()
+        || carrier.loads.includes(thread)
         || (thread.mayBeInitializing && SharedState.initializesSharedClass())) {
       return;
     }

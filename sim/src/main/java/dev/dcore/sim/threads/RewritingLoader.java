@@ -19,12 +19,13 @@ public interface RewritingLoader {
   /// @return null if only earlier runs have generated it
   @Nullable Class<?> current(Class<?> loaded);
 
-  /// The nearest one that this loader descends from, or that has loaded its code.
+  /// The one whose program has created this loader, or else the nearest that it descends from.
   static @Nullable RewritingLoader behind(@Nullable ClassLoader loader) {
     if (loader == null || loader instanceof RewritingLoader) {
       return (RewritingLoader) loader;
     }
-    RewritingLoader ancestor = behind(loader.getParent());
+    ClassLoader creator = ProgramLoaders.creatorOf(loader);
+    RewritingLoader ancestor = behind(creator != null ? creator : loader.getParent());
     return ancestor != null ? ancestor : behind(loader.getClass().getClassLoader());
   }
 }

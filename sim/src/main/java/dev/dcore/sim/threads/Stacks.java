@@ -100,7 +100,11 @@ public final class Stacks {
   }
 
   static boolean isOfHook(StackTraceElement frame) {
-    return frame.getClassName().startsWith(OWN) || frame.getClassName().equals(Bridge.TYPE_NAME);
+    return isOfHook(frame.getClassName());
+  }
+
+  static boolean isOfHook(String type) {
+    return type.startsWith(OWN) || type.equals(Bridge.TYPE_NAME);
   }
 
   static boolean isLogging(StackTraceElement... stack) {

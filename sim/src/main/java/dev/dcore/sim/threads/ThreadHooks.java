@@ -78,7 +78,8 @@ final class ThreadHooks {
     if (owner != null && owner.isPreempted() && !owner.frozen && !carrier.isOver()) {
       carrier.preempted.boost(owner);
       return Patch.DONE;
-    } else if (Jvm.current(carrier) == null) {
+    } else if (Jvm.current(carrier) == null
+        && (!carrier.loads.includes(carrier.running()) || SharedState.initializesClass())) {
       throw carrier.refusePinned();
     }
     carrier.parkPinned(timed ? Math.max(1, nanos) : 0);

@@ -120,6 +120,65 @@ final class ReusedClassesTest {
     assertAlwaysSays("<clinit>, <clinit>", ReadsItsStack.class);
   }
 
+  static final class Calls {
+    static final class Called {
+      static {
+        var stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+        say(stack.getCallerClass().getSimpleName());
+        say(stack.walk(all -> all.skip(1).findFirst().orElseThrow()).getMethodName());
+        say(new Throwable().getStackTrace()[1].getMethodName());
+      }
+
+      static void call() {}
+    }
+
+    void main(String[] arguments) {
+      if (arguments.length == 0) {
+        var _ = new Called();
+      }
+      Called.call();
+    }
+  }
+
+  @Test
+  void anInitializerSeesTheCodeThatNeedsItsClassAsItsCaller() {
+    assertAlwaysSays("Calls, main, main", Calls.class);
+    assertAlwaysSays("Calls, main, main", Calls.class, "by a static call");
+  }
+
+  static final class Handles {
+    static final class Got {
+      static int value = noted("got");
+    }
+
+    static final class Varied {
+      static int value = noted("varied");
+    }
+
+    static final class Native {
+      static final int VALUE = noted("native");
+
+      static native void call();
+    }
+
+    void main() throws Throwable {
+      var getter = MethodHandles.lookup().findStaticGetter(Got.class, "value", int.class);
+      var variable = MethodHandles.lookup().findStaticVarHandle(Varied.class, "value", int.class);
+      say("made");
+      say((int) getter.invokeExact() + (int) variable.get());
+      try {
+        Native.call();
+      } catch (UnsatisfiedLinkError _) {
+        say("unlinked");
+      }
+    }
+  }
+
+  @Test
+  void handlesAndNativeMethodsInitializeTheirClassWhenTheyAreUsed() {
+    assertAlwaysSays("made, got, varied, 9, native, unlinked", Handles.class);
+  }
+
   static final class SkipsConstructors {
     static final class Allocated {
       static final int VALUE = noted("allocated");

@@ -1,0 +1,83 @@
+package dev.dcore.sim.loading;
+
+import dev.dcore.sim.runtime.Preemption;
+import java.lang.ref.SoftReference;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Rewrites the class files that programs define themselves, once for all processes and runs. The
+/// result depends on no other class (see [LatePoints]), so the file's content is its key.
+/// Thread-safe.
+final class DefinedCode {
+  /// Of the original files: about 25,000 classes. Those with random names would accumulate.
+  private static final long BYTES_MAX = 128 << 20;
+
+  /// The JDK generates these, some with numbers that differ between JVMs.
+  private static final Pattern OF_JDK =
+      Pattern.compile("(.*/)?\\$Proxy\\d+|jdk/MHProxy.*|.*\\$\\$(TypeSwitch|InjectedInvoker).*");
+
+  private static SoftReference<DefinedCode> shared = new SoftReference<>(new DefinedCode());
+
+  /// The most recently used last.
+  private final SequencedMap<Object, Resettable.Code> known = new LinkedHashMap<>();
+
+  private long bytes;
+
+  private DefinedCode() {}
+
+  static Resettable.Code of(byte[] given, Preemption preemption, boolean hidden) {
+    byte[] file = given.clone(); // A loader may reuse its buffer.
+    Object key = List.of(preemption.name(), hidden, ByteBuffer.wrap(file));
+    DefinedCode cache = cache();
+    Resettable.Code code = cache.get(key);
+    if (code == null) {
+      code = rewrite(file, preemption, hidden);
+      cache.put(key, code);
+    }
+    return code;
+  }
+
+  private static Resettable.Code rewrite(byte[] file, Preemption preemption, boolean hidden) {
+    String name;
+    try {
+      name = Preemptible.FILES.parse(file).thisClass().asInternalName();
+    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+      return Resettable.Code.unchanged(file); // The JVM says what is wrong with it.
+    }
+    Preemption own = OF_JDK.matcher(name).matches() ? Preemption.NONE : preemption;
+    Points points = new Points(own, Outlines.ofOnly(name, file));
+    byte[] changed = Preemptible.change(file, points, false);
+    Resettable.Code code =
+        hidden
+            ? Resettable.ofHidden(changed)
+            : Resettable.of(changed, !points.within(name).areNone());
+    return new Resettable.Code(file, code.bytes(), code.plan(), code.isReusable());
+  }
+
+  private static synchronized DefinedCode cache() {
+    DefinedCode cache = shared.get();
+    if (cache == null) {
+      cache = new DefinedCode();
+      shared = new SoftReference<>(cache);
+    }
+    return cache;
+  }
+
+  private synchronized Resettable.@Nullable Code get(Object key) {
+    Resettable.Code code = known.get(key);
+    return code == null ? null : known.putLast(key, code);
+  }
+
+  private synchronized void put(Object key, Resettable.Code code) {
+    if (known.putIfAbsent(key, code) == null) {
+      bytes += code.original().length;
+    }
+    while (bytes > BYTES_MAX) {
+      bytes -= known.pollFirstEntry().getValue().original().length;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.dcore.sim.loading;
+
+import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Mirrors;
+import dev.dcore.sim.threads.PreemptionHooks;
+import dev.dcore.sim.threads.Privates;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The [Points] that are decided while the code runs. When a program defines a class, only its
+/// loader knows which fields of other classes are volatile, and which of them extend a lock. Asking
+/// the loader would run the program's code, so the question waits until the class is loaded.
+public final class LatePoints {
+  private static final ClassValue<LatePoints> OF_CLASSES =
+      new ClassValue<>() {
+        @Override
+        protected LatePoints computeValue(Class<?> type) {
+          return new LatePoints(type);
+        }
+      };
+
+  /// The methods that a program may inherit from the JDK's thread-safe classes.
+  private static final class Inherited {
+    /// Between them, these have the methods of their kinds.
+    private static final String CLASSES =
+        """
+        lang.Thread net.Socket net.ServerSocket net.DatagramSocket util.Stack util.Properties
+        util.Timer ~ConcurrentHashMap ~ConcurrentSkipListMap ~ConcurrentSkipListSet
+        ~CopyOnWriteArrayList ~LinkedBlockingDeque ~LinkedTransferQueue ~CompletableFuture
+        ~FutureTask ~CountedCompleter ~ScheduledThreadPoolExecutor ~ForkJoinPool ~Semaphore
+        ~CountDownLatch ~CyclicBarrier ~Phaser ~locks.ReentrantLock ~locks.ReentrantReadWriteLock
+        ~locks.StampedLock ~locks.AbstractQueuedSynchronizer ~locks.AbstractQueuedLongSynchronizer
+        ~atomic.AtomicBoolean ~atomic.AtomicInteger ~atomic.AtomicLong ~atomic.AtomicReference
+        ~atomic.AtomicIntegerArray ~atomic.AtomicLongArray ~atomic.AtomicReferenceArray
+        ~atomic.LongAdder\
+        """;
+
+    static final Set<String> METHODS = new TreeSet<>();
+
+    static {
+      for (String name : CLASSES.replace("~", "util.concurrent.").split("\\s", -1)) {
+        Class<?> type = Privates.type("java." + name);
+        for (; type != null && type != Object.class; type = type.getSuperclass()) {
+          for (Method each : type.getDeclaredMethods()) {
+            if ((each.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0) {
+              var signature = MethodType.methodType(each.getReturnType(), each.getParameterTypes());
+              METHODS.add(each.getName() + signature.descriptorString());
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private final Class<?> owner;
+  private final Outlines outlines = new Outlines(this::fileOf);
+
+  /// For each member, the least preemption that has a point before its use; `NONE` if none has.
+  private final Map<String, Preemption> least = Collections.synchronizedMap(new LinkedHashMap<>());
+
+  private LatePoints(Class<?> owner) {
+    this.owner = owner;
+  }
+
+  /// Keeps the file of a class for as long as its loader lives. Reflection is no substitute, since
+  /// it loads the types of all fields.
+  static void note(Class<?> type, byte[] file) {
+    Mirrors.table(type.getClassLoader()).put(type.getName(), file);
+  }
+
+  /// Whether a call with this name and descriptor can be a point. Most calls so need no hook.
+  static boolean mayBeInherited(String method) {
+    return Inherited.METHODS.contains(method);
+  }
+
+  /// Pushes the arguments of [#latePoint] that precede the site.
+  static CodeBuilder arguments(CodeBuilder code, Instruction use, int version, Points points) {
+    MemberRefEntry member =
+        use instanceof FieldInstruction field ? field.field() : ((InvokeInstruction) use).method();
+    return InitializationChecks.load(code, member.owner(), version)
+        .ldc(member.name() + (use instanceof FieldInstruction ? "" : member.type().stringValue()))
+        .loadConstant(points.preemption() == Preemption.FIELDS ? 1 : 0);
+  }
+
+  /// The hook.
+  ///
+  /// @param member the name of a field, or the name and descriptor of a method
+  /// @param fields whether the calling class has the points of [Preemption#FIELDS]
+  @SuppressWarnings("exports") // The command does not call it.
+  public static void latePoint(
+      Carrier carrier, Class<?> owner, String member, boolean fields, int site, boolean shared) {
+    LatePoints points = OF_CLASSES.get(owner);
+    Preemption least = points.least.get(member);
+    if (least == null) {
+      least = carrier.really(() -> points.decide(member));
+      points.least.put(member, least);
+    }
+    if (least == Preemption.SYNCHRONIZATION || (fields && least == Preemption.FIELDS)) {
+      PreemptionHooks.point(carrier, site, shared);
+    }
+  }
+
+  private Preemption decide(String member) {
+    String name = owner.getName().replace('.', '/');
+    if (new Points(Preemption.SYNCHRONIZATION, outlines).precedes(name, member)) {
+      return Preemption.SYNCHRONIZATION;
+    }
+    return new Points(Preemption.FIELDS, outlines).precedes(name, member)
+        ? Preemption.FIELDS
+        : Preemption.NONE;
+  }
+
+  private byte @Nullable [] fileOf(String internalName) {
+    String name = internalName.replace('/', '.');
+    for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
+      if (type.getName().equals(name)) {
+        ClassLoader loader = type.getClassLoader();
+        return loader != null && Mirrors.table(loader).get(name) instanceof byte[] file
+            ? file
+            : Outlines.fileOf(
+                loader == null ? ClassLoader.getPlatformClassLoader() : loader, internalName);
+      }
+    }
+    return null;
+  }
+}

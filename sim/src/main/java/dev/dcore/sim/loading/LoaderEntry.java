@@ -1,0 +1,75 @@
+package dev.dcore.sim.loading;
+
+import static dev.dcore.sim.threads.InitializationHooks.OWNER;
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_Throwable;
+import static java.lang.constant.ConstantDescs.CD_void;
+import static java.lang.constant.ConstantDescs.MTD_void;
+
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.Label;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.attribute.StackMapFrameInfo;
+import java.lang.classfile.attribute.StackMapFrameInfo.ObjectVerificationTypeInfo;
+import java.lang.classfile.attribute.StackMapTableAttribute;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a `loadClass(String)`, which the JVM may call, report its start and its end to the run. It
+/// follows [InitializationChecks], which passes on the method's stack map frames.
+final class LoaderEntry implements CodeTransform {
+  private final ClassModel type;
+  private final List<StackMapFrameInfo> frames = new ArrayList<>();
+  private @Nullable Label entered;
+
+  LoaderEntry(ClassModel type) {
+    this.type = type;
+  }
+
+  static boolean is(ClassModel type, MethodModel method) {
+    return method.methodName().equalsString("loadClass")
+        && method.methodType().equalsString("(Ljava/lang/String;)Ljava/lang/Class;")
+        && !method.flags().has(AccessFlag.STATIC)
+        && type.superclass().filter(parent -> !parent.matches(CD_Object)).isPresent();
+  }
+
+  @Override
+  public void atStart(CodeBuilder code) {
+    code.aload(0).invokestatic(OWNER, "enterLoader", MethodTypeDesc.of(CD_void, CD_Object));
+    entered = code.newBoundLabel();
+  }
+
+  @Override
+  public void accept(CodeBuilder code, CodeElement element) {
+    switch (element) {
+      case StackMapTableAttribute table -> frames.addAll(table.entries());
+      case ReturnInstruction _ -> exit(code).with(element);
+      default -> code.with(element);
+    }
+  }
+
+  @Override
+  public void atEnd(CodeBuilder code) {
+    Label failed = code.newBoundLabel();
+    exit(code).athrow().exceptionCatchAll(Objects.requireNonNull(entered), failed, failed);
+    if (type.majorVersion() >= ClassFile.JAVA_6_VERSION) {
+      frames.add(
+          StackMapFrameInfo.of(
+              failed, List.of(), List.of(ObjectVerificationTypeInfo.of(CD_Throwable))));
+      code.with(StackMapTableAttribute.of(frames));
+    }
+  }
+
+  private static CodeBuilder exit(CodeBuilder code) {
+    return code.invokestatic(OWNER, "exitLoader", MTD_void);
+  }
+}

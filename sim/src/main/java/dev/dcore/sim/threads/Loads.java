@@ -1,0 +1,205 @@
+package dev.dcore.sim.threads;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.AbstractOwnableSynchronizer;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The calls of a program's class loaders that are in progress in one run.
+///
+/// When the JVM makes such a call, the thread is pinned to its real thread, and would stop the
+/// whole run if it blocked at a monitor. So it parks until the monitor is free, which lets a
+/// [Relief] take over, or boosts a [preempted][PreemptedThreads] owner.
+@SuppressWarnings("ReferenceEquality") // Monitors and threads have identity.
+final class Loads {
+  private static final long PAUSE_NANOS_MIN = 50_000;
+  private static final long PAUSE_NANOS_MAX = Duration.ofMillis(100).toNanos();
+
+  /// A load that takes longer may be waiting for one of the threads that it holds back.
+  private static final long HOLD_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+  /// The lowest bits of an object's header are 01 only if no thread has its monitor.
+  private static final long LOCK_BITS = 3;
+
+  private static final long UNLOCKED = 1;
+  private static final Memory MEMORY = Memory.raw();
+
+  /// @param receiver of `loadClass`; other classes have such a method too
+  record Load(SimThread thread, Object receiver, long startNanos) {}
+
+  /// The blocker of a thread that is parked until a monitor is free.
+  @SuppressWarnings("serial") // Never serialized.
+  static final class Wait extends AbstractOwnableSynchronizer {
+    private final SimThread thread;
+    final Object monitor;
+
+    private Wait(SimThread thread, Object monitor) {
+      this.thread = thread;
+      this.monitor = monitor;
+    }
+
+    static @Nullable Wait of(SimThread thread) {
+      return LockSupport.getBlocker(thread.virtual) instanceof Wait it ? it : null;
+    }
+
+    @Nullable SimThread owner() {
+      SimThread owner = thread.carrier.loads.ownerOf(monitor, thread);
+      setExclusiveOwnerThread(owner == null ? null : owner.virtual);
+      return owner;
+    }
+  }
+
+  private final Carrier carrier;
+  private final List<Load> loads = new ArrayList<>();
+
+  Loads(Carrier carrier) {
+    this.carrier = carrier;
+  }
+
+  void enter(SimThread thread, Object receiver) {
+    if (ProgramLoaders.isSerial(receiver)) {
+      await(thread, receiver, false);
+    }
+    loads.add(new Load(thread, receiver, thread.home.nanoTime()));
+  }
+
+  void exit(SimThread thread) {
+    for (int i = loads.size() - 1; i >= 0; i--) {
+      if (loads.get(i).thread == thread) {
+        loads.remove(i);
+        return;
+      }
+    }
+  }
+
+  /// Whether the thread is inside a class loader.
+  boolean includes(@Nullable SimThread thread) {
+    for (int i = 0; i < loads.size(); i++) {
+      if (loads.get(i).thread == thread && loads.get(i).receiver instanceof ClassLoader) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns when the calling thread can enter the monitor, or can safely block at it.
+  void awaitMonitor(@Nullable Object monitor) {
+    SimThread thread = loads.isEmpty() ? null : carrier.running();
+    if (thread != null && monitor != null) {
+      boolean isLoaderLocked = lockerOf(monitor, thread) != null;
+      if (isLoaderLocked || includes(thread)) {
+        await(thread, monitor, isLoaderLocked);
+      }
+    }
+  }
+
+  /// As [#awaitMonitor], for all the selected monitors.
+  void awaitMonitors(Predicate<@Nullable Object> needed) {
+    for (SimThread other : carrier.threads()) {
+      if (other != carrier.running()) {
+        for (Object monitor : other.locking().held()) {
+          if (needed.test(monitor)) {
+            awaitMonitor(monitor);
+          }
+        }
+      }
+    }
+  }
+
+  /// @param always false to wait only if the thread is pinned, which an attempt to yield shows
+  private void await(SimThread thread, Object monitor, boolean always) {
+    if (!carrier.isOnThread()
+        || ownerOf(monitor, thread) == null
+        || (!always && carrier.delay(1, false))) {
+      return;
+    }
+    Wait wait = new Wait(thread, monitor);
+    long startNanos = thread.home.nanoTime();
+    boolean interrupted = false;
+    thread.blocked = null;
+    while (wait.owner() != null) {
+      interrupted |= Thread.interrupted();
+      LockSupport.parkNanos(wait, pauseNanos(thread.home.nanoTime() - startNanos));
+    }
+    LockSupport.unpark(thread.virtual); // The wait may have consumed a permit of the program's.
+    if (interrupted) {
+      thread.virtual.interrupt();
+    }
+  }
+
+  private static long pauseNanos(long waitedNanos) {
+    return Math.clamp(waitedNanos / 4, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
+  }
+
+  private @Nullable SimThread ownerOf(Object monitor, SimThread waiter) {
+    if ((MEMORY.getLong(monitor, 0) & LOCK_BITS) != UNLOCKED) {
+      if (waiter == carrier.running() && Thread.holdsLock(monitor)) {
+        return null;
+      }
+      for (SimThread other : carrier.threads()) {
+        if (other != waiter && other.locking().holds(monitor) && !waitsOn(other, monitor)) {
+          return other;
+        }
+      }
+    }
+    return lockerOf(monitor, waiter);
+  }
+
+  private static boolean waitsOn(SimThread thread, Object monitor) {
+    return thread.lastWait == monitor && thread.locking().isInWait();
+  }
+
+  /// The other thread for which the JVM would have locked this [serial][ProgramLoaders] loader.
+  private @Nullable SimThread lockerOf(Object loader, SimThread waiter) {
+    for (int i = 0; i < loads.size(); i++) {
+      Load load = loads.get(i);
+      if (load.receiver == loader
+          && load.thread != waiter
+          && load.thread.pin != null
+          && ProgramLoaders.isSerial(loader)) {
+        return load.thread;
+      }
+    }
+    return null;
+  }
+
+  /// Postpones the thread's turn while a pinned load of its process waits for something else. The
+  /// JVM may have called the loader to verify a class, and no hook precedes its lock on that class.
+  boolean holdsBack(SimThread thread) {
+    long waitedNanos = -1;
+    for (int i = 0; i < loads.size() && !thread.boosted && !carrier.isOver(); i++) {
+      Load load = loads.get(i);
+      if (load.thread.pin != null && load.thread.home == thread.home) {
+        waitedNanos = thread.home.nanoTime() - load.startNanos;
+        if (waitedNanos > HOLD_NANOS_MAX || mayAwait(load.thread, thread)) {
+          return false;
+        }
+      }
+    }
+    if (waitedNanos >= 0) {
+      thread.delay = new SimThread.Delay(pauseNanos(waitedNanos), false);
+      thread.home.ready(thread, true);
+    }
+    return waitedNanos >= 0;
+  }
+
+  private boolean mayAwait(SimThread first, SimThread other) {
+    List<SimThread> path = new ArrayList<>();
+    for (SimThread next = first; next != null && !path.contains(next); ) {
+      path.add(next);
+      Wait wait = Wait.of(next);
+      Object blocker = LockSupport.getBlocker(next.virtual);
+      next = wait != null ? wait.owner() : Deadlocks.ownerOf(blocker, carrier);
+    }
+    SimThread last = path.getLast();
+    Object blocker = LockSupport.getBlocker(last.virtual);
+    boolean isWoken = last.pin != null ? last.pin.woken : last.continuation != null;
+    boolean needsThread =
+        (blocker != null && blocker.getClass().getName().startsWith("java.util.concurrent."))
+            || (last.pin == null && (last.blocked != null || last.locking().isInWait()));
+    return path.contains(other) || (needsThread && !isWoken);
+  }
+}

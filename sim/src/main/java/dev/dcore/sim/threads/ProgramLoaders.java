@@ -1,0 +1,151 @@
+package dev.dcore.sim.threads;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodType;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Hooks for the class loaders that a program creates. See [Patch].
+///
+/// Such a loader belongs to the code that has created it, whatever its parent is. It is *serial*
+/// unless it has registered as parallel capable. The JVM would lock a serial loader where no hook
+/// can precede it, so every loader looks parallel to the JVM, and [Loads] stands in for that lock.
+@SuppressWarnings({"UnusedVariable", "ReferenceEquality"}) // Hooks take leading arguments.
+final class ProgramLoaders {
+  private static final String LOADER = "java/lang/ClassLoader";
+
+  /// A key of the loader's [table][Mirrors#table]. No class has this name.
+  private static final String CREATOR = "dcore/creator";
+
+  private static final Memory MEMORY = Memory.raw();
+  private static final long TABLE = offset("classLoaderValueMap");
+  private static final long LOCKS = offset("parallelLockMap");
+  private static final long ASSERTION_LOCK = offset("assertionLock");
+
+  private static final MethodHandle LOAD =
+      Mirrors.virtual(
+          ClassLoader.class,
+          "loadClass",
+          MethodType.methodType(Class.class, String.class, boolean.class));
+
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  private ProgramLoaders() {}
+
+  private static long offset(String field) {
+    return MEMORY.objectFieldOffset(ClassLoader.class, field);
+  }
+
+  /// The loader of the code that has created this one; null unless that is a program's code.
+  static @Nullable ClassLoader creatorOf(ClassLoader loader) {
+    return MEMORY.getReference(loader, TABLE) instanceof Map<?, ?> table
+        ? (ClassLoader) table.get(CREATOR)
+        : null;
+  }
+
+  /// Whether `loader` is `root`, or leads to it through parents and creators.
+  static boolean stemsFrom(@Nullable ClassLoader loader, ClassLoader root) {
+    return loader != null
+        && (loader == root
+            || stemsFrom(creatorOf(loader), root)
+            || stemsFrom(loader.getParent(), root));
+  }
+
+  static boolean isSerial(Object object) {
+    return object instanceof ClassLoader
+        && MEMORY.getReference(object, ASSERTION_LOCK) == object
+        && MEMORY.getReference(object, LOCKS) != null;
+  }
+
+  /// Every constructor ends with this call.
+  @Patch(LOADER + ".nameAndId(Ljava/lang/ClassLoader;)")
+  static void onLoaderCreated(Carrier carrier, ClassLoader loader) {
+    if (loader instanceof RewritingLoader || !SharedState.isSimulated(carrier)) {
+      return;
+    }
+    ClassLoader creator = carrier.really(() -> STACK.walk(ProgramLoaders::callerOfJdk));
+    if (creator != null && RewritingLoader.behind(creator) != null) {
+      Mirrors.table(loader).put(CREATOR, creator);
+      if (MEMORY.getReference(loader, LOCKS) == null) {
+        // The JVM only tests this field for null, and a serial loader never uses it.
+        MEMORY.putReference(loader, LOCKS, Mirrors.table(loader));
+      }
+    }
+  }
+
+  private static @Nullable ClassLoader callerOfJdk(Stream<StackWalker.StackFrame> frames) {
+    return frames
+        .map(StackWalker.StackFrame::getDeclaringClass)
+        .filter(type -> !Stacks.isOfHook(type.getName()))
+        .map(Class::getClassLoader)
+        .filter(each -> each != null && each != ClassLoader.getPlatformClassLoader())
+        .findFirst()
+        .orElse(null);
+  }
+
+  @Patch(value = LOADER + ".getSystemClassLoader()", callsIn = LOADER)
+  static @Nullable ClassLoader defaultParent(Carrier carrier) {
+    Jvm jvm = Jvm.current(carrier);
+    return jvm == null ? null : jvm.command.loader();
+  }
+
+  /// The JVM calls this method. One that overrides it is rewritten to call the same two hooks.
+  @Patch(LOADER + ".loadClass(Ljava/lang/String;)")
+  static @Nullable Object loadClass(Carrier carrier, ClassLoader loader, String name)
+      throws Throwable {
+    if (creatorOf(loader) == null) {
+      return null;
+    }
+    enterLoader(carrier, loader);
+    try {
+      return Objects.requireNonNullElse(
+          (Class<?>) LOAD.invokeExact(loader, name, false), Patch.DONE);
+    } finally {
+      exitLoader(carrier);
+    }
+  }
+
+  static void enterLoader(Carrier carrier, Object receiver) {
+    SimThread thread = carrier.running();
+    if (thread != null) {
+      carrier.loads.enter(thread, receiver);
+    }
+  }
+
+  static void exitLoader(Carrier carrier) {
+    SimThread thread = carrier.running();
+    if (thread != null) {
+      carrier.loads.exit(thread);
+    }
+  }
+
+  /// The JDK's loaders enter the monitor of the result.
+  @Patch(LOADER + ".getClassLoadingLock(Ljava/lang/String;)")
+  static @Nullable Object classLoadingLock(Thread real, ClassLoader loader, String name) {
+    if (creatorOf(loader) == null
+        || !(MEMORY.getReference(loader, LOCKS) instanceof Map<?, ?> locks)) {
+      return null;
+    }
+    Object lock = isSerial(loader) ? loader : locks.get(name);
+    Carrier carrier = Carrier.of(real);
+    if (carrier != null) {
+      carrier.loads.awaitMonitor(lock);
+    }
+    return lock;
+  }
+
+  /// A pinned thread can release a monitor only by blocking its real thread.
+  @Patch("java/lang/Object.wait()")
+  static void waitInLoader(Carrier carrier) {
+    if (carrier.loads.includes(carrier.running())
+        && carrier.isOnThread()
+        && !carrier.delay(1, false)) {
+      throw carrier.refuse(
+          "calls Object.wait in a class loader that the JVM has called, where the simulator cannot"
+              + " switch threads: use a Condition, or load the class beforehand");
+    }
+  }
+}
