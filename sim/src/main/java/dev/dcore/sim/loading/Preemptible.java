@@ -78,6 +78,8 @@ public final class Preemptible implements CodeTransform {
   /// outside the range of the handler that would release it again.
   private boolean released;
 
+  private Opcode previous = Opcode.NOP;
+
   private Preemptible(
       ClassModel type, MethodModel method, CodeAttribute original, Points points, boolean shared) {
     this.type = type;
@@ -130,7 +132,8 @@ public final class Preemptible implements CodeTransform {
               && method.code().orElse(null) instanceof CodeAttribute code
               && code.codeLength() <= codeBytesMax) {
             Preemptible change = new Preemptible(type, method, code, own, shared);
-            if (points.areNone() ? change.entersMonitor() : change.isNeeded()) {
+            if ((points.areNone() ? change.entersMonitor() : change.isNeeded())
+                || change.rethrows()) {
               out.transformMethod(method, change.ofMethod());
               return;
             }
@@ -162,6 +165,24 @@ public final class Preemptible implements CodeTransform {
   /// loader.
   private boolean entersMonitor() {
     return isSynchronized() || original.elementStream().anyMatch(Points::entersMonitor);
+  }
+
+  /// Whether the method throws anything that it has not just constructed.
+  private boolean rethrows() {
+    Opcode before = Opcode.NOP;
+    for (CodeElement element : original) {
+      if (element instanceof Instruction instruction) {
+        if (isRethrow(before, instruction)) {
+          return true;
+        }
+        before = instruction.opcode();
+      }
+    }
+    return false;
+  }
+
+  private boolean isRethrow(Opcode before, Instruction instruction) {
+    return !shared && instruction.opcode() == Opcode.ATHROW && before != Opcode.INVOKESPECIAL;
   }
 
   private boolean isInitializer() {
@@ -244,6 +265,8 @@ public final class Preemptible implements CodeTransform {
     Hook hook = points.before(instruction);
     precede(code, instruction, hook);
     precede(code, instruction, points.beforeJdkMonitor(instruction));
+    precede(code, instruction, isRethrow(previous, instruction) ? Hook.THROW : null);
+    previous = instruction.opcode();
     if (locks && instruction instanceof ReturnInstruction) {
       unlock(code);
     }
@@ -258,6 +281,7 @@ public final class Preemptible implements CodeTransform {
     switch (hook) {
       case null -> {}
       case POINT -> point(code, hook);
+      case THROW -> hook.call(code.dup());
       case LATE ->
           point(LatePoints.arguments(code, instruction, type.majorVersion(), points), hook);
       case MONITOR -> point(code.dup(), hook);

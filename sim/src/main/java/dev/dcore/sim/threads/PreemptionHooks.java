@@ -49,6 +49,9 @@ public final class PreemptionHooks {
     /// As [#READ], for a call that changes its receiver.
     UPDATE("beforeUpdate", CD_Object),
 
+    /// Takes what is about to be thrown, see [AssertionHooks].
+    THROW("errorRaised", CD_Object),
+
     /// Follows the release of a monitor or a lock.
     RELEASED("released"),
 

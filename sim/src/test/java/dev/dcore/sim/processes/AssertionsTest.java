@@ -38,6 +38,11 @@ final class AssertionsTest {
           throw error.initCause(new IllegalStateException());
         }
         case "future" -> new CompletableFuture<>().completeExceptionally(table(way).getFirst());
+        case "stored" -> {
+          List<Throwable> errors = table(way);
+          Thread.sleep(1);
+          throw errors.getFirst();
+        }
         default -> IO.println(table(way));
       }
     }
@@ -82,6 +87,7 @@ final class AssertionsTest {
       assertCounts(way, _ -> Swallows.main(way));
       assertCounts(way, _ -> inProcess(way));
     }
+    assertCounts("stored", _ -> inProcess("stored"));
   }
 
   @Test
