@@ -32,11 +32,6 @@ public final class InitializationHooks {
   private static final String UNSAFE = "jdk/internal/misc/Unsafe.";
   private static final String LABELS = "java/lang/runtime/SwitchBootstraps$ResolvedEnumLabels";
 
-  private static final long STATIC_BASE =
-      Memory.raw()
-          .objectFieldOffset(
-              Privates.type("java.lang.invoke.DirectMethodHandle$StaticAccessor"), "staticBase");
-
   private InitializationHooks() {}
 
   @Patch(
@@ -88,7 +83,7 @@ public final class InitializationHooks {
   /// A method handle calls this for each access to a static field.
   @Patch("java/lang/invoke/DirectMethodHandle.staticBase(Ljava/lang/Object;)")
   static void accessStatic(Thread carrier, Object handle) {
-    if (Memory.raw().getReference(handle, STATIC_BASE) instanceof Class<?> type) {
+    if (Mirrors.staticBase(handle) instanceof Class<?> type) {
       requireInitialized(carrier, type);
     }
   }

@@ -18,6 +18,10 @@ public final class Mirrors {
 
   private static final long REDEFINITIONS = offset("classRedefinedCount");
 
+  private static final long STATIC_BASE =
+      MEMORY.objectFieldOffset(
+          Privates.type("java.lang.invoke.DirectMethodHandle$StaticAccessor"), "staticBase");
+
   /// They hold enum constants, or filling them initializes classes.
   private static final long[] CACHES =
       Stream.of(
@@ -55,6 +59,11 @@ public final class Mirrors {
 
   static void pending(Class<?> type, @Nullable Initialization initialization) {
     MEMORY.putReference(type, DATA, initialization);
+  }
+
+  /// The class whose static field this method handle accesses.
+  static @Nullable Object staticBase(Object handle) {
+    return MEMORY.getReference(handle, STATIC_BASE);
   }
 
   /// A table that lives as long as the loader.
