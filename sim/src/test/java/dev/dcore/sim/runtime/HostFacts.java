@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.stream.IntStream;
 import javax.management.ObjectName;
 
 /// A program that asks about its computer in many ways, both in `main` and in a process.
@@ -72,6 +73,8 @@ final class HostFacts {
     facts.add(call(lookup.unreflect(System.class.getMethod("nanoTime"))));
     facts.add(call(lookup.bind(runtime, "freeMemory", methodType(long.class))));
     facts.add(((ForkJoinPool) Executors.newWorkStealingPool()).getParallelism());
+    facts.add(
+        IntStream.range(0, 256).parallel().boxed().reduce(1, (parts, _) -> parts, Integer::sum));
 
     var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     facts.add(system.getProcessCpuTime() + " " + system.getSystemLoadAverage());
