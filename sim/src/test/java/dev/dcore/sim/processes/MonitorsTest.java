@@ -3,6 +3,9 @@ package dev.dcore.sim.processes;
 import static dev.dcore.sim.processes.Trials.passes;
 import static dev.dcore.sim.processes.Trials.saidBy;
 import static dev.dcore.sim.processes.Trials.say;
+import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_int;
+import static java.lang.constant.ConstantDescs.MTD_void;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +13,10 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
 import dev.dcore.sim.runtime.Preemption;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.invoke.MethodHandles;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -138,6 +145,7 @@ final class MonitorsTest {
       await(() -> lock.notify());
       await(() -> ((String) lock).notifyAll());
       await(lock::notifyAll);
+      await(this::notifyByReflection);
       assert !Thread.holdsLock(lock);
       synchronized (this) {
         super.notifyAll();
@@ -154,6 +162,14 @@ final class MonitorsTest {
         while (!done) {
           lock.wait();
         }
+      }
+    }
+
+    private void notifyByReflection() {
+      try {
+        Object.class.getMethod("notify").invoke(lock);
+      } catch (ReflectiveOperationException e) {
+        throw new LinkageError(e.toString(), e);
       }
     }
 
@@ -278,6 +294,40 @@ final class MonitorsTest {
     assertTrue(end.why().startsWith("woke too early"), end.why());
     assertTrue(end.lately().toString().contains("\" spuriously at MonitorsTest.java:"), "" + end);
     runs(30, Waits.class, kind, "while").forEach(Trials::assertPassed);
+  }
+
+  /// Unlike javac's, this code keeps no monitor in a variable, and names any class for a hash.
+  static final class OfAnotherCompiler {
+    void main() throws ReflectiveOperationException {
+      ClassDesc counter = ClassDesc.of(AtomicLong.class.getName());
+      byte[] file =
+          ClassFile.of()
+              .build(
+                  ClassDesc.of(getClass().getName() + "Code"),
+                  type ->
+                      type.withMethodBody(
+                          "hash",
+                          MethodTypeDesc.of(CD_int, counter),
+                          ClassFile.ACC_STATIC,
+                          code ->
+                              code.ldc("lock")
+                                  .dup()
+                                  .monitorenter()
+                                  .dup()
+                                  .invokevirtual(CD_String, "notify", MTD_void)
+                                  .monitorexit()
+                                  .aload(0)
+                                  .invokevirtual(counter, "hashCode", MethodTypeDesc.of(CD_int))
+                                  .ireturn()));
+      Class<?> type = MethodHandles.lookup().defineClass(file);
+      say(type.getDeclaredMethod("hash", AtomicLong.class).invoke(null, new AtomicLong()));
+    }
+  }
+
+  @Test
+  void theCodeOfOtherCompilersLocksAndHashesToo() {
+    assertEquals(
+        saidBy(OfAnotherCompiler.class).getFirst(), saidBy(OfAnotherCompiler.class).getFirst());
   }
 
   static final class Hashes {
