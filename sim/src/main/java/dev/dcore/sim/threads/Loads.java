@@ -21,11 +21,13 @@ final class Loads {
   /// A load that takes longer may be waiting for one of the threads that it holds back.
   private static final long HOLD_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
-  /// The lowest bits of an object's header are 01 only if no thread has its monitor.
-  private static final long LOCK_BITS = 3;
+  /// After so many preemption points in one turn, a loader may be spinning on a lock.
+  private static final int SPINS_MAX = 100_000;
 
-  private static final long UNLOCKED = 1;
-  private static final Memory MEMORY = Memory.raw();
+  /// A loop that outlasts so many pauses of a run keeps its turn, and is reported as endless.
+  private static final int SPIN_PAUSES_MAX = 2_000;
+
+  private static final long SPIN_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
   /// @param receiver of `loadClass`; other classes have such a method too
   record Load(SimThread thread, Object receiver, long startNanos) {}
@@ -54,6 +56,9 @@ final class Loads {
 
   private final Carrier carrier;
   private final List<Load> loads = new ArrayList<>();
+  private long spinStep;
+  private int spins;
+  private int spinPauses;
 
   Loads(Carrier carrier) {
     this.carrier = carrier;
@@ -63,6 +68,7 @@ final class Loads {
     if (ProgramLoaders.isSerial(receiver)) {
       await(thread, receiver, false);
     }
+    spins = 0;
     loads.add(new Load(thread, receiver, thread.home.nanoTime()));
   }
 
@@ -83,6 +89,20 @@ final class Loads {
       }
     }
     return false;
+  }
+
+  /// Called at each preemption point. Returns true for one inside a class loader, where only a long
+  /// loop lets the other threads run.
+  boolean takesPoint(SimThread thread) {
+    if (!includes(thread)) {
+      return false;
+    }
+    spins = spinStep == carrier.steps() ? spins + 1 : 1;
+    spinStep = carrier.steps();
+    if (spins == SPINS_MAX && spinPauses++ < SPIN_PAUSES_MAX && !SharedState.initializesClass()) {
+      pause(thread, this, SPIN_PAUSE_NANOS);
+    }
+    return true;
   }
 
   /// Returns when the calling thread can enter the monitor, or can safely block at it.
@@ -118,12 +138,16 @@ final class Loads {
     }
     Wait wait = new Wait(thread, monitor);
     long startNanos = thread.home.nanoTime();
-    boolean interrupted = false;
-    thread.blocked = null;
     while (wait.owner() != null) {
-      interrupted |= Thread.interrupted();
-      LockSupport.parkNanos(wait, pauseNanos(thread.home.nanoTime() - startNanos));
+      pause(thread, wait, pauseNanos(thread.home.nanoTime() - startNanos));
     }
+  }
+
+  private static void pause(SimThread thread, Object blocker, long nanos) {
+    boolean interrupted = Thread.interrupted();
+    boolean _ = Internals.takePermit(thread.virtual);
+    thread.blocked = null;
+    LockSupport.parkNanos(blocker, nanos);
     LockSupport.unpark(thread.virtual); // The wait may have consumed a permit of the program's.
     if (interrupted) {
       thread.virtual.interrupt();
@@ -135,7 +159,7 @@ final class Loads {
   }
 
   private @Nullable SimThread ownerOf(Object monitor, SimThread waiter) {
-    if ((MEMORY.getLong(monitor, 0) & LOCK_BITS) != UNLOCKED) {
+    if (Locking.mayBeHeld(monitor)) {
       if (waiter == carrier.running() && Thread.holdsLock(monitor)) {
         return null;
       }
@@ -198,7 +222,8 @@ final class Loads {
     Object blocker = LockSupport.getBlocker(last.virtual);
     boolean isWoken = last.pin != null ? last.pin.woken : last.continuation != null;
     boolean needsThread =
-        (blocker != null && blocker.getClass().getName().startsWith("java.util.concurrent."))
+        blocker == this
+            || (blocker != null && blocker.getClass().getName().startsWith("java.util.concurrent."))
             || (last.pin == null && (last.blocked != null || last.locking().isInWait()));
     return path.contains(other) || (needsThread && !isWoken);
   }

@@ -14,6 +14,13 @@ final class Locking {
   private static final Field BLOCKER = Privates.field(SNAPSHOT, "blockerObject");
   private static final Field LOCKED = Privates.field(SNAPSHOT + "$ThreadLock", "obj");
 
+  private static final Memory MEMORY = Memory.raw();
+
+  /// The lowest bits of an object's header are 01 only if no thread has its monitor.
+  private static final long LOCK_BITS = 3;
+
+  private static final long UNLOCKED = 1;
+
   private @Nullable Object[] held = new Object[0];
   private @Nullable Object wanted;
   private @Nullable StackTraceElement at;
@@ -27,6 +34,11 @@ final class Locking {
       locking.read(snapshot);
     }
     return locking;
+  }
+
+  /// A quick test that spares most snapshots.
+  static boolean mayBeHeld(Object monitor) {
+    return (MEMORY.getLong(monitor, 0) & LOCK_BITS) != UNLOCKED;
   }
 
   private void read(Object snapshot) {

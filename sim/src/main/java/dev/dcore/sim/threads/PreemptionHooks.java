@@ -156,7 +156,7 @@ public final class PreemptionHooks {
         || thread.boosted
         || (shared && !carrier.preemptsSharedClasses)
         || !carrier.isOnThread()
-        || carrier.loads.includes(thread)
+        || carrier.loads.takesPoint(thread)
         || (thread.mayBeInitializing && SharedState.initializesSharedClass())) {
       return;
     }

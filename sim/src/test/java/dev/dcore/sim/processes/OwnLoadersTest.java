@@ -254,6 +254,13 @@ final class OwnLoadersTest {
             lock.unlock();
           }
         }
+        case "spin" -> {
+          while (!lock.tryLock()) {
+            // Only the owner's progress ends this loop.
+          }
+          work.run();
+          lock.unlock();
+        }
         case "table" ->
             table.compute(
                 1,
@@ -293,7 +300,7 @@ final class OwnLoadersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"monitor", "loader", "string", "lock", "table"})
+  @ValueSource(strings = {"monitor", "loader", "string", "lock", "spin", "table"})
   void aLoaderWaitsForItsLocks(String kind) {
     for (Class<?> main : List.of(Locks.class, Overrides.class)) {
       runs(main, kind).limit(12).forEach(Trials::assertPassed);
