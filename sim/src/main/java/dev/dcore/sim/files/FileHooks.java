@@ -234,6 +234,18 @@ public final class FileHooks {
     return service.register(path, new Metadata(Metadata.DIRECTORY), events, modifiers);
   }
 
+  /// The whole JVM shares the index of a zip file, and finds it by the file's real time.
+  @Patch(
+      value =
+          "java/nio/file/Files.readAttributes(Ljava/nio/file/Path;Ljava/lang/Class;[Ljava/nio/file/LinkOption;)",
+      callsIn = "java/util/zip/ZipFile$Source")
+  public static @Nullable BasicFileAttributes zipAttributes(Carrier carrier, Path path)
+      throws IOException {
+    return filesOf(carrier, path.toString(), false) == null
+        ? path.getFileSystem().provider().readAttributes(path, BasicFileAttributes.class)
+        : null;
+  }
+
   /// Libraries unmap a buffer in this way.
   @Patch("sun/misc/Unsafe.invokeCleaner(Ljava/nio/ByteBuffer;)")
   public static @Nullable Object unmap(Carrier carrier, Object unsafe, ByteBuffer buffer) {

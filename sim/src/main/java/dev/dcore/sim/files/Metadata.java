@@ -48,7 +48,7 @@ final class Metadata {
   /// 0 until a program asks for it.
   long inodeNumber;
 
-  FileTime created = FileTime.fromMillis(0);
+  FileTime created = RealAttributes.TIME;
   FileTime modified = created;
 
   /// Reading does not change it, as with the mount option `noatime`.
@@ -114,13 +114,11 @@ final class Metadata {
     return own;
   }
 
-  /// Copies the attributes of a real file or directory. Call it outside the run.
+  /// Copies the mode and the owner of a real file or directory. Call it outside the run.
   static Metadata ofReal(Path real) {
     Metadata own = new Metadata(Files.isDirectory(real) ? DIRECTORY : FILE);
     try {
-      own.onCreated(Files.getLastModifiedTime(real));
       PosixFileAttributes posix = Files.readAttributes(real, PosixFileAttributes.class);
-      own.created = posix.creationTime();
       own.owner = posix.owner();
       own.group = posix.group();
       own.mode = (Integer) Files.getAttribute(real, "unix:mode") & 07777;

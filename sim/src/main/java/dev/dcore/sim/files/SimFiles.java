@@ -512,7 +512,7 @@ public final class SimFiles extends FileSystemProvider {
   public <A extends BasicFileAttributes> A readAttributes(
       Path path, Class<A> type, LinkOption... options) throws IOException {
     if (hasRealAttributes(path, type == PosixFileAttributes.class)) {
-      return REAL.readAttributes(path, type, options);
+      return type.cast(RealAttributes.of(REAL.readAttributes(path, type, options)));
     } else if (type != BasicFileAttributes.class
         && (!type.isAssignableFrom(Stat.class) || path instanceof SimPath)) {
       throw lacks(type.getSimpleName());
@@ -524,7 +524,7 @@ public final class SimFiles extends FileSystemProvider {
   public Map<String, Object> readAttributes(Path path, String list, LinkOption... options)
       throws IOException {
     return hasRealAttributes(path, list.matches("(unix|posix):.*"))
-        ? REAL.readAttributes(path, list, options)
+        ? RealAttributes.of(REAL.readAttributes(path, list, options))
         : view(path, viewOf(list), options).get(list.substring(list.indexOf(':') + 1));
   }
 

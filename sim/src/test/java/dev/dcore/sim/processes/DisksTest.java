@@ -32,6 +32,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -387,5 +388,22 @@ final class DisksTest {
           assertEquals(List.of("7", "true"), said);
           assertEquals("text", new String(one.read("/link"), UTF_8));
         });
+  }
+
+  static final class Dates {
+    void main(String[] name) throws IOException {
+      Path file = Path.of(name[0]);
+      assert file.toFile().lastModified() < System.currentTimeMillis();
+      say(Files.getLastModifiedTime(file));
+      say(Files.getAttribute(file, "creationTime"));
+      say(Files.getLastModifiedTime(Files.move(file, file.resolveSibling("moved"))));
+    }
+  }
+
+  @Test
+  void theTimesOfRealFilesDoNotReachAProcess(@TempDir Path real) throws IOException {
+    String file = Files.createFile(real.resolve("file")).toString();
+
+    assertEquals(Collections.nCopies(3, "2000-01-01T00:00:00Z"), Trials.saidBy(Dates.class, file));
   }
 }

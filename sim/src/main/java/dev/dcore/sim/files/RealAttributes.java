@@ -1,0 +1,132 @@
+package dev.dcore.sim.files;
+
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.DosFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// A real file's attributes with fixed times. Its own times differ between hosts, and can lie in a
+/// run's future.
+sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileAttributes {
+  /// The start of the year 2000, before any run.
+  static final FileTime TIME = FileTime.fromMillis(946_684_800_000L);
+
+  final A real;
+
+  private RealAttributes(A real) {
+    this.real = real;
+  }
+
+  static BasicFileAttributes of(BasicFileAttributes real) {
+    if (real instanceof PosixFileAttributes posix) {
+      return new Posix(posix);
+    }
+    return real instanceof DosFileAttributes dos ? new Dos(dos) : new RealAttributes<>(real);
+  }
+
+  static Map<String, Object> of(Map<String, Object> real) {
+    Map<String, Object> fixed = new TreeMap<>(real);
+    fixed.replaceAll((_, value) -> value instanceof FileTime ? TIME : value);
+    return fixed;
+  }
+
+  @Override
+  public FileTime lastModifiedTime() {
+    return TIME;
+  }
+
+  @Override
+  public FileTime lastAccessTime() {
+    return TIME;
+  }
+
+  @Override
+  public FileTime creationTime() {
+    return TIME;
+  }
+
+  @Override
+  public boolean isRegularFile() {
+    return real.isRegularFile();
+  }
+
+  @Override
+  public boolean isDirectory() {
+    return real.isDirectory();
+  }
+
+  @Override
+  public boolean isSymbolicLink() {
+    return real.isSymbolicLink();
+  }
+
+  @Override
+  public boolean isOther() {
+    return real.isOther();
+  }
+
+  @Override
+  public long size() {
+    return real.size();
+  }
+
+  @Override
+  public Object fileKey() {
+    return real.fileKey();
+  }
+
+  private static final class Posix extends RealAttributes<PosixFileAttributes>
+      implements PosixFileAttributes {
+    Posix(PosixFileAttributes real) {
+      super(real);
+    }
+
+    @Override
+    public UserPrincipal owner() {
+      return real.owner();
+    }
+
+    @Override
+    public GroupPrincipal group() {
+      return real.group();
+    }
+
+    @Override
+    public Set<PosixFilePermission> permissions() {
+      return real.permissions();
+    }
+  }
+
+  private static final class Dos extends RealAttributes<DosFileAttributes>
+      implements DosFileAttributes {
+    Dos(DosFileAttributes real) {
+      super(real);
+    }
+
+    @Override
+    public boolean isReadOnly() {
+      return real.isReadOnly();
+    }
+
+    @Override
+    public boolean isHidden() {
+      return real.isHidden();
+    }
+
+    @Override
+    public boolean isArchive() {
+      return real.isArchive();
+    }
+
+    @Override
+    public boolean isSystem() {
+      return real.isSystem();
+    }
+  }
+}
