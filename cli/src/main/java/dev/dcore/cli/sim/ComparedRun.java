@@ -15,7 +15,7 @@ record ComparedRun(FileRun run, String contents) {
         new Observer() {
           @Override
           public void noted(TraceEvent event) {
-            if (event instanceof Content) {
+            if (event instanceof Content content && !content.text().get().isEmpty()) {
               hash.event(0, 0, event);
             }
           }

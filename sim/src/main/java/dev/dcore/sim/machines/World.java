@@ -28,6 +28,7 @@ import dev.dcore.sim.story.Caveat;
 import dev.dcore.sim.story.Content;
 import dev.dcore.sim.story.Traffic;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.time.EventQueue;
@@ -387,7 +388,11 @@ public final class World {
   }
 
   void onContent(String machine, String verb, Supplier<String> text) {
-    simulation.observer().noted(new Content(machine, verb, () -> repeatable(text.get())));
+    simulation
+        .observer()
+        .noted(
+            new Content(
+                machine, verb, () -> SharedState.emitsForJvm() ? "" : repeatable(text.get())));
   }
 
   private static String repeatable(String text) {

@@ -108,7 +108,7 @@ final class Replay implements World.Diary, Observer {
 
   @Override
   public void noted(TraceEvent event) {
-    if (event instanceof Content content) {
+    if (event instanceof Content content && !content.text().get().isEmpty()) {
       note(
           content.machine() + " " + content.name() + " " + quoted(content.text().get()),
           Replay::caller);

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 ///
 /// @param name a verb, such as `sends`
 /// @param text has one character for each byte. It is costly, and valid only while the event is
-///   being observed
+///   being observed. It is empty if there is nothing to compare
 public record Content(String machine, String name, Supplier<String> text) implements TraceEvent {
   @Override
   public Level level() {

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,9 @@ public final class SharedState {
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
+  private static final List<String> JVM_WIDE_OUTPUT =
+      List.of("java.lang.Module", "sun.misc.Unsafe", "ch.qos.logback.", "org.slf4j.");
+
   static {
     boolean _ = initializesSharedClass(); // Loads what a walk needs, which a hook must not do.
   }
@@ -26,6 +30,19 @@ public final class SharedState {
       return false;
     }
     return !Thread.currentThread().isVirtual() || !initializesSharedClass();
+  }
+
+  /// Whether the calling thread's output depends on the JVM, not on the seed. A shared initializer
+  /// runs once, the JDK warns once of native access and `Unsafe`, and a shared Logback prints the
+  /// real time.
+  public static boolean emitsForJvm() {
+    return initializesSharedClass()
+        || STACK.walk(
+            frames ->
+                frames
+                    .map(StackWalker.StackFrame::getDeclaringClass)
+                    .anyMatch(
+                        type -> Stacks.isAmong(JVM_WIDE_OUTPUT, type.getName()) && isShared(type)));
   }
 
   static boolean initializesSharedClass() {

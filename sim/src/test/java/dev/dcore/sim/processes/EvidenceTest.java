@@ -1,5 +1,6 @@
 package dev.dcore.sim.processes;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.chaos.FaultChoice;
@@ -61,6 +62,35 @@ final class EvidenceTest {
       String stack = ": \"main\" waits\n.*Hangs.main.*";
       assertTrue(end.details().matches("(?s).*\na" + stack + "\nb" + stack), end.details());
     }
+  }
+
+  private static final class WarnsOnce {
+    static {
+      System.err.println("this library is deprecated");
+    }
+
+    static void use() {
+      System.err.println("used");
+    }
+  }
+
+  static final class UsesLibrary {
+    static void main() {
+      Simulated.shared("library", Runnable.class).run();
+    }
+  }
+
+  @Test
+  void verifyIgnoresOutputThatBelongsToTheJvm() {
+    Simulated.Program main =
+        () -> {
+          Simulated.heal();
+          Simulated.share("library", (Runnable) () -> WarnsOnce.use());
+          Simulated.machine("shop").start(UsesLibrary.class).awaitExit();
+        };
+
+    assertEquals(
+        "", Simulated.verify(() -> new Trial(1, 0, FaultChoice.DRAWN, _ -> {}), () -> main));
   }
 
   @Test
