@@ -30,6 +30,10 @@ final class ForkJoinHooks {
   /// The JDK's distance between the probes of successive threads.
   private static final int PROBE_INCREMENT = 0x9e3779b9;
 
+  /// The largest parallelism that the JDK allows.
+  private static final int UNLIMITED = 0x7fff;
+
+  private static final Field PARALLELISM = Privates.field(TYPE, "parallelism");
   private static final Constructor<?> COMMON = Privates.constructor(ForkJoinPool.class, byte.class);
   private static final Field CONTAINER = Privates.field(TYPE, "container");
 
@@ -50,10 +54,15 @@ final class ForkJoinHooks {
 
   // ------------------------------------------------------------------------------- the common pool
 
-  /// The JDK's constructor reads the properties of the calling process.
+  /// The JDK's constructor reads the properties of the calling process. The test's tasks stand for
+  /// independent clients, so its pool runs them all at once.
   static Object newCommonPool(Home home) {
     Object pool = Privates.create(COMMON, (byte) 0);
-    Objects.requireNonNull(Carrier.current()).pools.put(containerOf(pool), home);
+    Carrier carrier = Objects.requireNonNull(Carrier.current());
+    carrier.pools.put(containerOf(pool), home);
+    if (carrier.isInMain()) {
+      Privates.set(PARALLELISM, pool, UNLIMITED);
+    }
     return pool;
   }
 
@@ -202,10 +211,19 @@ final class ForkJoinHooks {
     return substitute == null ? null : substitute.externalSubmit(task);
   }
 
+  /// Callers split their work by this number, so the test's pool reports the usual one.
   @Patch(POOL + ".getParallelism()")
   static @Nullable Integer parallelismOfCommonPool(Carrier carrier, ForkJoinPool pool) {
-    ForkJoinPool substitute = isCommon(pool) ? substituteOf(carrier, pool) : null;
-    return substitute == null ? null : substitute.getParallelism();
+    if (!isCommon(pool)) {
+      return null;
+    }
+    ForkJoinPool substitute = substituteOf(carrier, pool);
+    if (substitute != null) {
+      return substitute.getParallelism();
+    }
+    return Objects.equals(Privates.get(PARALLELISM, pool), UNLIMITED)
+        ? HostHooks.PROCESSORS - 1
+        : null;
   }
 
   @Patch(POOL + ".isQuiescent()")

@@ -114,4 +114,23 @@ final class PoolsTest {
 
     assertEquals(List.of(), seen);
   }
+
+  @Test
+  void commonPoolOfTheTestRunsAllTasksAtOnce() {
+    Trials.passes(
+        _ -> {
+          for (int clients : List.of(3, 300, 20)) {
+            Semaphore gate = new Semaphore(0);
+            for (int i = 0; i < clients; i++) {
+              var _ = CompletableFuture.runAsync(() -> {});
+              var _ = CompletableFuture.runAsync(gate::acquireUninterruptibly);
+            }
+            Thread.sleep(1_000);
+
+            assertEquals(clients, gate.getQueueLength());
+            gate.release(clients);
+          }
+          assertEquals(1, ForkJoinPool.getCommonPoolParallelism());
+        });
+  }
 }
