@@ -55,6 +55,7 @@ public final class ClassPath {
 
   private final ClassLoader finder;
   private final String text;
+  final ModuleAccess access;
   private final Map<String, Optional<ClassFile>> classes =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
@@ -68,9 +69,10 @@ public final class ClassPath {
   private final Map<String, Resettable.Code> preemptible =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
-  private ClassPath(ClassLoader finder, String text) {
+  private ClassPath(ClassLoader finder, String text, ModuleAccess access) {
     this.finder = finder;
     this.text = text;
+    this.access = access;
   }
 
   /// The one from which this class has been loaded.
@@ -80,13 +82,21 @@ public final class ClassPath {
       return source.classPath();
     }
     ClassLoader finder = loader == null ? ClassLoader.getPlatformClassLoader() : loader;
-    return kept(finder, _ -> new ClassPath(finder, System.getProperty("java.class.path", "")));
+    return kept(
+        finder,
+        _ -> new ClassPath(finder, System.getProperty("java.class.path", ""), ModuleAccess.NONE));
   }
 
   /// @param entries directories and jars
   public static ClassPath of(List<Path> entries) {
+    return of(entries, ModuleAccess.NONE);
+  }
+
+  static ClassPath of(List<Path> entries, ModuleAccess access) {
     return kept(
-        entries.stream().map(each -> each + " " + each.toFile().lastModified()).toList(),
+        List.of(
+            access,
+            entries.stream().map(each -> each + " " + each.toFile().lastModified()).toList()),
         _ ->
             new ClassPath(
                 new URLClassLoader(
@@ -94,7 +104,8 @@ public final class ClassPath {
                     ClassLoader.getPlatformClassLoader()),
                 entries.stream()
                     .map(Path::toString)
-                    .collect(Collectors.joining(File.pathSeparator))));
+                    .collect(Collectors.joining(File.pathSeparator)),
+                access));
   }
 
   private static ClassPath kept(Object key, Function<Object, ClassPath> maker) {

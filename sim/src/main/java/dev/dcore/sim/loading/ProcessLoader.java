@@ -52,6 +52,12 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
     this.shared = shared;
     this.fallback = fallback;
     clearAssertionStatus();
+    path.access.grantTo(this);
+  }
+
+  @Override
+  public void onCreated(ClassLoader loader) {
+    path.access.grantTo(loader);
   }
 
   @Override
@@ -119,7 +125,11 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
 
   /// Libraries read their versions from their packages.
   private void describe(String packageName, Manifest manifest) {
-    Attributes all = manifest.getMainAttributes();
+    Attributes all = new Attributes(manifest.getMainAttributes());
+    Attributes section = manifest.getAttributes(packageName.replace('.', '/').concat("/"));
+    if (section != null) {
+      all.putAll(section);
+    }
     var _ =
         definePackage(
             packageName,

@@ -3,6 +3,7 @@ package dev.dcore.sim.program;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.sim.loading.ClassPath;
+import dev.dcore.sim.loading.ExecutableJar;
 import dev.dcore.sim.machines.ProcessMachine;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.threads.Carrier;
@@ -113,6 +114,26 @@ public final class SimulatedMachine {
       throw new IllegalArgumentException(
           name + " cannot start " + mainClass + ": its class path has no such class");
     }
+    return launch(path, mainClass, arguments);
+  }
+
+  /// Like [#start(Class, String...)], but as `java -jar` does: the jar's manifest gives the main
+  /// class and the libraries. The process sees neither the test's class path nor the [#classPath].
+  ///
+  /// @param jar the path of a real file, such as Spring Boot's executable jar
+  /// @throws IllegalArgumentException if the file is missing, or is not an executable jar
+  public SimulatedMachine startJar(String jar, String... arguments) {
+    ExecutableJar program;
+    try {
+      program = Carrier.outside(() -> ExecutableJar.read(jar));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          name + " cannot start " + jar + ": " + e.getMessage(), e.getCause());
+    }
+    return launch(program.classPath(), program.mainClass(), arguments);
+  }
+
+  private SimulatedMachine launch(ClassPath path, String mainClass, String... arguments) {
     machine.start(
         new ProcessMachine.Program(
             path,

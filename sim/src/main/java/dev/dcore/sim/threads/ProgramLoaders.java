@@ -67,7 +67,14 @@ final class ProgramLoaders {
       return;
     }
     ClassLoader creator = carrier.really(() -> STACK.walk(ProgramLoaders::callerOfJdk));
-    if (creator != null && RewritingLoader.behind(creator) != null) {
+    RewritingLoader root = RewritingLoader.behind(creator);
+    if (creator != null && root != null) {
+      var _ =
+          carrier.really(
+              () -> {
+                root.onCreated(loader);
+                return loader;
+              });
       Mirrors.table(loader).put(CREATOR, creator);
       if (MEMORY.getReference(loader, LOCKS) == null) {
         // The JVM only tests this field for null, and a serial loader never uses it.
@@ -86,8 +93,11 @@ final class ProgramLoaders {
         .orElse(null);
   }
 
-  @Patch(value = LOADER + ".getSystemClassLoader()", callsIn = LOADER)
-  static @Nullable ClassLoader defaultParent(Carrier carrier) {
+  /// It is the default parent, and has the program's handlers of URLs and its file systems.
+  @Patch(
+      value = LOADER + ".getSystemClassLoader()",
+      callsIn = {LOADER, "java/net/URL", "java/nio/file/spi/FileSystemProvider"})
+  static @Nullable ClassLoader systemLoader(Carrier carrier) {
     Jvm jvm = Jvm.current(carrier);
     return jvm == null ? null : jvm.command.loader();
   }

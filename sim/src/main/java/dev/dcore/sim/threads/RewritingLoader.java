@@ -19,6 +19,9 @@ public interface RewritingLoader {
   /// @return null if only earlier runs have generated it
   @Nullable Class<?> current(Class<?> loaded);
 
+  /// Its program is constructing this loader.
+  default void onCreated(ClassLoader loader) {}
+
   /// The one whose program has created this loader, or else the nearest that it descends from.
   static @Nullable RewritingLoader behind(@Nullable ClassLoader loader) {
     if (loader == null || loader instanceof RewritingLoader) {

@@ -1,0 +1,116 @@
+package dev.dcore.sim.loading;
+
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collection;
+import java.util.UUID;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+
+/// A private directory of real files that were extracted from jars. Programs see their paths, so a
+/// path depends on the file's content, and not on the JVM or on the jar's location. Threads and
+/// JVMs may share the directory.
+final class ExtractedFiles {
+  @FunctionalInterface
+  interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private final Path root;
+
+  /// @throws IllegalArgumentException if the directory is not writable, or not private
+  ExtractedFiles(Path root) {
+    this.root = root;
+    try {
+      if (root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        createPrivately(root);
+      }
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  static ExtractedFiles ofUser() {
+    String name = "dcore-jars-" + safe(System.getProperty("user.name", ""));
+    return new ExtractedFiles(Path.of(System.getProperty("java.io.tmpdir"), name).toAbsolutePath());
+  }
+
+  /// The files are code, which no other user may supply.
+  private static void createPrivately(Path root) throws IOException {
+    var mode = PosixFilePermissions.fromString("rwx------");
+    Files.createDirectories(root, PosixFilePermissions.asFileAttribute(mode));
+    var found = Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    Path own = Files.createTempFile(root, "owner", null); // In a container, a user may lack a name.
+    try {
+      if (!found.permissions().equals(mode) || !found.owner().equals(Files.getOwner(own))) {
+        throw new IOException("other users have access");
+      }
+    } finally {
+      Files.delete(own);
+    }
+  }
+
+  /// Returns the file, and writes it first if it is missing.
+  ///
+  /// @param name whose last part names the file
+  /// @param sources the entries that determine the content
+  Path get(String name, Collection<ZipEntry> sources, Content content) throws ZipException {
+    StringBuilder identity = new StringBuilder();
+    for (ZipEntry each : sources) {
+      identity.append(each.getName() + " " + each.getSize() + " " + each.getCrc() + "\n");
+    }
+    UUID hash = UUID.nameUUIDFromBytes(identity.toString().getBytes(StandardCharsets.UTF_8));
+    Path directory = root.resolve(hash.toString());
+    Path file = directory.resolve(safe(new File(name).getName()));
+    try {
+      writeOnce(directory, file, content);
+    } catch (ZipException e) {
+      throw e;
+    } catch (IOException e) {
+      if (!Files.isRegularFile(file)) { // Windows cannot replace what another JVM has just opened.
+        throw unusable(e);
+      }
+    }
+    return file;
+  }
+
+  private static synchronized void writeOnce(Path directory, Path file, Content content)
+      throws IOException {
+    if (Files.isRegularFile(file)) {
+      return;
+    }
+    Path partial = Files.createTempFile(Files.createDirectories(directory), "partial", null);
+    try {
+      try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(partial))) {
+        content.writeTo(out);
+      }
+      try (FileOutputStream written = new FileOutputStream(partial.toFile(), true)) {
+        written.getFD().sync();
+      }
+      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  private static String safe(String name) {
+    return name.replaceAll("^\\.|[^\\w.+-]", "_");
+  }
+
+  private IllegalArgumentException unusable(IOException cause) {
+    return new IllegalArgumentException(
+        "it cannot be extracted to %s (%s); delete that directory, or set java.io.tmpdir"
+            .formatted(root, cause),
+        cause);
+  }
+}
