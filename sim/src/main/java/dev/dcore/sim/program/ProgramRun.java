@@ -31,7 +31,7 @@ final class ProgramRun {
   private final Simulated.Program main;
   private final Function<Simulation, World.Diary> diaries;
   private final Carrier carrier = new Carrier(this::simulate, World.HOOKS);
-  private volatile String evidence = "";
+  private volatile @Nullable String evidence;
   private volatile List<String> warnings = List.of();
   private volatile Simulated.@Nullable Outcome outcome;
 
@@ -60,7 +60,8 @@ final class ProgramRun {
     world.run(this::runMain);
     warn(world);
     warnings = world.warnings();
-    evidence = evidence(world);
+    String found = evidence(world);
+    evidence = found.isEmpty() ? null : found;
     String why = simulation.named(why());
     if (!why.isEmpty()) {
       simulation.observer().violated(why);
@@ -69,7 +70,7 @@ final class ProgramRun {
     outcome =
         new Simulated.Outcome(
             why,
-            thrown == null ? evidence : withEvidence(Stacks.of(thrown)),
+            thrown == null ? found : withEvidence(Stacks.of(thrown)),
             simulation.traceHash(),
             simulation.queue().nowNanos(),
             simulation.queue().executed(),
@@ -128,7 +129,7 @@ final class ProgramRun {
   }
 
   private String withEvidence(String text) {
-    return evidence.isEmpty() ? text : text + "\n" + evidence;
+    return evidence == null ? text : text + "\n" + evidence;
   }
 
   private @Nullable Throwable thrown() {
