@@ -7,6 +7,7 @@ import dev.dcore.sim.campaign.Decimals;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.threads.Collector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +48,9 @@ final class Preemptions {
 
   /// A loop that outlasts so many time slices keeps its turn, and is reported as endless.
   private static final int SLICES_MAX = 10_000;
+
+  /// From this time slice on, the [Collector] watches a loop.
+  private static final int SLICES_WATCHED = 20;
 
   /// One run in so many preempts static initializers. Their sites are visited only once, so they
   /// would use up the delays of every start.
@@ -152,6 +156,9 @@ final class Preemptions {
   private long interruptLoop(Site site, String line, long now) {
     if (line.isEmpty() || (++site.slices > SLICES_MAX && lastResumeNanos <= now)) {
       return 0;
+    }
+    if (site.slices >= SLICES_WATCHED) {
+      Collector.onLongLoop(world.carrier(), site.slices == SLICES_WATCHED);
     }
     long nanos = Math.max(SPIN_NANOS, lastResumeNanos - now);
     if (site.slices == 1) {

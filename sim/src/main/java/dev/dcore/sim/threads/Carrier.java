@@ -274,6 +274,7 @@ public final class Carrier extends Thread {
   private void beginStep(SimThread thread) {
     running = thread;
     thread.locking = null;
+    thread.clockReads = 0;
     clockReads = 0;
     polls = 0;
     steps.lazySet(steps.get() + 1);
@@ -293,7 +294,9 @@ public final class Carrier extends Thread {
     }
     thread.delay = nanos == 0 ? null : new SimThread.Delay(nanos, exclusive);
     long before = steps();
+    long reads = thread.clockReads;
     Thread.yield();
+    thread.clockReads = reads;
     thread.delay = null;
     return steps() != before;
   }

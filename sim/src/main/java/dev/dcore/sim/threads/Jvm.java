@@ -51,6 +51,7 @@ public final class Jvm {
   final List<Thread> shutdownHooks = new ArrayList<>();
 
   final JdkClasses classes = new JdkClasses();
+  final Collector collector = new Collector();
 
   /// The JDK's properties in which it differs from the real JVM.
   final Set<String> changedProperties = new TreeSet<>();

@@ -216,7 +216,6 @@ final class JvmHooks {
   /// and keep all classes of its process.
   @Patch({
     "sun/rmi/transport/GC$Daemon.create()",
-    "java/lang/System.gc()",
     "jdk/jfr/FlightRecorder.addListener(Ljdk/jfr/FlightRecorderListener;)",
     "jdk/jfr/FlightRecorder.addPeriodicEvent(Ljava/lang/Class;Ljava/lang/Runnable;)",
     "sun/management/NotificationEmitterSupport.addNotificationListener(Ljavax/management/NotificationListener;Ljavax/management/NotificationFilter;Ljava/lang/Object;)"
@@ -225,13 +224,25 @@ final class JvmHooks {
     return Jvm.current(carrier) != null ? Patch.DONE : null;
   }
 
+  @Patch("java/lang/System.gc()")
+  static @Nullable Object collect(Carrier carrier) {
+    Jvm jvm = Jvm.current(carrier);
+    if (jvm == null) {
+      return null;
+    }
+    jvm.collector.onRequest(carrier);
+    return Patch.DONE;
+  }
+
   /// The collector would wake the thread at a real time, so no reference arrives.
   @Patch("java/lang/ref/ReferenceQueue.remove(J)")
   static @Nullable Object awaitReference(Carrier carrier, Object queue, long millis)
       throws InterruptedException {
-    if (Jvm.current(carrier) == null) {
+    Jvm jvm = Jvm.current(carrier);
+    if (jvm == null) {
       return null;
     }
+    jvm.collector.isAwaited = true;
     Thread.sleep(millis == 0 ? Long.MAX_VALUE : millis);
     return Patch.DONE;
   }

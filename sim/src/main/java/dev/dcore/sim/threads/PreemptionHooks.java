@@ -95,6 +95,10 @@ public final class PreemptionHooks {
   static void keepReferent(Carrier carrier, @Nullable Object referent) {
     if (referent != null) {
       carrier.keep(referent);
+      SimThread thread = carrier.running();
+      if (thread != null) {
+        thread.collections = 0;
+      }
     }
   }
 

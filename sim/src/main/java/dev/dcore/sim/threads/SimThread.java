@@ -69,6 +69,13 @@ public final class SimThread implements Executor {
 
   @Nullable Delay delay;
 
+  /// How often it has read the clock since it last blocked. A [Delay] is not blocking.
+  long clockReads;
+
+  /// Its calls of `System.gc` in quick succession since it last created a weak or soft reference;
+  /// negative if it has created none.
+  int collections = -1;
+
   /// True while the handlers of its uncaught exception run.
   boolean dying;
 

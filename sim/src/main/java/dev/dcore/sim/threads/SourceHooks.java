@@ -21,6 +21,9 @@ final class SourceHooks {
   /// A process that polls the clock lets time pass after this many reads.
   private static final int CLOCK_READS_PER_YIELD = 20_000;
 
+  /// The longest of those delays, at which a read costs 5 µs.
+  private static final long POLL_NANOS_MAX = 100_000_000;
+
   /// Later than the real `nanoTime` of any machine: 36 years.
   private static final long LATE_NANOS = 1L << 60;
 
@@ -72,15 +75,23 @@ final class SourceHooks {
   }
 
   private static Home clockOf(Carrier carrier) {
-    if (++carrier.clockReads % CLOCK_READS_PER_YIELD == 0 && carrier.home().jvm() != null) {
-      carrier.delay(0, false);
+    SimThread thread = carrier.running();
+    if (thread != null
+        && ++thread.clockReads % CLOCK_READS_PER_YIELD == 0
+        && carrier.home().jvm() != null) {
+      carrier.delay(pollNanos(thread.clockReads / CLOCK_READS_PER_YIELD - 1), false);
     }
-    if (carrier.clockReads > CLOCK_READS_MAX) {
+    if (++carrier.clockReads > CLOCK_READS_MAX) {
       throw carrier.refuse(
           "polls the clock without blocking, and virtual time passes only while threads block:"
               + " sleep in that loop");
     }
     return carrier.home();
+  }
+
+  /// The delays grow, so that a short busy wait is precise, and one of many seconds ends.
+  private static long pollNanos(long earlierYields) {
+    return Math.min(earlierYields * earlierYields * 20_000, POLL_NANOS_MAX);
   }
 
   @Patch({"java/util/concurrent/ThreadLocalRandom.nextSeed()", "java/util/Random.seedUniquifier()"})

@@ -1,0 +1,73 @@
+package dev.dcore.sim.threads;
+
+/// Notices a process that tries to force a garbage collection. No reference is ever cleared in a
+/// run, so a loop that waits for that would hang, or exhaust the heap that all runs share.
+public final class Collector {
+  private static final String ADVICE =
+      " to force a garbage collection, which cannot be simulated: release the resource explicitly";
+
+  /// More than a loop makes that gives up by itself.
+  private static final int REQUESTS_MAX = 1_000;
+
+  /// Requests that are further apart are housekeeping.
+  private static final long REQUEST_GAP_NANOS = 250_000_000;
+
+  /// Whether the process has called `System.gc`.
+  private boolean isRequested;
+
+  private long lastRequestNanos;
+
+  /// Whether one of its threads has waited at a `ReferenceQueue`.
+  boolean isAwaited;
+
+  /// The use of the real heap at which the current loop is refused.
+  private long limitBytes = Long.MAX_VALUE;
+
+  Collector() {}
+
+  /// Refuses a thread that has created a reference, and then keeps calling `System.gc`.
+  void onRequest(Carrier carrier) {
+    long now = carrier.home().nanoTime();
+    boolean isRepeated = isRequested && now - lastRequestNanos <= REQUEST_GAP_NANOS;
+    isRequested = true;
+    lastRequestNanos = now;
+    SimThread thread = carrier.running();
+    if (thread != null && thread.collections >= 0) {
+      thread.collections = isRepeated ? thread.collections + 1 : 1;
+      if (thread.collections > REQUESTS_MAX) {
+        throw carrier.refuse("keeps calling System.gc" + ADVICE);
+      }
+    }
+  }
+
+  /// Refuses the calling thread's loop if it retains more than the whole heap of a process.
+  ///
+  /// @param first whether this is the first call for that loop
+  public static void onLongLoop(Carrier carrier, boolean first) {
+    Jvm jvm = carrier.home().jvm();
+    if (jvm != null
+        && jvm.collector.isRequested
+        && jvm.collector.isAwaited
+        && carrier.really(() -> jvm.collector.isHeapFilled(first))) {
+      throw carrier.refuse("fills the heap" + ADVICE);
+    }
+  }
+
+  private boolean isHeapFilled(boolean first) {
+    if (first) {
+      long most = Runtime.getRuntime().maxMemory() / 4 * 3;
+      limitBytes = Math.min(liveBytes() + HostHooks.HEAP_BYTES, most);
+    }
+    // Without the margin, collections would become ever more frequent near the limit.
+    return usedBytes() > limitBytes + limitBytes / 4 && liveBytes() > limitBytes;
+  }
+
+  private static long liveBytes() {
+    System.gc();
+    return usedBytes();
+  }
+
+  private static long usedBytes() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+}
