@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/// Runs test classes in the simulator, each as a process in a run of its own. If a test ends the
-/// run, the remaining tests of its class get a new one. It needs a JVM of its own, because the
+/// Runs test classes in the simulator, each as a process in a run of its own. If a test does not
+/// pass, the remaining tests of its class get a new one. It needs a JVM of its own, because the
 /// tests read files of the working directory.
 final class SimulatedSuite {
   private static final FaultChoice NO_FAULTS =
@@ -72,7 +72,9 @@ final class SimulatedSuite {
         });
     List<String> left = open.stream().filter(id -> !verdicts.containsKey(id)).toList();
     if (outcome.why().isEmpty()) {
-      decide(left, Kind.FAILED, "the process has ended without a result for this test");
+      if (left.equals(open)) {
+        decide(left, Kind.FAILED, "the process has ended without a result for this test");
+      }
       return;
     }
     // Between tests, the last one is blamed, and before the first, all are.
@@ -91,6 +93,9 @@ final class SimulatedSuite {
           // JUnit continues for a while after the run has failed.
           if (Carrier.current().failure() == null) {
             events.put(id, event);
+            if (!event.equals(SuiteRunner.STARTED) && !event.equals(SuiteRunner.PASSED)) {
+              Runtime.getRuntime().halt(0); // What the test leaves behind could fail the next.
+            }
           }
         };
     return Simulated.attempt(

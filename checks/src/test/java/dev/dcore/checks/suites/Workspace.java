@@ -24,7 +24,7 @@ final class Workspace {
           "org.junit.platform:junit-platform-launcher:1.13.4");
 
   private static final String JVM_FLAGS =
-      "-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
+      "-Xms2g -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
           + " -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true"
           + " --sun-misc-unsafe-memory-access=allow";
 
