@@ -21,8 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated // One test takes a quarter of the heap.
 final class BusyWaitsTest {
   static final class PollsTheClock {
+    /// Gives the loop a preemption point.
+    private final AtomicLong rounds = new AtomicLong();
+
     void main() {
-      AtomicLong rounds = new AtomicLong();
       long end = System.nanoTime() + 10_000_000_000L;
       boolean over = false;
       while (!over && rounds.incrementAndGet() < 5_000_000) {
