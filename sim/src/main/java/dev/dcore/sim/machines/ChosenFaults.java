@@ -8,7 +8,6 @@ import dev.dcore.sim.sockets.Connection;
 import dev.dcore.sim.sockets.IpNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,8 +27,8 @@ public final class ChosenFaults {
   private final List<Partition> partitions = new ArrayList<>();
   private final List<Pause> pauses = new ArrayList<>();
 
-  /// The machines whose next reply is lost.
-  private final BitSet losingReply = new BitSet();
+  /// The machines whose next reply is lost, once for each such reply.
+  private final List<Integer> losingReply = new ArrayList<>();
 
   /// When the last random pause of each machine ends.
   private final Map<String, Long> resumesNanos = new TreeMap<>();
@@ -79,15 +78,14 @@ public final class ChosenFaults {
   }
 
   public void loseNextReply(ProcessMachine machine) {
-    losingReply.set(machine.process.index());
+    losingReply.add(machine.process.index());
   }
 
   boolean losesReply(Connection connection) {
-    int server = connection.serverMachine();
-    if (server == IpNetwork.OUTSIDE || !losingReply.get(server)) {
+    Integer server = connection.serverMachine();
+    if (!losingReply.remove(/* element */ server)) {
       return false;
     }
-    losingReply.clear(server);
     report(Fault.NETWORK, RESET, SocketNemesis.lostReply(connection), Duration.ZERO);
     return true;
   }
@@ -153,7 +151,8 @@ public final class ChosenFaults {
 
   private long endOf(Duration time) {
     if (!time.isPositive() || time.compareTo(Duration.ofDays(1)) > 0) {
-      throw new IllegalArgumentException("a fault lasts between a moment and a day, not " + time);
+      throw new IllegalArgumentException(
+          "a fault's duration must be positive and at most a day, not " + time);
     }
     return simulation.queue().nowNanos() + time.toNanos();
   }

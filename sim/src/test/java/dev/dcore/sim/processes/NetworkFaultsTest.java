@@ -277,6 +277,11 @@ final class NetworkFaultsTest {
           server.resetConnections();
           assertThrows(SocketException.class, () -> call(socket));
           assertEquals(3, call(new Socket("server", 80)));
+          server.loseNextReply();
+          server.loseNextReply();
+          assertThrows(SocketException.class, () -> call(new Socket("server", 80)));
+          assertThrows(SocketException.class, () -> call(new Socket("server", 80)));
+          assertEquals(6, call(new Socket("server", 80)));
         });
   }
 
