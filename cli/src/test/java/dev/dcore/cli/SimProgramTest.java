@@ -443,6 +443,25 @@ final class SimProgramTest {
   }
 
   @Test
+  void theSummaryCountsOutsideCallsThatFail() throws Exception {
+    String program =
+        """
+        void main() {
+          dev.dcore.sim.program.Simulated.failOutsideCalls();
+          for (int i = 0; i < 3; i++) {
+            try { new ProcessBuilder("uname").start(); } catch (IOException _) {}
+          }
+        }
+        """;
+
+    assertPrints(
+        0,
+        ".*6 errors in 2 runs, first with seed 1: an outside call failed: Shop.java:4 starts a real"
+            + " process \\(uname\\)\n.*",
+        run(program, "--runs=2", "--faults=none"));
+  }
+
+  @Test
   void theExcerptOfAFailureHasEarlyLinesAboutItAndMarksItsGaps() throws IOException {
     String program =
         """

@@ -144,6 +144,8 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
     public void noted(TraceEvent event) {
       if (event instanceof Caveat(String words)) {
         warnings.add(words);
+      } else if (event instanceof ApplicationFailure(String words)) {
+        applicationFailures.add(words);
       }
     }
 

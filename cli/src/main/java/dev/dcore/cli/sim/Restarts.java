@@ -5,8 +5,8 @@ import dev.dcore.node.admin.JsonObject;
 import java.util.List;
 import java.util.SortedSet;
 
-/// The applications, processes or threads that one kind of error has ended. They fail no run, but a
-/// program whose application never works can pass its checks.
+/// The applications, processes, threads or outside calls that one kind of error has ended. They
+/// fail no run, but a program whose application never works can pass its checks.
 ///
 /// @param why the first of these failures, in words
 /// @param seeds of the runs that had one

@@ -307,6 +307,11 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   }
 
   @Override
+  public void onOutsideCall(String what, String advice) {
+    OutsideCalls.of(world).onCall(this, what, advice);
+  }
+
+  @Override
   public void warn(String sentence) {
     world.warn(sentence);
   }

@@ -10,6 +10,7 @@ import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.MainMethod;
 import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.machines.OutsideCalls;
 import dev.dcore.sim.machines.ProcessMachine;
 import dev.dcore.sim.machines.ProgramFaults;
 import dev.dcore.sim.machines.World;
@@ -246,6 +247,16 @@ public final class Simulated {
   /// @throws IllegalStateException outside a run
   public static void allowCaughtAssertions() {
     World.current().allowCaughtAssertions();
+  }
+
+  /// Lets calls that would leave the run fail from now on, as on a machine that lacks what they ask
+  /// for. Starting a subprocess, using a Unix domain socket, and reaching for a host that is no
+  /// [#machine] then throw an `IOException`, so a library that only probes for them can fall back.
+  /// By default such a call fails the run.
+  ///
+  /// @throws IllegalStateException outside a run
+  public static void failOutsideCalls() {
+    OutsideCalls.of(World.current()).letFail();
   }
 
   /// Sets how long `main` may wait without a timeout while nodes run, in virtual time: 30 minutes

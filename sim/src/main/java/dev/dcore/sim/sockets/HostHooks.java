@@ -47,10 +47,10 @@ public final class HostHooks {
       }
       return new InetAddress[] {InetAddress.getByAddress(typed, found.getAddress())};
     }
-    if (name.endsWith(".invalid")) {
-      throw new UnknownHostException(typed + ": Name or service not known");
+    if (!name.endsWith(".invalid")) {
+      SimTcp.onUnknownHost(carrier.home(), "looks up the host " + typed);
     }
-    throw carrier.refuse(SimTcp.strange("looks up the host " + typed));
+    throw new UnknownHostException(typed + ": Name or service not known");
   }
 
   @Patch(ADDRESS + "getHostFromNameService(Ljava/net/InetAddress;)")

@@ -19,8 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A selector for the JDK's channels on simulated sockets. Its keys keep the order of their
-/// registration.
+/// A selector for simulated sockets and pipes. Its keys keep the order of their registration.
 final class SimSelector extends AbstractSelector {
   private static final long NOW = -1;
   private static final int POLLS_MAX = 4;
@@ -49,7 +48,7 @@ final class SimSelector extends AbstractSelector {
     Key key = new Key(channel, SocketHooks.behind(carrier, channel), operations);
     key.attach(attachment);
     keys.add(key);
-    key.socket.selecting.add(waiters);
+    key.polled.selecting.add(waiters);
     return key;
   }
 
@@ -140,10 +139,10 @@ final class SimSelector extends AbstractSelector {
   private void remove(Key key) {
     keys.remove(key);
     selected.remove(key);
-    key.socket.selecting.remove(waiters);
+    key.polled.selecting.remove(waiters);
     deregister(key);
     if (!key.channel.isOpen() && !key.channel.isRegistered()) {
-      SocketHooks.release(key.channel);
+      key.polled.release(key.channel);
     }
   }
 
@@ -165,7 +164,7 @@ final class SimSelector extends AbstractSelector {
 
   private final class Key extends AbstractSelectionKey {
     final SelectableChannel channel;
-    final SimSocket socket;
+    final Pollable polled;
     int interests;
 
     /// Its interests when the current selection began.
@@ -173,14 +172,14 @@ final class SimSelector extends AbstractSelector {
 
     int ready;
 
-    Key(SelectableChannel channel, SimSocket socket, int interests) {
+    Key(SelectableChannel channel, Pollable polled, int interests) {
       this.channel = channel;
-      this.socket = socket;
+      this.polled = polled;
       this.interests = interests;
     }
 
     int readyNow() {
-      int now = isValid() ? socket.ready() & watched : 0;
+      int now = isValid() ? polled.ready() & watched : 0;
       if (now != 0 && channel instanceof SocketChannel stream) {
         return stream.isConnectionPending() ? now & OP_CONNECT : now & ~OP_CONNECT;
       }

@@ -2,13 +2,12 @@ package dev.dcore.sim.sockets;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a system keeps behind a socket's file descriptor. No call blocks.
-abstract sealed class SimSocket permits TcpSocket, UdpSocket {
+abstract sealed class SimSocket extends Pollable permits TcpSocket, UdpSocket {
   /// What the JDK's native calls return where they would block.
   static final int UNAVAILABLE = -2;
 
@@ -21,11 +20,6 @@ abstract sealed class SimSocket permits TcpSocket, UdpSocket {
   private static final InetSocketAddress UNBOUND = new InetSocketAddress(Host.address("", 0), 0);
 
   final SimTcp owner;
-  final Waiters blocked = new Waiters();
-
-  /// Those of the selectors that it is registered with.
-  final List<Waiters> selecting = new ArrayList<>();
-
   final SocketOptions options;
 
   SimSocket(SimTcp owner, SocketOptions options) {
@@ -44,9 +38,6 @@ abstract sealed class SimSocket permits TcpSocket, UdpSocket {
   /// @return how many bytes it has taken, or [#UNAVAILABLE]
   abstract int write(byte[] bytes) throws IOException;
 
-  /// The operations of a `SelectionKey` that would not block.
-  abstract int ready();
-
   abstract @Nullable InetSocketAddress bound();
 
   abstract void close();
@@ -56,9 +47,9 @@ abstract sealed class SimSocket permits TcpSocket, UdpSocket {
     return bound == null ? UNBOUND : bound;
   }
 
-  final void onChange() {
-    blocked.wake();
-    selecting.forEach(Waiters::wake);
+  @Override
+  final void release(SelectableChannel channel) {
+    SocketHooks.release(channel);
   }
 
   void option(String name, @Nullable Object value) throws IOException {

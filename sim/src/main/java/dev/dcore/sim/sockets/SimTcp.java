@@ -3,6 +3,7 @@ package dev.dcore.sim.sockets;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.io.platform.Tcp;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Home;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.io.IOException;
@@ -54,9 +55,9 @@ public final class SimTcp implements Tcp {
     return ((Owner) carrier.home()).sockets();
   }
 
-  /// The refusal of traffic that would leave the run.
-  static String strange(String what) {
-    return what + ", which is no machine of this run: add it with Simulated.machine";
+  /// See [Home#onOutsideCall].
+  static void onUnknownHost(Home caller, String what) {
+    caller.onOutsideCall(what, "which is no machine of this run: add it with Simulated.machine");
   }
 
   /// It belongs to this process, whichever one asks.

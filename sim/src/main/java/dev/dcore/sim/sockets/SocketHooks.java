@@ -17,12 +17,15 @@ import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolFamily;
+import java.net.SocketException;
 import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.Selector;
 import java.nio.channels.spi.SelectorProvider;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"})
 public final class SocketHooks {
   private static final String NET = "sun/nio/ch/Net.";
+  private static final String UNIX = "sun/nio/ch/UnixDomainSockets.";
   private static final String FD = "Ljava/io/FileDescriptor;";
   private static final String FAMILY = "Ljava/net/ProtocolFamily;";
   private static final String SOCKET = "sun/nio/ch/NioSocketImpl";
@@ -80,8 +84,11 @@ public final class SocketHooks {
     return fd;
   }
 
-  static SimSocket behind(Carrier carrier, SelectableChannel channel) {
-    return Objects.requireNonNull(inside(carrier, Descriptors.number(descriptor(channel))));
+  static Pollable behind(Carrier carrier, SelectableChannel channel) {
+    Pollable pipe = SimPipe.behind(channel);
+    return pipe != null
+        ? pipe
+        : Objects.requireNonNull(inside(carrier, Descriptors.number(descriptor(channel))));
   }
 
   private static FileDescriptor descriptor(Object channel) {
@@ -111,8 +118,8 @@ public final class SocketHooks {
     return register(
         stream
             ? new TcpSocket(
-                owner, new SocketOptions(), carrier.isVisiting() ? null : carrier::refuse)
-            : new UdpSocket(owner, carrier::refuse),
+                owner, new SocketOptions(), carrier.isVisiting() ? null : carrier.home())
+            : new UdpSocket(owner, carrier.home()),
         new FileDescriptor());
   }
 
@@ -130,6 +137,11 @@ public final class SocketHooks {
   @Patch("java/nio/channels/spi/SelectorProvider.openSelector()")
   public static @Nullable Selector openSelector(Carrier carrier, SelectorProvider provider) {
     return SharedState.isSimulated(carrier) ? new SimSelector(carrier, provider) : null;
+  }
+
+  @Patch("sun/nio/ch/SelectorProviderImpl.openPipe()")
+  public static @Nullable Pipe openPipe(Carrier carrier, SelectorProvider provider) {
+    return SharedState.isSimulated(carrier) ? new SimPipe(carrier, provider) : null;
   }
 
   @Patch("sun/nio/ch/SelectorImpl.lockAndDoSelect(Ljava/util/function/Consumer;J)")
@@ -240,6 +252,33 @@ public final class SocketHooks {
   public static @Nullable InetSocketAddress localAddress(Carrier carrier, FileDescriptor fd) {
     SimSocket socket = find(carrier, fd);
     return socket != null ? socket.local() : null;
+  }
+
+  // --------------------------------------------------------------------------- Unix domain sockets
+
+  /// It is never bound or connected, and so does not differ from a new TCP socket.
+  @Patch(UNIX + "socket()")
+  public static @Nullable FileDescriptor unixSocket(Carrier carrier) {
+    return socket(carrier, StandardProtocolFamily.UNIX, true);
+  }
+
+  @Patch(UNIX + "connect(" + FD + "Ljava/nio/file/Path;)")
+  public static void connectUnix(Carrier carrier, FileDescriptor fd, Path path) throws IOException {
+    failUnix(
+        carrier, fd, "connects to the Unix domain socket " + path, "No such file or directory");
+  }
+
+  @Patch(UNIX + "bind(" + FD + "Ljava/nio/file/Path;)")
+  public static void bindUnix(Carrier carrier, FileDescriptor fd) throws IOException {
+    failUnix(carrier, fd, "binds a Unix domain socket", "Operation not permitted");
+  }
+
+  private static void failUnix(Carrier carrier, FileDescriptor fd, String what, String error)
+      throws SocketException {
+    if (inside(carrier, Descriptors.number(fd)) != null) {
+      carrier.home().onOutsideCall(what, "which cannot be simulated: use TCP");
+      throw new SocketException(error);
+    }
   }
 
   // --------------------------------------------------------------------------------------- options

@@ -5,27 +5,27 @@ import static java.nio.channels.SelectionKey.OP_CONNECT;
 import static java.nio.channels.SelectionKey.OP_READ;
 import static java.nio.channels.SelectionKey.OP_WRITE;
 
+import dev.dcore.sim.threads.Home;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A TCP socket: it listens, or is one end of a connection.
 final class TcpSocket extends SimSocket {
-  /// Fails the run, and gives the error that unwinds the caller; null for a node's own socket.
-  private final @Nullable Function<String, Error> refusal;
+  /// Hears of connections that would leave the run; null for a node's own socket.
+  private final @Nullable Home home;
 
   private @Nullable Backlog port;
   private @Nullable TcpEnd end;
   private boolean inputShut;
 
-  TcpSocket(SimTcp owner, SocketOptions options, @Nullable Function<String, Error> refusal) {
+  TcpSocket(SimTcp owner, SocketOptions options, @Nullable Home home) {
     super(owner, options);
-    this.refusal = refusal;
+    this.home = home;
   }
 
   private TcpEnd end() throws SocketException {
@@ -55,7 +55,7 @@ final class TcpSocket extends SimSocket {
     if (next == null) {
       return null;
     }
-    TcpSocket accepted = new TcpSocket(owner, next.options, refusal);
+    TcpSocket accepted = new TcpSocket(owner, next.options, home);
     accepted.adopt(next);
     return accepted;
   }
@@ -68,13 +68,14 @@ final class TcpSocket extends SimSocket {
   @Override
   int connect(InetSocketAddress peer) throws IOException {
     Host target = owner.network().route(owner.host(), peer.getAddress());
-    if (refusal != null && target == null) {
-      throw refusal.apply(SimTcp.strange("connects to " + peer.getHostString()));
+    if (home != null && target == null) {
+      SimTcp.onUnknownHost(home, "connects to " + peer.getHostString());
+      throw new SocketException("Network is unreachable");
     }
-    if (refusal != null && owner.host().isShared() && !isServed(target, peer.getPort())) {
-      throw refusal.apply(
-          "opens a real socket, which cannot be simulated: nothing in this run has served port "
-              + peer.getPort());
+    if (home != null && owner.host().isShared() && !isServed(target, peer.getPort())) {
+      home.onOutsideCall(
+          "opens a real socket to port " + peer.getPort(),
+          "which nothing in this run has served: start its server in the run");
     }
     owner.requireRunning();
     adopt(TcpEnd.to(owner, peer, port == null ? 0 : port.address.getPort(), options));

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A UDP socket. Its datagrams can be lost, duplicated and reordered. All hosts are on one link, so
@@ -30,7 +29,7 @@ final class UdpSocket extends SimSocket {
   record Datagram(InetSocketAddress from, byte[] bytes) {}
 
   private final IpNetwork network;
-  private final Function<String, Error> refusal;
+  private final Home home;
   private final Deque<Datagram> received = new ArrayDeque<>();
   private final List<InetAddress> groups = new ArrayList<>();
   private @Nullable InetSocketAddress address;
@@ -39,10 +38,10 @@ final class UdpSocket extends SimSocket {
   private boolean unreachable;
   int multicastInterface;
 
-  UdpSocket(SimTcp owner, Function<String, Error> refusal) {
+  UdpSocket(SimTcp owner, Home home) {
     super(owner, new SocketOptions());
     this.network = owner.network();
-    this.refusal = refusal;
+    this.home = home;
   }
 
   @Override
@@ -104,7 +103,8 @@ final class UdpSocket extends SimSocket {
     } else if (host != null) {
       send(datagram, host, to);
     } else {
-      throw refusal.apply(SimTcp.strange("sends a datagram to " + to.getHostString()));
+      SimTcp.onUnknownHost(home, "sends a datagram to " + to.getHostString());
+      throw new SocketException("Network is unreachable");
     }
     return bytes.length;
   }

@@ -4,8 +4,8 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceFields;
 
-/// An application has thrown, and its node restarts it. That does not fail the run, and is no part
-/// of its trace.
+/// An application, a process, a thread or an outside call has failed. That does not fail the run,
+/// and is no part of its trace.
 ///
 /// @param name the application, the exception and the line that threw it
 public record ApplicationFailure(String name) implements TraceEvent {

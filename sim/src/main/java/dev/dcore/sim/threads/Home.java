@@ -72,6 +72,13 @@ public interface Home {
   /// The objects that the test shares with its processes.
   List<Object> sharedObjects();
 
+  /// The calling thread asks for something that the run does not have. This fails the run, unless
+  /// the test lets such calls fail: then it returns, and the caller fails as on a real machine.
+  ///
+  /// @param what such as `looks up the host db`
+  /// @param advice the clause that follows it in a refusal
+  void onOutsideCall(String what, String advice);
+
   /// Reports something that can hide a mistake from the run.
   void warn(String sentence);
 

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -10,28 +11,27 @@ import org.jspecify.annotations.Nullable;
 final class OutsideHooks {
   private OutsideHooks() {}
 
-  @Patch("java/lang/ProcessBuilder.start([Ljava/lang/ProcessBuilder$Redirect;)")
-  static void process(Carrier carrier) {
-    refuse(carrier, "starts a real process, which cannot be simulated");
+  /// The initializer of a shared class may start a process: if that failed, no later test could use
+  /// the class.
+  @Patch(
+      value =
+          "java/lang/ProcessImpl.start([Ljava/lang/String;Ljava/util/Map;Ljava/lang/String;"
+              + "[Ljava/lang/ProcessBuilder$Redirect;Z)",
+      callsIn = "java/lang/ProcessBuilder")
+  static @Nullable Process process(Carrier carrier, String[] command) throws IOException {
+    if (!SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    String advice = "which cannot be simulated: start a Java program on a machine";
+    carrier.home().onOutsideCall("starts a real process (" + command[0] + ")", advice);
+    throw new IOException("Exec failed, error: 2 (No such file or directory)");
   }
 
-  @Patch({
-    "sun/nio/ch/UnixDomainSockets.socket()",
-    "sun/nio/ch/SelectorProviderImpl.openPipe()",
-    "java/nio/channels/spi/AsynchronousChannelProvider.provider()"
-  })
+  @Patch("java/nio/channels/spi/AsynchronousChannelProvider.provider()")
   static void channel(Carrier carrier) {
-    refuse(
-        carrier,
-        "opens a pipe, a Unix domain socket or an asynchronous channel, which cannot be simulated:"
-            + " use a Socket or a SocketChannel");
-  }
-
-  /// The initializer of a shared class may do it: if that failed, no later test could use the
-  /// class.
-  private static void refuse(Carrier carrier, String what) {
     if (SharedState.isSimulated(carrier)) {
-      throw carrier.refuse(what);
+      throw carrier.refuse(
+          "opens an asynchronous channel, which cannot be simulated: use a Socket or a SocketChannel");
     }
   }
 

@@ -12,12 +12,17 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /// Cases that run once on the real machine and once in a process, and must see the same results and
 /// the same types of exceptions. Each public method of a subclass is a case.
 abstract class Contract {
+  /// Long enough for the other thread to block, and harmless if it has not.
+  static final int MOMENT_MILLIS = 30;
+
   private final List<String> seen = new ArrayList<>();
 
   /// An empty directory.
@@ -28,13 +33,19 @@ abstract class Contract {
   }
 
   final void see(Callable<?> call) {
-    String result;
+    note(resultOf(call));
+  }
+
+  private String resultOf(Callable<?> call) {
     try {
       Object value = call.call();
-      result = Arrays.deepToString(new Object[] {value}).replace(directory.toString(), "");
+      return Arrays.deepToString(new Object[] {value}).replace(directory.toString(), "");
     } catch (Exception e) {
-      result = e.getClass().getName();
+      return e.getClass().getName();
     }
+  }
+
+  private void note(String result) {
     int line =
         StackWalker.getInstance()
             .walk(
@@ -50,6 +61,15 @@ abstract class Contract {
           action.run();
           return "done";
         });
+  }
+
+  /// Lets a platform thread block in a call, disturbs it, and sees how the call ends.
+  final void disturb(Callable<?> call, Function<Thread, Action> how) throws Exception {
+    FutureTask<String> task = new FutureTask<>(() -> resultOf(call));
+    Thread thread = Thread.ofPlatform().start(task);
+    Thread.sleep(MOMENT_MILLIS);
+    how.apply(thread).run();
+    note(task.get());
   }
 
   private static String run(String type, String name, Path directory) throws Exception {

@@ -18,6 +18,11 @@ final class ContractsTest {
   }
 
   @TestFactory
+  Stream<DynamicTest> pipes() {
+    return Contract.of(PipeContract.class, directory);
+  }
+
+  @TestFactory
   Stream<DynamicTest> files() {
     return Contract.of(FileContract.class, directory);
   }

@@ -5,19 +5,24 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.program.Simulated;
 import io.netty.channel.epoll.Epoll;
 import io.netty.util.HashedWheelTimer;
+import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.AsynchronousSocketChannel;
 import java.nio.channels.FileChannel;
-import java.nio.channels.Pipe;
 import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,8 +42,8 @@ final class EscapesTest {
     void main(String[] words) {
       try {
         escape(words[0], Path.of(words[1]));
-      } catch (Throwable _) {
-        Trials.say("caught");
+      } catch (Throwable e) {
+        Trials.say(e);
       }
     }
 
@@ -50,7 +55,10 @@ final class EscapesTest {
         case "datagram" ->
             new DatagramSocket().send(new DatagramPacket(new byte[1], 1, stranger, 53));
         case "process" -> new ProcessBuilder("true").start();
-        case "pipe" -> Pipe.open();
+        case "unix" -> SocketChannel.open(UnixDomainSocketAddress.of(file));
+        case "unix server" ->
+            ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(file));
         case "asynchronous" -> AsynchronousSocketChannel.open();
         case "provider" -> file.getFileSystem().provider().createDirectory(file);
         case "map" ->
@@ -66,7 +74,8 @@ final class EscapesTest {
     "address, connects to 10.200.0.1",
     "datagram, sends a datagram to 10.200.0.1",
     "process, starts a real process",
-    "pipe, opens a pipe",
+    "unix, connects to the Unix domain socket",
+    "unix server, binds a Unix domain socket",
     "asynchronous, an asynchronous channel",
     "provider, changes the real file",
     "map, maps a file into memory for writing"
@@ -84,6 +93,46 @@ final class EscapesTest {
 
     assertTrue(why.matches("shop: EscapesTest\\.java:\\d+ .*") && why.contains(words), why);
     assertFalse(Files.exists(file));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "name, UnknownHostException: payments.example",
+    "address, SocketException: Network is unreachable",
+    "datagram, SocketException: Network is unreachable",
+    "process, IOException: Cannot run program",
+    "unix, SocketException: No such file",
+    "unix server, SocketException: Operation not permitted"
+  })
+  void anOutsideCallFailsInsteadOfTheRunIfTheTestSaysSo(
+      String how, String error, @TempDir Path real) {
+    Path file = real.resolve("file");
+    Trials.Test call =
+        said -> {
+          Simulated.machine("shop").start(Escapes.class, how, file.toString()).awaitExit();
+          assertTrue(said.getFirst().contains(error), said::toString);
+        };
+
+    Simulated.Outcome chosen =
+        Trials.calmly(
+            said -> {
+              Simulated.failOutsideCalls();
+              call.run(said);
+            });
+
+    Trials.assertPassed(chosen);
+    assertTrue(chosen.lately().toString().contains("an outside call failed: EscapesTest.java:"));
+    assertFalse(Files.exists(file));
+    assertTrue(Trials.calmly(call).why().endsWith("Simulated.failOutsideCalls()"));
+  }
+
+  @Test
+  void theTestsOwnCallOfAnUnservedPortCanFailToo() {
+    Trials.passes(
+        _ -> {
+          Simulated.failOutsideCalls();
+          assertThrows(ConnectException.class, () -> new Socket("main", 5432));
+        });
   }
 
   static final class AsksForEpoll {

@@ -34,10 +34,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /// Sockets, channels and selectors on the loopback interface.
 @SuppressWarnings("AddressSelection") // Names are looked up as programs do it.
@@ -45,24 +43,12 @@ final class SocketContract extends Contract {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final InetSocketAddress ANY_PORT = new InetSocketAddress(LOOPBACK, 0);
 
-  /// Long enough for the other thread to block, and harmless if it has not.
-  private static final int MOMENT_MILLIS = 30;
-
   private static ServerSocket server() throws IOException {
     return new ServerSocket(0, 5, LOOPBACK);
   }
 
   private static Socket client(ServerSocket server) throws IOException {
     return new Socket(LOOPBACK, server.getLocalPort());
-  }
-
-  /// Lets a platform thread block in a call, disturbs it, and sees how the call ends.
-  private void disturb(Callable<?> call, Function<Thread, Action> how) throws Exception {
-    FutureTask<?> task = new FutureTask<>(() -> see(call), null);
-    Thread thread = Thread.ofPlatform().start(task);
-    Thread.sleep(MOMENT_MILLIS);
-    how.apply(thread).run();
-    task.get();
   }
 
   public void aStreamCarriesBytesUntilItsEnd() throws Exception {

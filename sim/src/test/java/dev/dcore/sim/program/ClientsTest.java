@@ -265,6 +265,6 @@ final class ClientsTest {
   void socketToAPortThatNoNodeServesIsRefused() {
     String why = Runs.why(() -> new Socket("localhost", 5432).close());
 
-    assertTrue(why.matches("ClientsTest\\.java:\\d+ opens a real socket.* port 5432"), why);
+    assertTrue(why.matches("ClientsTest\\.java:\\d+ opens a real socket to port 5432, .*"), why);
   }
 }

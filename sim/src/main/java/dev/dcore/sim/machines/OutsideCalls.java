@@ -1,0 +1,46 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.story.ApplicationFailure;
+import dev.dcore.sim.threads.Stacks;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Refuses or counts a run's calls of what it does not have: programs, Unix domain sockets and
+/// unknown hosts.
+public final class OutsideCalls {
+  private final Set<String> shown = new TreeSet<>();
+  private boolean fail;
+
+  private OutsideCalls() {}
+
+  public static OutsideCalls of(World world) {
+    return world.shared(OutsideCalls.class, OutsideCalls::new);
+  }
+
+  /// From now on the calls fail, instead of the run.
+  public void letFail() {
+    fail = true;
+  }
+
+  /// See [dev.dcore.sim.threads.Home#onOutsideCall].
+  void onCall(Incarnation caller, String what, String advice) {
+    World world = caller.world;
+    if (!fail) {
+      throw world
+          .carrier()
+          .refuse(
+              what + ", " + advice + ", or let the call fail with Simulated.failOutsideCalls()");
+    }
+    String line = Stacks.line(Thread.currentThread().getStackTrace());
+    var failure = new ApplicationFailure("an outside call failed: " + line + " " + what);
+    Observer observer = world.simulation().observer();
+    // Retries are only counted, or they would push other failures out of the excerpt.
+    if (caller.machine != null && shown.add(caller.name() + " " + line)) {
+      observer.traced(caller.machine.process, failure);
+    } else {
+      observer.noted(failure);
+    }
+    world.carrier().onPoll();
+  }
+}

@@ -1,0 +1,246 @@
+package dev.dcore.sim.sockets;
+
+import static java.nio.channels.SelectionKey.OP_READ;
+import static java.nio.channels.SelectionKey.OP_WRITE;
+
+import dev.dcore.sim.threads.Carrier;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.Pipe;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// A pipe as in Linux's `pipe(7)`, which no fault strikes. It has channels of its own, because
+/// those of the JDK differ between systems.
+final class SimPipe extends Pipe {
+  private static final int CAPACITY_BYTES = 65_536;
+
+  /// A write of at most this size is never split.
+  private static final int ATOMIC_BYTES = 4_096;
+
+  private final Carrier carrier;
+  private final Source source;
+  private final Sink sink;
+
+  /// The unread bytes lie before its position.
+  private final ByteBuffer content = ByteBuffer.allocate(CAPACITY_BYTES);
+
+  SimPipe(Carrier carrier, SelectorProvider provider) {
+    this.carrier = carrier;
+    this.source = new Source(provider);
+    this.sink = new Sink(provider);
+  }
+
+  /// Null for a channel of no simulated pipe.
+  static @Nullable Pollable behind(SelectableChannel channel) {
+    return switch (channel) {
+      case Source source -> source.end;
+      case Sink sink -> sink.end;
+      default -> null;
+    };
+  }
+
+  @Override
+  public SourceChannel source() {
+    return source;
+  }
+
+  @Override
+  public SinkChannel sink() {
+    return sink;
+  }
+
+  /// A closed channel keeps its end open until no selector has it any more.
+  private static boolean isGone(SelectableChannel channel) {
+    return !channel.isOpen() && !channel.isRegistered();
+  }
+
+  private void wakeBoth() {
+    source.end.onChange();
+    sink.end.onChange();
+  }
+
+  private static List<ByteBuffer> range(ByteBuffer[] buffers, int offset, int length) {
+    Objects.checkFromIndexSize(offset, length, buffers.length);
+    return List.of(Arrays.copyOfRange(buffers, offset, offset + length));
+  }
+
+  private static long remaining(List<ByteBuffer> buffers) {
+    return buffers.stream().mapToLong(ByteBuffer::remaining).sum();
+  }
+
+  private static int move(ByteBuffer from, ByteBuffer to) {
+    int count = Math.min(from.remaining(), to.remaining());
+    to.put(from.slice(from.position(), count));
+    from.position(from.position() + count);
+    return count;
+  }
+
+  private final class End extends Pollable {
+    /// Held during a whole call, so that the bytes of concurrent writes do not mix.
+    final ReentrantLock lock = new ReentrantLock();
+
+    /// A key masks the operation of the other end.
+    @Override
+    int ready() {
+      return (content.position() > 0 || isGone(sink) ? OP_READ : 0)
+          | (content.remaining() >= ATOMIC_BYTES || isGone(source) ? OP_WRITE : 0);
+    }
+
+    @Override
+    void release(SelectableChannel channel) {
+      wakeBoth();
+    }
+
+    /// Takes the lock, unless it throws.
+    void enter(SelectableChannel channel) throws ClosedChannelException {
+      carrier.onPoll();
+      lock.lock();
+      if (!channel.isOpen()) {
+        lock.unlock();
+        throw new ClosedChannelException();
+      }
+    }
+
+    /// A change of the blocking mode waits for the call in progress.
+    @SuppressWarnings("LockNotBeforeTry") // Nothing is done under the lock.
+    void awaitCall() {
+      lock.lock();
+      lock.unlock();
+    }
+  }
+
+  private final class Source extends SourceChannel {
+    final End end = new End();
+
+    Source(SelectorProvider provider) {
+      super(provider);
+    }
+
+    @Override
+    public int read(ByteBuffer into) throws IOException {
+      return (int) read(new ByteBuffer[] {into});
+    }
+
+    @Override
+    public long read(ByteBuffer[] into) throws IOException {
+      return read(into, 0, into.length);
+    }
+
+    @Override
+    public long read(ByteBuffer[] buffers, int offset, int length) throws IOException {
+      List<ByteBuffer> into = range(buffers, offset, length);
+      end.enter(this);
+      try {
+        if (into.stream().anyMatch(ByteBuffer::isReadOnly)) {
+          throw new IllegalArgumentException("Read-only buffer");
+        } else if (remaining(into) == 0) {
+          return 0;
+        } else if (isBlocking()) {
+          awaitBytes();
+        }
+        return content.position() > 0 ? take(into) : isGone(sink) ? -1 : 0;
+      } finally {
+        end.lock.unlock();
+      }
+    }
+
+    private void awaitBytes() throws IOException {
+      begin();
+      while (isOpen() && (end.ready() & OP_READ) == 0) {
+        end.blocked.await(0, false);
+      }
+      end(isOpen());
+    }
+
+    private long take(List<ByteBuffer> into) {
+      content.flip();
+      long count = into.stream().mapToLong(each -> move(content, each)).sum();
+      content.compact();
+      sink.end.onChange();
+      return count;
+    }
+
+    @Override
+    protected void implConfigureBlocking(boolean block) {
+      end.awaitCall();
+    }
+
+    @Override
+    protected void implCloseSelectableChannel() {
+      wakeBoth();
+    }
+  }
+
+  private final class Sink extends SinkChannel {
+    final End end = new End();
+
+    Sink(SelectorProvider provider) {
+      super(provider);
+    }
+
+    @Override
+    public int write(ByteBuffer from) throws IOException {
+      return (int) write(new ByteBuffer[] {from});
+    }
+
+    @Override
+    public long write(ByteBuffer[] from) throws IOException {
+      return write(from, 0, from.length);
+    }
+
+    @Override
+    public long write(ByteBuffer[] buffers, int offset, int length) throws IOException {
+      List<ByteBuffer> from = range(buffers, offset, length);
+      end.enter(this);
+      try {
+        long count = isBlocking() ? putAll(from) : put(from);
+        if (count == 0 && remaining(from) > 0 && isGone(source)) {
+          throw new IOException("Broken pipe");
+        }
+        return count;
+      } finally {
+        end.lock.unlock();
+      }
+    }
+
+    private long putAll(List<ByteBuffer> from) throws IOException {
+      long count = 0;
+      begin();
+      while (isOpen() && !isGone(source) && remaining(from) > 0) {
+        count += put(from);
+        if (remaining(from) > 0) {
+          end.blocked.await(0, false);
+        }
+      }
+      end(count > 0);
+      return count;
+    }
+
+    private long put(List<ByteBuffer> from) {
+      long wanted = remaining(from);
+      if (isGone(source) || (wanted <= ATOMIC_BYTES && wanted > content.remaining())) {
+        return 0;
+      }
+      long count = from.stream().mapToLong(each -> move(each, content)).sum();
+      source.end.onChange();
+      return count;
+    }
+
+    @Override
+    protected void implConfigureBlocking(boolean block) {
+      end.awaitCall();
+    }
+
+    @Override
+    protected void implCloseSelectableChannel() {
+      wakeBoth();
+    }
+  }
+}
