@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 // Only generated code calls hooks, with the arguments before those that they need.
 @SuppressWarnings("UnusedVariable")
 final class AssertionHooks {
-  /// Code that retries an assertion until it holds, and reports the last failure itself.
-  private static final List<String> POLLERS =
+  /// Code that reports a failed assertion itself: after its last retry, or as a failed assumption.
+  private static final List<String> REPORTERS =
       List.of(
+          "org.assertj.core.api.Assumptions$",
           "org.awaitility.core.",
           "org.testcontainers.shaded.org.awaitility.core.",
           "org.mockito.internal.verification.VerificationOverTimeImpl");
@@ -60,7 +61,7 @@ final class AssertionHooks {
     List<StackFrame> stack =
         StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
             .walk(frames -> frames.toList());
-    return stack.stream().noneMatch(frame -> Stacks.isAmong(POLLERS, frame.getClassName()))
+    return stack.stream().noneMatch(frame -> Stacks.isAmong(REPORTERS, frame.getClassName()))
         && (raised || ErrorFlow.isRaised(error.getClass(), stack));
   }
 }

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.dcore.sim.program.Simulated;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +98,32 @@ final class AssertionsTest {
   void errorThatIsOnlyCreatedFailsNothing() {
     Trials.passes(_ -> Swallows.main("created"));
     Trials.passes(_ -> inProcess("created"));
+  }
+
+  /// AssertJ's `assumeThat` runs an ordinary assertion below this class, and catches its error.
+  @Test
+  void errorOfAnAssertJAssumptionFailsNothing() throws Exception {
+    ClassDesc runnable = ClassDesc.of(Runnable.class.getName());
+    byte[] bytes =
+        ClassFile.of()
+            .build(
+                ClassDesc.of("org.assertj.core.api.Assumptions$AssumptionMethodInterceptor"),
+                type ->
+                    type.withMethodBody(
+                        "intercept",
+                        MethodTypeDesc.of(ConstantDescs.CD_void, runnable),
+                        ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC,
+                        code ->
+                            code.aload(0)
+                                .invokeinterface(runnable, "run", ConstantDescs.MTD_void)
+                                .return_()));
+    var loader =
+        new ClassLoader() {
+          final Class<?> interceptor = defineClass(null, bytes, 0, bytes.length);
+        };
+    var intercept = loader.interceptor.getMethod("intercept", Runnable.class);
+
+    Trials.passes(_ -> intercept.invoke(null, (Runnable) () -> Swallows.main("thrown")));
   }
 
   @Test
