@@ -150,12 +150,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
 
     /// The command that runs one seed of this test, up to the seed.
     private static String command(Class<?> test, Method property) {
-      boolean ours = test.getPackageName().startsWith("dev.dcore.");
-      return (ours ? "./dcore test" : "mvn test")
-          + " -Dtest="
-          + test.getSimpleName()
-          + "#"
-          + property.getName()
+      return new ReplayCommand(System.getProperties()).of(test.getName(), property.getName())
           + " -D"
           + Seeds.SEED_PROPERTY
           + "=";

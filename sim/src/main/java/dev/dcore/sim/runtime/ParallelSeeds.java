@@ -6,6 +6,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.campaign.Assumption;
 import dev.dcore.sim.campaign.FirstFailures;
 import dev.dcore.sim.campaign.Shard;
+import dev.dcore.sim.campaign.ShellWords;
 import dev.dcore.sim.campaign.Workers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Runs many seeds, each on one thread, several at a time. A run shares nothing with another, so
@@ -39,8 +38,6 @@ public final class ParallelSeeds {
   private static final long FRESH_MIN = 100_000_000;
 
   private static final long FRESH_MAX = 900_000_000;
-
-  private static final Pattern WORD = Pattern.compile("[\\w@%+=:,./-]+");
 
   private ParallelSeeds() {}
 
@@ -166,12 +163,9 @@ public final class ParallelSeeds {
         + " "
         + property
         + seed
-        + Stream.of(java.arguments().get())
-            .filter(word -> !word.startsWith(property))
-            .map(
-                word ->
-                    WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'")
-            .collect(Collectors.joining(" ", " ", ""));
+        + " "
+        + ShellWords.join(
+            Stream.of(java.arguments().get()).filter(word -> !word.startsWith(property)).toList());
   }
 
   /// On all cores.

@@ -136,7 +136,7 @@ final class SeedsTest {
     assertTrue(message.contains("not this one"), message);
     assertTrue(
         message.contains(
-            "again with: ./dcore test -Dtest=Properties#failsForTwo -Ddcore.seed=11 -Ddcore.seeds.origin="),
+            "again with: ./dcore test '-Dtest=SeedsTest$Properties#failsForTwo' -Ddcore.seed=11 -Ddcore.seeds.origin="),
         message);
   }
 

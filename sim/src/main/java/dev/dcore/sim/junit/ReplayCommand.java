@@ -1,0 +1,107 @@
+package dev.dcore.sim.junit;
+
+import dev.dcore.sim.campaign.ShellWords;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The command that runs one test method again, in the root directory of the build that has started
+/// this JVM.
+final class ReplayCommand {
+  /// Gradle's worker has a temporary directory that is named after its task.
+  private static final Pattern TASK = Pattern.compile(".*[/\\\\]tmp[/\\\\]([^/\\\\]+)[/\\\\]work");
+
+  /// The arguments of Maven's fork: a directory, the name of a dump, and the file of its settings.
+  private static final Pattern FORK =
+      Pattern.compile("(?:surefirebooter\\S*\\.jar|ForkedBooter) (.+?) \\S+ (surefire\\S*tmp)");
+
+  /// The classes that Failsafe runs by default.
+  private static final Pattern INTEGRATION = Pattern.compile("IT.*|[^$]*IT(Case)?(\\$.*)?");
+
+  private final Properties system;
+  private final Path module;
+
+  ReplayCommand(Properties system) {
+    this.system = system;
+    this.module = Path.of(system.getProperty("user.dir", ""));
+  }
+
+  /// @param type the binary name of the test class
+  String of(String type, String method) {
+    boolean isGradle =
+        system.containsKey("org.gradle.test.worker")
+            || (!has(module, "pom.xml") && has(module, "build.gradle", "build.gradle.kts"));
+    return ShellWords.join(isGradle ? gradle(type, method) : maven(type, method));
+  }
+
+  private List<String> gradle(String type, String method) {
+    Path root =
+        ancestors()
+            .filter(each -> has(each, "settings.gradle", "settings.gradle.kts"))
+            .findFirst()
+            .orElse(module);
+    List<String> words = new ArrayList<>(List.of(has(root, "gradlew") ? "./gradlew" : "gradle"));
+    if (!root.equals(module)) {
+      words.addAll(List.of("-p", root.relativize(module).toString()));
+    }
+    Matcher worker = TASK.matcher(system.getProperty("org.gradle.internal.worker.tmpdir", ""));
+    String task = worker.matches() ? worker.group(1) : "test";
+    // Without the colon, the subprojects would run too, and fail for lack of this test.
+    words.addAll(List.of(root.equals(module) ? ":" + task : task, "--tests", type + "." + method));
+    return words;
+  }
+
+  private List<String> maven(String type, String method) {
+    String name = type.substring(type.lastIndexOf('.') + 1);
+    boolean failsafe = isFailsafe().orElse(INTEGRATION.matcher(name).matches());
+    String selection = (failsafe ? "-Dit.test=" : "-Dtest=") + name + "#" + method;
+    if (type.startsWith("dev.dcore.")) {
+      return List.of("./dcore", "test", selection);
+    }
+    Path root = ancestors().filter(it -> has(it, "pom.xml")).reduce(module, (_, outer) -> outer);
+    List<String> words = new ArrayList<>(List.of(has(root, "mvnw") ? "./mvnw" : "mvn"));
+    words.addAll(
+        failsafe ? List.of("verify", selection, "-Dtest=none") : List.of("test", selection));
+    if (failsafe || !root.equals(module)) {
+      words.add("-Dsurefire.failIfNoSpecifiedTests=false");
+    }
+    if (failsafe && !root.equals(module)) {
+      words.add("-Dfailsafe.failIfNoSpecifiedTests=false");
+    }
+    return words;
+  }
+
+  /// Both plugins start the same fork, and only its directory of reports tells them apart. Empty
+  /// outside a fork, as in an IDE, and if the build has renamed that directory.
+  private Optional<Boolean> isFailsafe() {
+    Matcher fork = FORK.matcher(system.getProperty("sun.java.command", ""));
+    if (!fork.find()) {
+      return Optional.empty();
+    }
+    Properties settings = new Properties();
+    try (InputStream file = Files.newInputStream(Path.of(fork.group(1), fork.group(2)))) {
+      settings.load(file);
+    } catch (IOException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(settings.getProperty("reportsDirectory"))
+        .filter(reports -> reports.matches(".*(surefire|failsafe)-reports"))
+        .map(reports -> reports.endsWith("failsafe-reports"));
+  }
+
+  private Stream<Path> ancestors() {
+    return Stream.iterate(module, each -> each != null, Path::getParent);
+  }
+
+  private static boolean has(Path directory, String... anyOf) {
+    return Stream.of(anyOf).anyMatch(name -> Files.exists(directory.resolve(name)));
+  }
+}
