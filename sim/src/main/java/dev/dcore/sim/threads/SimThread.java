@@ -25,6 +25,9 @@ public final class SimThread implements Executor {
   final boolean ofProduct;
   final Home home;
 
+  /// What `getName` returns for [#virtual], whose own field has the [#nameForDebugger].
+  volatile String plainName;
+
   /// Threads are numbered from 1 in the order of their starts; 0 until then.
   int number;
 
@@ -95,7 +98,8 @@ public final class SimThread implements Executor {
         !(platform instanceof ForkJoinWorkerThread)
             && (carrier.isVisiting() || (carrier.home().jvm() == null && !Stacks.isCalledByUser()));
     this.home = ofProduct ? carrier.home() : carrier.owner(pool);
-    this.virtual = Internals.newThread(this, name, characteristics, () -> run(task));
+    this.plainName = name == null ? "" : name;
+    this.virtual = Internals.newThread(this, nameForDebugger(), characteristics, () -> run(task));
     this.known = platform == null ? virtual : platform;
     if (platform != null) {
       Internals.inherit(platform, virtual);
@@ -205,6 +209,11 @@ public final class SimThread implements Executor {
 
   public String name() {
     return known.getName().isEmpty() ? "thread " + number : known.getName();
+  }
+
+  /// A debugger shows the threads of all machines in one list.
+  String nameForDebugger() {
+    return String.join(": ", home.name(), plainName);
   }
 
   public StackTraceElement[] stack() {

@@ -46,10 +46,20 @@ final class StandInHooks {
   }
 
   @Patch("java/lang/Thread.setName(Ljava/lang/String;)")
-  static void renameStandIn(Carrier carrier, Thread thread, @Nullable String name) {
-    if (name != null) {
-      MEMORY.putReference(SimThread.actual(thread), NAME, name);
+  static @Nullable Object renameStandIn(Thread carrier, Thread thread, @Nullable String name) {
+    SimThread own = Internals.simulated(SimThread.actual(thread));
+    if (own == null || name == null) {
+      return null;
     }
+    own.plainName = name;
+    MEMORY.putReference(own.virtual, NAME, own.nameForDebugger());
+    return thread == own.virtual ? Patch.DONE : null;
+  }
+
+  @Patch("java/lang/Thread.getName()")
+  static @Nullable String nameWithoutMachine(Thread carrier, Thread thread) {
+    SimThread own = Internals.simulated(thread);
+    return own == null ? null : own.plainName;
   }
 
   static void clearThreadLocals() {
