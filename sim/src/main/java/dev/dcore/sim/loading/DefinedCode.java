@@ -50,11 +50,10 @@ final class DefinedCode {
     }
     Preemption own = OF_JDK.matcher(name).matches() ? Preemption.NONE : preemption;
     Points points = new Points(own, Outlines.ofOnly(name, file));
-    byte[] changed = Preemptible.change(file, points, false);
     Resettable.Code code =
         hidden
-            ? Resettable.ofHidden(changed)
-            : Resettable.of(changed, !points.within(name).areNone());
+            ? Resettable.ofHidden(Preemptible.change(file, points, false))
+            : Preemptible.of(name, file, points);
     return new Resettable.Code(file, code.bytes(), code.plan(), code.isReusable());
   }
 

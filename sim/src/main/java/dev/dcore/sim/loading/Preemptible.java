@@ -61,6 +61,7 @@ public final class Preemptible implements CodeTransform {
   private final Points points;
   private final boolean shared;
   private final boolean locks;
+  private final Coverage.Probes probes = new Coverage.Probes();
 
   /// The first local variable that the method does not use. It holds the explicit monitor.
   private final int spare;
@@ -102,20 +103,27 @@ public final class Preemptible implements CodeTransform {
   /// Returns the class with its points, for a [ReusableLoader].
   public static Resettable.Code of(
       String name, byte[] file, Preemption preemption, Outlines outlines) {
-    Points points = new Points(preemption, outlines);
-    return Resettable.of(
-        change(file, points, false), !points.within(name.replace('.', '/')).areNone());
+    return of(name.replace('.', '/'), file, new Points(preemption, outlines));
+  }
+
+  static Resettable.Code of(String internalName, byte[] file, Points points) {
+    boolean preemptible = !points.within(internalName).areNone();
+    try {
+      byte[] probed = Coverage.withProbes(file);
+      if (probed != null) {
+        return Resettable.ofWhole(change(probed, points, false, Integer.MAX_VALUE), preemptible);
+      }
+    } catch (IllegalArgumentException _) {
+      // The probes leave no room for all points, and the run must not depend on them.
+    }
+    return Resettable.of(change(file, points, false), preemptible);
   }
 
   /// @param shared whether the class outlives a run, and may have been loaded already
   static byte[] change(byte[] file, Points points, boolean shared) {
     for (int codeBytesMax : List.of(Integer.MAX_VALUE, SAFE_CODE_BYTES)) {
       try {
-        ClassModel type = FILES.parse(file);
-        if (!shared) {
-          type = MonitorsAndWaits.change(type, points.within(name(type)), codeBytesMax);
-        }
-        return change(type, points, shared, codeBytesMax);
+        return change(file, points, shared, codeBytesMax);
       } catch (IllegalArgumentException _) {
         // A method has become too long, or the JVM will say what is wrong with the class.
       }
@@ -123,8 +131,10 @@ public final class Preemptible implements CodeTransform {
     return file;
   }
 
-  private static byte[] change(ClassModel type, Points points, boolean shared, int codeBytesMax) {
-    Points own = points.within(name(type));
+  private static byte[] change(byte[] file, Points points, boolean shared, int codeBytesMax) {
+    ClassModel given = FILES.parse(file);
+    Points own = points.within(name(given));
+    ClassModel type = shared ? given : MonitorsAndWaits.change(given, own, codeBytesMax);
     boolean hasMonitors = type.methods().stream().anyMatch(Preemptible::hasMonitor);
     ClassTransform methods =
         (out, element) -> {
@@ -170,8 +180,9 @@ public final class Preemptible implements CodeTransform {
   /// Whether the method throws anything that it has not just constructed.
   private boolean rethrows() {
     Opcode before = Opcode.NOP;
+    Coverage.Probes skipped = new Coverage.Probes();
     for (CodeElement element : original) {
-      if (element instanceof Instruction instruction) {
+      if (element instanceof Instruction instruction && !skipped.include(instruction)) {
         if (isRethrow(before, instruction)) {
           return true;
         }
@@ -257,6 +268,10 @@ public final class Preemptible implements CodeTransform {
     }
     if (locks && locked == null) {
       locked = code.newBoundLabel();
+    }
+    if (probes.include(instruction)) {
+      code.with(instruction);
+      return;
     }
     // A frame may name the offset of a `new`.
     if (released && instruction.opcode() != Opcode.NEW) {

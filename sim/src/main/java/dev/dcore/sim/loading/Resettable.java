@@ -121,6 +121,11 @@ public final class Resettable implements ClassTransform {
     return rewrite(file, false, preemptible);
   }
 
+  /// @throws IllegalArgumentException if a method has no room for all its checks
+  static Code ofWhole(byte[] file, boolean preemptible) {
+    return rewrite(file, false, preemptible, Integer.MAX_VALUE);
+  }
+
   /// A hidden class gets only the checks, since no later run can find it.
   static Code ofHidden(byte[] file) {
     return rewrite(file, true, false);
@@ -129,14 +134,18 @@ public final class Resettable implements ClassTransform {
   private static Code rewrite(byte[] file, boolean hidden, boolean preemptible) {
     for (int codeBytesMax : List.of(Integer.MAX_VALUE, SAFE_CODE_BYTES)) {
       try {
-        Resettable change = new Resettable(Preemptible.FILES.parse(file), hidden, codeBytesMax);
-        byte[] bytes = Preemptible.FILES.transformClass(change.type, change);
-        return new Code(file, bytes, change.plan(preemptible), change.isReusable);
+        return rewrite(file, hidden, preemptible, codeBytesMax);
       } catch (IllegalArgumentException _) {
         // A method has become too long, or the JVM will say what is wrong with the class.
       }
     }
     return Code.unchanged(file);
+  }
+
+  private static Code rewrite(byte[] file, boolean hidden, boolean preemptible, int codeBytesMax) {
+    Resettable change = new Resettable(Preemptible.FILES.parse(file), hidden, codeBytesMax);
+    byte[] bytes = Preemptible.FILES.transformClass(change.type, change);
+    return new Code(file, bytes, change.plan(preemptible), change.isReusable);
   }
 
   private void add(FieldModel field, boolean distinct) {

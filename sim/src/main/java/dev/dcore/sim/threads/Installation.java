@@ -59,6 +59,7 @@ public final class Installation implements ClassFileTransformer {
           InitializerFrames.class,
           DefinitionHooks.class,
           ProgramLoaders.class,
+          CoverageHooks.class,
           IdentityHashes.class);
 
   private final List<Class<?>> hookClasses;
@@ -131,6 +132,7 @@ public final class Installation implements ClassFileTransformer {
     }
     try {
       agent = jvm;
+      ProbeRemoval.install(jvm);
       new Installation(more).install(jvm);
       return null;
     } catch (ReflectiveOperationException | UnmodifiableClassException | LinkageError e) {

@@ -1,0 +1,152 @@
+package dev.dcore.sim.loading;
+
+import static dev.dcore.sim.threads.CoverageHooks.ADDED;
+import static dev.dcore.sim.threads.CoverageHooks.RUNTIME;
+
+import dev.dcore.sim.threads.CoverageHooks;
+import dev.dcore.sim.threads.Privates;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.FieldModel;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.MethodTransform;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.classfile.attribute.StackMapTableAttribute;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDesc;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a class JaCoCo's probes, in a form that cannot change a run.
+///
+/// The agent begins each method with code that stores the class's `boolean[]` in a variable, and a
+/// probe sets one element of it. That code needs added members, which reflection would see and
+/// which prevent reuse. So they are removed here, and [CoverageHooks] provides the array.
+final class Coverage implements CodeTransform {
+  /// Recognizes the probes of one method, which must not become preemption points.
+  static final class Probes {
+    /// A probe loads the array, an index and `true`, and then stores.
+    private static final int INSTRUCTIONS = 4;
+
+    private boolean arrayIsOnTop;
+    private int variable = -1;
+    private int remaining;
+
+    /// To be called for each instruction, in order.
+    boolean include(Instruction instruction) {
+      if (!CoverageHooks.hasAgent()) {
+        return false;
+      }
+      if (arrayIsOnTop && instruction instanceof StoreInstruction store) {
+        variable = store.slot();
+      }
+      arrayIsOnTop = CoverageHooks.loads(instruction);
+      boolean begins = instruction instanceof LoadInstruction load && load.slot() == variable;
+      remaining = begins ? INSTRUCTIONS : Math.max(0, remaining - 1);
+      return remaining > 0;
+    }
+  }
+
+  private final CodeAttribute instrumented;
+  private final int index;
+  private boolean hasArray;
+
+  private Coverage(CodeAttribute instrumented, int index) {
+    this.instrumented = instrumented;
+    this.index = index;
+  }
+
+  /// Returns null if the class is not measured.
+  ///
+  /// @throws IllegalArgumentException if the file is malformed, or a method has become too long
+  static byte @Nullable [] withProbes(byte[] file) {
+    if (!CoverageHooks.hasAgent()) {
+      return null;
+    }
+    ClassModel original = Preemptible.FILES.parse(file);
+    if (original.majorVersion() < ClassFile.JAVA_7_VERSION) {
+      return null; // The agent would inline subroutines, and so add points.
+    }
+    byte[] instrumented = CoverageHooks.instrument(original.thisClass().asInternalName(), file);
+    if (instrumented == null) {
+      return null;
+    }
+    ClassModel type = Preemptible.FILES.parse(instrumented);
+    List<ConstantDesc> constants = constantsOfRequest(type);
+    if (constants.isEmpty()) {
+      return null;
+    }
+    int index = register(constants);
+    boolean hasInitializer = original.methods().stream().anyMatch(Resettable::isInitializer);
+    return Preemptible.FILES
+        .withOptions(ClassFile.ConstantPoolSharingOption.NEW_POOL)
+        .transformClass(
+            type,
+            (out, element) -> {
+              switch (element) {
+                case FieldModel field when field.fieldName().stringValue().startsWith(ADDED) -> {}
+                case MethodModel it when it.methodName().stringValue().startsWith(ADDED) -> {}
+                case MethodModel it when Resettable.isInitializer(it) && !hasInitializer -> {}
+                case MethodModel it when it.code().orElse(null) instanceof CodeAttribute code ->
+                    out.transformMethod(
+                        it, MethodTransform.transformingCode(new Coverage(code, index)));
+                default -> out.with(element);
+              }
+            });
+  }
+
+  /// The constants of the agent's `new Object[] {checksum, name, probes}`: the length, and then
+  /// each index and value. A class without code has none.
+  private static List<ConstantDesc> constantsOfRequest(ClassModel type) {
+    return type.methods().reversed().stream()
+        .flatMap(method -> method.code().stream())
+        .flatMap(code -> code.elementStream())
+        .dropWhile(
+            it ->
+                !(it instanceof FieldInstruction field
+                    && field.owner().matches(ClassDesc.of(RUNTIME))))
+        .filter(ConstantInstruction.class::isInstance)
+        .map(it -> ((ConstantInstruction) it).constantValue())
+        .limit(7)
+        .toList();
+  }
+
+  /// As in instrumented code, `equals` replaces the first element of the request with the array.
+  private static int register(List<ConstantDesc> constants) {
+    Object[] request = {constants.get(2), constants.get(4), constants.get(6)};
+    Object runtime = Privates.get(Privates.field(RUNTIME, "data"), null);
+    boolean _ = Objects.requireNonNull(runtime).equals(request);
+    return CoverageHooks.register((Long) constants.get(2), (boolean[]) request[0]);
+  }
+
+  @Override
+  public void atStart(CodeBuilder code) {
+    // The frames may name variables that no instruction uses.
+    CoverageHooks.load(code.aconst_null().astore(instrumented.maxLocals()), index);
+  }
+
+  @Override
+  public void accept(CodeBuilder code, CodeElement element) {
+    hasArray |= element instanceof StoreInstruction;
+    if (hasArray || !(element instanceof Instruction)) {
+      code.with(element);
+    }
+  }
+
+  @Override
+  public void atEnd(CodeBuilder code) {
+    instrumented
+        .findAttribute(Attributes.stackMapTable())
+        .ifPresent(table -> code.with(StackMapTableAttribute.of(table.entries())));
+  }
+}

@@ -1,0 +1,107 @@
+package dev.dcore.sim.threads;
+
+import static java.lang.constant.ConstantDescs.CD_boolean;
+import static java.lang.constant.ConstantDescs.CD_int;
+
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.IllegalClassFormatException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Lets JaCoCo's agent see a program's classes before they are rewritten, and not afterwards. A
+/// report finds a class by the checksum of its original file. See [Patch].
+@SuppressWarnings("UnusedVariable") // A hook takes the arguments before those that it needs.
+public final class CoverageHooks {
+  /// The class through which instrumented code calls the agent.
+  public static final String RUNTIME = "java.lang.$JaCoCo";
+
+  /// The prefix of the members that the agent adds to a class.
+  public static final String ADDED = "$jacoco";
+
+  static final String OWN_PACKAGE = "dev/dcore/sim/threads/";
+
+  private static final String PROBES = "coverageProbes";
+
+  /// The indexes in [#arrays], by JaCoCo's checksums. The agent keeps all these arrays too.
+  private static final Map<Long, Integer> INDEXES = new TreeMap<>();
+
+  private static volatile boolean[][] arrays = new boolean[1][];
+
+  /// Known from the first class that is loaded after the [Installation].
+  private static volatile @Nullable Object agent;
+
+  private CoverageHooks() {}
+
+  @Patch(
+      value =
+          "java/lang/instrument/ClassFileTransformer.transform(Ljava/lang/Module;Ljava/lang/ClassLoader;Ljava/lang/String;Ljava/lang/Class;Ljava/security/ProtectionDomain;[B)",
+      callsIn = "sun/instrument/TransformerManager")
+  static @Nullable Object skipCoverageAgent(
+      Thread carrier,
+      Object transformer,
+      Module module,
+      @Nullable ClassLoader loader,
+      @Nullable String name) {
+    if (loader == null || !transformer.getClass().getName().startsWith("org.jacoco.agent.")) {
+      return null;
+    }
+    agent = transformer;
+    boolean isOwn = name != null && name.startsWith(OWN_PACKAGE); // See ProbeRemoval.
+    return isOwn || RewritingLoader.behind(loader) != null ? Patch.DONE : null;
+  }
+
+  public static boolean hasAgent() {
+    return agent != null;
+  }
+
+  /// Returns null if the agent's options exclude the class, or if the agent has reported an error.
+  public static byte @Nullable [] instrument(String internalName, byte[] file) {
+    if (!(agent instanceof ClassFileTransformer jacoco)) {
+      return null;
+    }
+    Class<?> located = jacoco.getClass(); // The agent skips classes without a location.
+    try {
+      return jacoco.transform(
+          ClassLoader.getSystemClassLoader(),
+          internalName,
+          null,
+          located.getProtectionDomain(),
+          file);
+    } catch (IllegalClassFormatException _) {
+      return null;
+    }
+  }
+
+  /// Returns the index of the array in which all copies of a class record their probes.
+  public static synchronized int register(long checksum, boolean[] probes) {
+    int index = INDEXES.getOrDefault(checksum, INDEXES.size());
+    INDEXES.put(checksum, index);
+    boolean[][] all = index < arrays.length ? arrays : Arrays.copyOf(arrays, 2 * index);
+    all[index] = probes;
+    arrays = all;
+    return index;
+  }
+
+  /// Writes code that pushes a registered array.
+  public static void load(CodeBuilder code, int index) {
+    code.loadConstant(index)
+        .invokestatic(Bridge.TYPE, PROBES, MethodTypeDesc.of(CD_boolean.arrayType(), CD_int));
+  }
+
+  /// Whether the instruction is the last one of a [#load].
+  public static boolean loads(Instruction instruction) {
+    return instruction instanceof InvokeInstruction call
+        && call.name().equalsString(PROBES)
+        && call.owner().matches(Bridge.TYPE);
+  }
+
+  static boolean[] coverageProbes(Thread carrier, int index) {
+    return arrays[index];
+  }
+}

@@ -1,0 +1,64 @@
+package dev.dcore.sim.threads;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.MethodModel;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
+import java.security.ProtectionDomain;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Takes JaCoCo's probes out of this package, until [CoverageHooks] keeps the agent away from it.
+/// The first probe of a class links a constant, and linking calls hooks, so a hook with probes
+/// could recurse without end.
+final class ProbeRemoval implements ClassFileTransformer {
+  private ProbeRemoval() {}
+
+  /// Must precede the linking of the hooks, which a retransformation undoes.
+  static void install(Instrumentation jvm) throws UnmodifiableClassException {
+    if (Class.forName(Object.class.getModule(), CoverageHooks.RUNTIME) == null) {
+      return;
+    }
+    jvm.addTransformer(new ProbeRemoval(), true);
+    Installation.retransform(
+        jvm,
+        Stream.<Class<?>>of(jvm.getAllLoadedClasses())
+            .filter(type -> type.getPackageName().equals(ProbeRemoval.class.getPackageName()))
+            .filter(jvm::isModifiableClass)
+            .toArray(Class<?>[]::new));
+  }
+
+  @Override
+  public byte @Nullable [] transform(
+      @Nullable ClassLoader loader,
+      @Nullable String name,
+      @Nullable Class<?> redefined,
+      @Nullable ProtectionDomain domain,
+      byte[] instrumented) {
+    if (loader == null || name == null || !name.startsWith(CoverageHooks.OWN_PACKAGE)) {
+      return null;
+    }
+    // The JVM does not let a class lose a method.
+    ClassFile files = ClassFile.of();
+    List<MethodModel> added =
+        files.parse(instrumented).methods().stream()
+            .filter(method -> method.methodName().stringValue().startsWith(CoverageHooks.ADDED))
+            .toList();
+    if (added.isEmpty()) {
+      return null;
+    }
+    try (InputStream original = loader.getResourceAsStream(name + ".class")) {
+      return original == null
+          ? null
+          : files.transformClass(
+              files.parse(original.readAllBytes()), ClassTransform.endHandler(added::forEach));
+    } catch (IOException _) {
+      return null;
+    }
+  }
+}
