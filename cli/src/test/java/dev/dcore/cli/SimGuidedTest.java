@@ -139,4 +139,13 @@ final class SimGuidedTest {
     assertEquals(2, ended.exitCode(), ended.err());
     assertTrue(ended.err().contains(sentence), ended.err());
   }
+
+  @Test
+  void aSearchSaysThatItsRunsWereSkipped() throws IOException {
+    String file = file("void main() { org.junit.jupiter.api.Assumptions.abort(); }");
+
+    Ended ended = sim("run", file, "--faults=none", "--guided", "--runs=3");
+
+    assertTrue(ended.out().contains("3 skipped runs"), ended.out() + ended.err());
+  }
 }

@@ -338,6 +338,9 @@ final class Findings {
       case FIELDS -> {}
     }
     gaps.add("weak memory");
+    if (skipped > 0) {
+      gaps.add(Output.count(skipped, "skipped run"));
+    }
     if (!warningsOfRuns.isEmpty()) {
       gaps.add("the subject of " + Output.count(warningsOfRuns.size(), "warning"));
     }
