@@ -61,6 +61,10 @@ public final class FileHooks {
   private static final String WATCH =
       "Path.register(Ljava/nio/file/WatchService;[Ljava/nio/file/WatchEvent$Kind;[Ljava/nio/file/WatchEvent$Modifier;)";
 
+  private static final String HOME = System.getProperty("user.home") + File.separator;
+  private static final String WORK = System.getProperty("user.dir") + File.separator;
+  private static final String JDK = System.getProperty("java.home") + File.separator;
+
   /// The bits of `java.io.FileSystem.hasBooleanAttributes`.
   private static final int EXISTS = 1;
 
@@ -94,6 +98,9 @@ public final class FileHooks {
       return null;
     }
     SimFiles files = ((DiskUser) carrier.home()).files();
+    if (isSetting(name) && Jvm.current(carrier) != null) {
+      onSetting(carrier, files, name);
+    }
     if (carrier.really(new Covers(files, name, changes))) {
       return carrier.home().jvm() == null || SharedState.isSimulated(carrier) ? files : null;
     }
@@ -117,6 +124,28 @@ public final class FileHooks {
       } catch (InvalidPathException _) {
         return false;
       }
+    }
+  }
+
+  /// Whether the file is directly in the real home directory, or in a hidden directory of it, and
+  /// is no part of the program.
+  private static boolean isSetting(String file) {
+    return file.startsWith(HOME)
+        && (file.startsWith(".", HOME.length()) || file.indexOf(File.separator, HOME.length()) < 0)
+        && !file.endsWith(".jar")
+        && !file.endsWith(".class")
+        && !file.startsWith(WORK)
+        && !file.startsWith(JDK);
+  }
+
+  private static void onSetting(Carrier carrier, SimFiles files, String name) {
+    if (carrier.really(() -> new File(name).isFile() && !files.covers(name, false))) {
+      carrier
+          .home()
+          .warn(
+              "a process uses "
+                  + name
+                  + ", which differs between computers: set its machine's property user.home");
     }
   }
 

@@ -2,7 +2,6 @@ package dev.dcore.sim.files;
 
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 
-import dev.dcore.sim.threads.Carrier;
 import java.io.IOException;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.WatchEvent;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.GroupPrincipal;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,16 +31,13 @@ final class Metadata {
 
   static final int UMASK = 022;
 
-  private static final GroupPrincipal OWNER = new ProcessUser();
-
-  /// That of the user's real files.
-  private static final int USER_ID = Carrier.outside(Metadata::userId);
+  static final GroupPrincipal OWNER = new ProcessUser();
 
   final int type;
   int mode;
   UserPrincipal owner = OWNER;
   GroupPrincipal group = OWNER;
-  int userId = USER_ID;
+  int userId;
   int groupId;
 
   /// 0 until a program asks for it.
@@ -100,30 +95,17 @@ final class Metadata {
         };
   }
 
-  private static int userId() {
-    try {
-      return (Integer) Files.getAttribute(Path.of(System.getProperty("user.home")), "unix:uid");
-    } catch (IOException | UnsupportedOperationException _) {
-      return 0;
-    }
-  }
-
   static Metadata ofDevice(IntFunction<byte[]> reads) {
     Metadata own = new Metadata(DEVICE);
     own.device = reads;
     return own;
   }
 
-  /// Copies the mode and the owner of a real file or directory. Call it outside the run.
+  /// Copies the mode of a real file or directory. Call it outside the run.
   static Metadata ofReal(Path real) {
     Metadata own = new Metadata(Files.isDirectory(real) ? DIRECTORY : FILE);
     try {
-      PosixFileAttributes posix = Files.readAttributes(real, PosixFileAttributes.class);
-      own.owner = posix.owner();
-      own.group = posix.group();
-      own.mode = (Integer) Files.getAttribute(real, "unix:mode") & 07777;
-      own.userId = (Integer) Files.getAttribute(real, "unix:uid");
-      own.groupId = (Integer) Files.getAttribute(real, "unix:gid");
+      own.mode = RealAttributes.mode((Integer) Files.getAttribute(real, "unix:mode")) & 07777;
     } catch (IOException | UnsupportedOperationException _) {
       // The defaults stand in for what this system does not report.
     }

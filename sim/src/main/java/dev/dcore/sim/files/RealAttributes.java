@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// A real file's attributes with fixed times. Its own times differ between hosts, and can lie in a
-/// run's future.
+/// A real file's attributes without what differs between hosts: its times, its owner, and the
+/// user's umask.
 sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileAttributes {
   /// The start of the year 2000, before any run.
   static final FileTime TIME = FileTime.fromMillis(946_684_800_000L);
@@ -32,8 +32,26 @@ sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileA
 
   static Map<String, Object> of(Map<String, Object> real) {
     Map<String, Object> fixed = new TreeMap<>(real);
-    fixed.replaceAll((_, value) -> value instanceof FileTime ? TIME : value);
+    fixed.replaceAll(
+        (name, value) ->
+            switch (value) {
+              case FileTime _ -> TIME;
+              case UserPrincipal _ -> Metadata.OWNER;
+              case Set<?> granted -> masked(granted);
+              case Integer mode when name.equals("mode") -> mode(mode);
+              case Integer _ when name.equals("uid") || name.equals("gid") -> 0;
+              case null, default -> value;
+            });
     return fixed;
+  }
+
+  /// The usual umasks differ in whether the group may write. Programs check the other bits.
+  static int mode(int real) {
+    return (real & 02) == 0 ? real & ~Metadata.UMASK : real;
+  }
+
+  private static Set<PosixFilePermission> masked(Set<?> real) {
+    return Stat.permissionsOf(mode(Stat.modeOf(real)));
   }
 
   @Override
@@ -89,17 +107,17 @@ sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileA
 
     @Override
     public UserPrincipal owner() {
-      return real.owner();
+      return Metadata.OWNER;
     }
 
     @Override
     public GroupPrincipal group() {
-      return real.group();
+      return Metadata.OWNER;
     }
 
     @Override
     public Set<PosixFilePermission> permissions() {
-      return real.permissions();
+      return masked(real.permissions());
     }
   }
 

@@ -48,6 +48,10 @@ record Stat(
 
   @Override
   public Set<PosixFilePermission> permissions() {
+    return permissionsOf(mode);
+  }
+
+  static Set<PosixFilePermission> permissionsOf(int mode) {
     Set<PosixFilePermission> granted = EnumSet.allOf(PosixFilePermission.class);
     granted.removeIf(each -> (mode & (0400 >> BITS.indexOf(each))) == 0);
     return granted;

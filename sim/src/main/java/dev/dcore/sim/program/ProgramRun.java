@@ -137,12 +137,15 @@ final class ProgramRun {
     return failure == null ? null : failure.thrown();
   }
 
-  /// Of an abandoned run, whose carrier may still be busy, it has only the reason.
+  /// Of an abandoned run, whose carrier may still be busy, it has only the failure.
   Simulated.Outcome outcome() {
     Simulated.Outcome known = outcome;
-    return known != null
-        ? known
-        : new Simulated.Outcome(why(), "", "", 0, 0, Collections.emptyMap(), List.of());
+    if (known != null) {
+      return known;
+    }
+    Carrier.Failure failure = carrier.failure();
+    evidence = failure == null ? "" : failure.stacks();
+    return new Simulated.Outcome(why(), evidence, "", 0, 0, Collections.emptyMap(), List.of());
   }
 
   void requirePassed() {

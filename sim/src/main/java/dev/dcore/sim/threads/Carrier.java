@@ -141,7 +141,9 @@ public final class Carrier extends Thread {
 
   private void abandon(String what) {
     SimThread thread = running;
-    fail((thread == null ? "the simulator" : Stacks.line(thread.stack())) + " " + what);
+    fail(
+        (thread == null ? "the simulator" : Stacks.line(thread.stack())) + " " + what,
+        thread == null ? "" : loads.explainStall(thread));
     over = true;
     if (thread != null) {
       thread.virtual.interrupt();
@@ -233,6 +235,9 @@ public final class Carrier extends Thread {
   /// Takes events until the step returns false.
   public void runEvents(BooleanSupplier step) {
     shifts.run(step);
+    if (main != null) {
+      monitors.reportCrossed(main);
+    }
   }
 
   /// Lets a thread that is ready run until it blocks.

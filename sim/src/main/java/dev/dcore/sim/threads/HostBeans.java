@@ -62,18 +62,24 @@ final class HostBeans {
   /// @return whether they replace the real bean of this name
   static boolean replace(Object server, String name) {
     try {
-      String type = new ObjectName(name).getKeyProperty("type");
-      boolean replaced = "MemoryManager".equals(type);
-      for (PlatformManagedObject bean : ALL) {
-        replaced |= bean.getObjectName().getKeyProperty("type").equals(type);
-        if ("Memory".equals(type)) {
+      ObjectName real = new ObjectName(name);
+      if ("Memory".equals(real.getKeyProperty("type"))) {
+        for (PlatformManagedObject bean : ALL) {
           ((MBeanServer) server).registerMBean(bean, bean.getObjectName());
         }
       }
-      return replaced;
+      return replaces(real);
     } catch (JMException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /// Whether these beans stand for the real one with this `ObjectName`.
+  static boolean replaces(Object name) {
+    ObjectName real = (ObjectName) name;
+    String type = real.getDomain().startsWith("java.") ? real.getKeyProperty("type") : null;
+    return "MemoryManager".equals(type)
+        || ALL.stream().anyMatch(bean -> bean.getObjectName().getKeyProperty("type").equals(type));
   }
 
   private record Figures(String name) implements InvocationHandler {

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import java.io.File;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -8,14 +9,22 @@ import java.util.Properties;
 import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
-/// Gives every run the same computer: processors, memory, load, locale, time zone and charset.
-/// Libraries size their pools and format their data by these. See [Patch].
+/// Gives every run the same computer: processors, memory, load, user, locale, time zone and
+/// charset. Libraries size their pools and format their data by these. See [Patch].
 @SuppressWarnings("UnusedVariable") // A hook takes the arguments before those that it needs.
 final class HostHooks {
   static final int PROCESSORS = 2;
   static final long HEAP_BYTES = 512L << 20;
 
   private static final String FACTORY = "java/lang/management/ManagementFactory.";
+
+  private static final String SERVER = "com/sun/jmx/mbeanserver/JmxMBeanServer.";
+
+  private static final String UNIX = "com/sun/security/auth/module/UnixSystem.";
+
+  /// Programs look this name up, and Windows has no root.
+  private static final String USER =
+      File.separatorChar == '/' ? "root" : System.getProperty("user.name");
 
   private static final List<String> REGIONAL =
       List.of(
@@ -79,6 +88,17 @@ final class HostHooks {
     return skipped ? Patch.DONE : null;
   }
 
+  /// The test keeps the real JVM's server, where it may have registered beans before the run.
+  @Patch({
+    SERVER + "getAttribute(Ljavax/management/ObjectName;Ljava/lang/String;)",
+    SERVER + "getAttributes(Ljavax/management/ObjectName;[Ljava/lang/String;)"
+  })
+  static void readBean(Carrier carrier, Object server, @Nullable Object name) {
+    if (name != null && Jvm.current(carrier) == null && HostBeans.replaces(name)) {
+      warn(carrier, "a management bean");
+    }
+  }
+
   @Patch("sun/management/RuntimeImpl.getInputArguments()")
   static @Nullable List<String> jvmArguments(Carrier carrier) {
     return isSimulated(carrier) ? List.of() : null;
@@ -112,6 +132,7 @@ final class HostHooks {
   /// Replaces the real computer's settings in the properties of a new process.
   static void standardize(Properties properties) {
     properties.keySet().removeIf(name -> Stacks.isAmong(REGIONAL, name.toString()));
+    properties.setProperty("user.name", USER);
     properties.setProperty("user.language", "en");
     properties.setProperty("user.country", "US");
     properties.setProperty("user.timezone", "UTC");
@@ -145,5 +166,32 @@ final class HostHooks {
   private static String option(Home home, String name, String usual) {
     Jvm jvm = home.jvm();
     return jvm == null ? usual : jvm.command.properties().getOrDefault(name, usual);
+  }
+
+  // -------------------------------------------------------------------------------------- the user
+
+  @Patch({UNIX + "getUsername()", "jdk/internal/util/StaticProperty.userName()"})
+  static @Nullable String userName(Carrier carrier) {
+    return ofCommand(carrier, "user.name", USER);
+  }
+
+  @Patch("jdk/internal/util/StaticProperty.userHome()")
+  static @Nullable String userHome(Carrier carrier) {
+    return ofCommand(carrier, "user.home", null);
+  }
+
+  private static @Nullable String ofCommand(Carrier carrier, String key, @Nullable String usual) {
+    String given = JdkProperties.ofCommand(carrier, key);
+    return given == null && Jvm.current(carrier) != null ? usual : given;
+  }
+
+  @Patch({UNIX + "getUid()", UNIX + "getGid()"})
+  static @Nullable Long userId(Carrier carrier) {
+    return Jvm.current(carrier) == null ? null : 0L;
+  }
+
+  @Patch(UNIX + "getGroups()")
+  static @Nullable Object userGroups(Carrier carrier) {
+    return Jvm.current(carrier) == null ? null : new long[] {0};
   }
 }

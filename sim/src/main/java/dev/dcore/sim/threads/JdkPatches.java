@@ -83,6 +83,9 @@ final class JdkPatches {
     if (member.startsWith("com/sun/jndi/dns/")) {
       return ModuleLayer.boot().findModule("jdk.naming.dns").isPresent();
     }
+    if (member.startsWith("com/sun/security/auth/")) {
+      return ModuleLayer.boot().findModule("jdk.security.auth").isPresent();
+    }
     return member.startsWith("sun/misc/")
         ? ModuleLayer.boot().findModule("jdk.unsupported").isPresent()
         : !member.startsWith(OTHER_FILE_SYSTEM);
@@ -91,13 +94,22 @@ final class JdkPatches {
   private void add(String method, Method hook, String[] callers) {
     missing.add(method);
     if (callers.length == 0) {
-      entries.put(method, hook);
+      entries.merge(method, hook, JdkPatches::refuseSecond);
       classes.add(method.substring(0, method.indexOf('.')));
     }
     for (String caller : callers) {
-      calls.computeIfAbsent(caller, _ -> new TreeMap<>()).put(method, hook);
+      calls
+          .computeIfAbsent(caller, _ -> new TreeMap<>())
+          .merge(method, hook, JdkPatches::refuseSecond);
       classes.add(caller);
     }
+  }
+
+  private static Method refuseSecond(Method first, Method second) {
+    if (!first.equals(second)) {
+      throw new LinkageError(first + " and " + second + " patch the same method");
+    }
+    return first;
   }
 
   Set<String> classes() {

@@ -11,6 +11,7 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
@@ -51,6 +52,8 @@ final class JdkProperties {
           "jdk.serialFilter",
           "networkaddress.cache.ttl",
           "sun.net.inetaddr.ttl",
+          "user.name",
+          "user.home",
           "user.language",
           "user.country",
           "user.variant",
@@ -58,6 +61,9 @@ final class JdkProperties {
 
   /// The simulated network has only IPv4.
   private static final String IPV4 = "java.net.preferIPv4Stack";
+
+  private static final String TABLE = "java/util/Properties.";
+  private static final String KEY_AND_VALUE = "(Ljava/lang/Object;Ljava/lang/Object;)";
 
   private static final Set<String> READ_ONCE = ConcurrentHashMap.newKeySet();
 
@@ -156,7 +162,57 @@ final class JdkProperties {
     return "";
   }
 
-  @Patch("java/lang/System.setProperty(Ljava/lang/String;Ljava/lang/String;)")
+  /// `System.setProperty` and `Properties.load` come here too.
+  @Patch({
+    TABLE + "put" + KEY_AND_VALUE,
+    TABLE + "putIfAbsent" + KEY_AND_VALUE,
+    TABLE + "replace" + KEY_AND_VALUE
+  })
+  static void putProperty(
+      Carrier carrier, Properties table, @Nullable Object key, @Nullable Object value) {
+    if (isOfProcess(carrier, table) && key instanceof String name && value instanceof String text) {
+      replaceProperty(carrier, name, text);
+    }
+  }
+
+  @Patch(TABLE + "putAll(Ljava/util/Map;)")
+  static void putProperties(Carrier carrier, Properties table, Map<?, ?> all) {
+    if (isOfProcess(carrier, table)) {
+      all.forEach((key, value) -> putProperty(carrier, table, key, value));
+    }
+  }
+
+  /// The new value is not known yet, so it counts as a change.
+  @Patch({
+    TABLE + "compute(Ljava/lang/Object;Ljava/util/function/BiFunction;)",
+    TABLE + "computeIfAbsent(Ljava/lang/Object;Ljava/util/function/Function;)",
+    TABLE + "computeIfPresent(Ljava/lang/Object;Ljava/util/function/BiFunction;)",
+    TABLE + "merge(Ljava/lang/Object;Ljava/lang/Object;Ljava/util/function/BiFunction;)",
+    TABLE + "replace(Ljava/lang/Object;Ljava/lang/Object;Ljava/lang/Object;)"
+  })
+  static void computeProperty(Carrier carrier, Properties table, @Nullable Object key) {
+    putProperty(carrier, table, key, "unknown");
+  }
+
+  @Patch(TABLE + "remove(Ljava/lang/Object;)")
+  static void removeProperty(Carrier carrier, Properties table, @Nullable Object key) {
+    if (isOfProcess(carrier, table) && key instanceof String name) {
+      replaceProperty(carrier, name, null);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isOfProcess(Carrier carrier, Properties table) {
+    return carrier.hasHome()
+        && carrier.home().statics().values.get("java/lang/System.props") == table;
+  }
+
+  private static void replaceProperty(Carrier carrier, String key, @Nullable String value) {
+    if (matters(key) && !Objects.equals(value, System.getProperty(key))) {
+      setProperty(carrier, key, value);
+    }
+  }
+
   static void setProperty(Carrier carrier, @Nullable String key, @Nullable String value) {
     if (key != null && matters(key) && Jvm.current(carrier) != null) {
       change(carrier, key, value, carrier.really(() -> System.getProperty(key)));
@@ -166,7 +222,7 @@ final class JdkProperties {
   @Patch("java/lang/System.setProperties(Ljava/util/Properties;)")
   static void setProperties(Carrier carrier, @Nullable Properties all) {
     if (all != null) {
-      all.stringPropertyNames().forEach(key -> setProperty(carrier, key, all.getProperty(key)));
+      all.stringPropertyNames().forEach(key -> replaceProperty(carrier, key, all.getProperty(key)));
     }
   }
 
@@ -204,7 +260,7 @@ final class JdkProperties {
     return ofCommand(carrier, "jdk.serialFilterFactory");
   }
 
-  private static @Nullable String ofCommand(Carrier carrier, String key) {
+  static @Nullable String ofCommand(Carrier carrier, String key) {
     Jvm jvm = Jvm.current(carrier);
     return jvm == null ? null : jvm.command.properties().get(key);
   }

@@ -281,15 +281,25 @@ final class JvmHooks {
     return ofProcess ? Patch.DONE : null;
   }
 
-  /// Libraries fall back to Java when they get the errors of these two hooks.
+  /// Libraries fall back to Java when they get the errors of these two hooks. A loader that stands
+  /// apart from the program's classes may load a library, with a warning.
   @Patch({
     "java/lang/Runtime.load0(Ljava/lang/Class;Ljava/lang/String;)",
     "java/lang/Runtime.loadLibrary0(Ljava/lang/Class;Ljava/lang/String;)"
   })
   static void loadLibrary(Carrier carrier, Object runtime, @Nullable Class<?> caller, String name) {
-    if (caller != null && OwnLoader.covers(caller.getClassLoader()) && carrier.hasHome()) {
-      throw new UnsatisfiedLinkError("the native library " + name + " cannot be simulated");
+    if (caller == null || !OwnLoader.covers(caller.getClassLoader()) || !carrier.hasHome()) {
+      return;
     }
+    ClassLoader loader = caller.getClassLoader();
+    for (; loader != null; loader = ProgramLoaders.explicitParentOf(loader)) {
+      if (loader instanceof OwnLoader) {
+        throw new UnsatisfiedLinkError("the native library " + name + " cannot be simulated");
+      }
+    }
+    carrier
+        .home()
+        .warn(caller.getName() + " asks for a native library, whose calls are not simulated");
   }
 
   @Patch("java/lang/foreign/Linker.nativeLinker()")

@@ -116,6 +116,34 @@ final class Loads {
     }
   }
 
+  /// A pinned thread waits on its real thread, so no other thread could run and notify it.
+  void beforeEndlessWait(SimThread thread, Object monitor) {
+    if (includes(thread)
+        && carrier.isOnThread()
+        && Thread.holdsLock(monitor)
+        && !thread.virtual.isInterrupted()
+        && !carrier.delay(1, false)) {
+      throw carrier.refuse(
+          "calls Object.wait in a class loader that the JVM has called, where the simulator cannot"
+              + " switch threads: use a Condition, or load the class beforehand");
+    }
+  }
+
+  /// How a loader may have stopped the running thread; empty if none has. Called from outside a run
+  /// that stands still.
+  String explainStall(SimThread running) {
+    for (Load load : new ArrayList<>(loads)) {
+      if (load != null && load.thread.pin != null && load.thread.home == running.home) {
+        return "It may need a class that the JVM is verifying on the thread \""
+            + load.thread.name()
+            + "\", whose class loader is blocked. The simulator cannot switch threads there:"
+            + " initialize that class beforehand."
+            + Stacks.frames(load.thread.stack());
+      }
+    }
+    return "";
+  }
+
   /// As [#awaitMonitor], for all the selected monitors.
   void awaitMonitors(Predicate<@Nullable Object> needed) {
     for (SimThread other : carrier.threads()) {

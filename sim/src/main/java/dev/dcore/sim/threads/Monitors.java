@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The monitor's other waiters are blocked until that retry, so `LinksNothingTest` checks that this
 /// code needs no lock of the JDK.
+@SuppressWarnings("ReferenceEquality")
 final class Monitors {
   /// Tries for something that a thread outside the run holds: at least ten seconds.
   static final int TRIES_MAX = 200_000;
@@ -18,6 +19,13 @@ final class Monitors {
   static final long TRY_PAUSE_NANOS = 50_000;
 
   static final String HELD_OUTSIDE = "waits for a lock that a thread outside the run holds";
+
+  private static final int CROSSED_MAX = 32;
+
+  /// The monitors at which a process has blocked another. The JDK's own code does not ask
+  /// [ProcessMonitors], so it needs the real monitor of a singleton, even if its holder has
+  /// crashed.
+  private final List<Object> crossed = new ArrayList<>();
 
   private final List<SimThread> waiting = new ArrayList<>();
 
@@ -59,7 +67,7 @@ final class Monitors {
   }
 
   /// Whether the other threads of the run may go on while this one is blocked.
-  private static boolean mayWait(SimThread thread, Locking blocked) {
+  private boolean mayWait(SimThread thread, Locking blocked) {
     if (thread.carrier.isReal()) {
       return false;
     }
@@ -69,6 +77,9 @@ final class Monitors {
     }
     for (SimThread other : thread.carrier.threads()) {
       if (!other.equals(thread) && other.locking().holds(monitor)) {
+        if (thread.home.jvm() != other.home.jvm()) {
+          noteCrossed(monitor);
+        }
         return true;
       }
     }
@@ -80,6 +91,31 @@ final class Monitors {
       SimThread thread = waiting.get(i);
       if (!thread.frozen && Internals.state(thread.virtual) == Internals.BLOCKED) {
         Internals.unblock(thread.virtual);
+      }
+    }
+  }
+
+  private void noteCrossed(Object monitor) {
+    for (int i = 0; i < crossed.size(); i++) {
+      if (crossed.get(i) == monitor) {
+        return;
+      }
+    }
+    if (crossed.size() < CROSSED_MAX) {
+      crossed.add(monitor);
+    }
+  }
+
+  /// Warns of the [#crossed] monitors that the test has not shared on purpose.
+  void reportCrossed(Home test) {
+    for (Object monitor : crossed) {
+      Class<?> type = monitor instanceof Class<?> locked ? locked : monitor.getClass();
+      if (ProcessMonitors.isOfJdk(type)
+          && ObjectGraph.search(test.sharedObjects(), monitor) != ObjectGraph.Result.FOUND) {
+        test.warn(
+            "a process has blocked another at a monitor of "
+                + type.getName()
+                + ", which they share and no crash releases: lock an object of your own");
       }
     }
   }

@@ -14,6 +14,12 @@ final class ObjectGraph {
   /// Without hashes, a search takes quadratic time.
   private static final int OBJECTS_MAX = 2_000;
 
+  enum Result {
+    FOUND,
+    ABSENT,
+    TOO_LARGE
+  }
+
   private ObjectGraph() {}
 
   static boolean contains(List<Object> objects, Object wanted) {
@@ -25,22 +31,25 @@ final class ObjectGraph {
     return false;
   }
 
-  /// Whether the roots' fields lead to the object. Also true if they lead to too many to tell.
-  static boolean mayReach(List<Object> roots, Object wanted) {
+  /// Follows the roots' fields in search of the object.
+  static Result search(List<Object> roots, Object wanted) {
+    if (contains(roots, wanted)) {
+      return Result.FOUND;
+    }
     List<Object> found = new ArrayList<>(roots);
     for (int i = 0; i < found.size(); i++) {
-      if (found.get(i) == wanted) {
-        return true;
-      }
       for (Object part : partsOf(found.get(i))) {
-        if (part == wanted || found.size() >= OBJECTS_MAX) {
-          return true;
-        } else if (part != null && !isLeaf(part) && !contains(found, part)) {
+        if (part == wanted) {
+          return Result.FOUND;
+        } else if (found.size() < OBJECTS_MAX
+            && part != null
+            && !isLeaf(part)
+            && !contains(found, part)) {
           found.add(part);
         }
       }
     }
-    return false;
+    return found.size() < OBJECTS_MAX ? Result.ABSENT : Result.TOO_LARGE;
   }
 
   /// These lead either nowhere or to the whole JVM.

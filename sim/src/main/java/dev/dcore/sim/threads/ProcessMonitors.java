@@ -109,6 +109,9 @@ final class ProcessMonitors {
       return null;
     }
     Object monitor = held(thread, object);
+    if (millis == 0) {
+      thread.carrier.loads.beforeEndlessWait(thread, monitor);
+    }
     thread.lastWait = monitor;
     if (monitor == object) {
       return null;
@@ -157,7 +160,9 @@ final class ProcessMonitors {
     }
     // A checker that merely refers to a string does not share it as a lock.
     boolean isShared =
-        isJvmWide ? ObjectGraph.contains(ofTest, object) : ObjectGraph.mayReach(ofTest, object);
+        isJvmWide
+            ? ObjectGraph.contains(ofTest, object)
+            : ObjectGraph.search(ofTest, object) != ObjectGraph.Result.ABSENT;
     return add(new Claim(object, isShared ? object : new StandIn(object), owner));
   }
 
@@ -203,7 +208,7 @@ final class ProcessMonitors {
     return object instanceof Class<?> locked ? isOfJdk(locked) : MAY_BE_JVM_WIDE.get(type);
   }
 
-  private static boolean isOfJdk(Class<?> type) {
+  static boolean isOfJdk(Class<?> type) {
     ClassLoader loader = type.getClassLoader();
     return loader == null || loader == ClassLoader.getPlatformClassLoader();
   }

@@ -19,6 +19,9 @@ final class ProgramLoaders {
   /// A key of the loader's [table][Mirrors#table]. No class has this name.
   private static final String CREATOR = "dcore/creator";
 
+  /// The key that marks a loader with the default parent.
+  private static final String DEFAULT_PARENT = "dcore/default-parent";
+
   private static final Memory MEMORY = Memory.raw();
   private static final long TABLE = offset("classLoaderValueMap");
   private static final long LOCKS = offset("parallelLockMap");
@@ -44,6 +47,11 @@ final class ProgramLoaders {
     return MEMORY.getReference(loader, TABLE) instanceof Map<?, ?> table
         ? (ClassLoader) table.get(CREATOR)
         : null;
+  }
+
+  /// Null if its creator has named none.
+  static @Nullable ClassLoader explicitParentOf(ClassLoader loader) {
+    return Mirrors.table(loader).containsKey(DEFAULT_PARENT) ? null : loader.getParent();
   }
 
   /// Whether `loader` is `root`, or leads to it through parents and creators.
@@ -76,11 +84,22 @@ final class ProgramLoaders {
                 return loader;
               });
       Mirrors.table(loader).put(CREATOR, creator);
+      if (carrier.really(() -> STACK.walk(ProgramLoaders::takesDefaultParent))) {
+        Mirrors.table(loader).put(DEFAULT_PARENT, true);
+      }
       if (MEMORY.getReference(loader, LOCKS) == null) {
         // The JVM only tests this field for null, and a serial loader never uses it.
         MEMORY.putReference(loader, LOCKS, Mirrors.table(loader));
       }
     }
+  }
+
+  private static boolean takesDefaultParent(Stream<StackWalker.StackFrame> frames) {
+    return frames.anyMatch(
+        frame ->
+            frame.getDeclaringClass() == ClassLoader.class
+                && frame.getMethodName().equals("<init>")
+                && frame.getDescriptor().equals("()V"));
   }
 
   private static @Nullable ClassLoader callerOfJdk(Stream<StackWalker.StackFrame> frames) {
@@ -145,17 +164,5 @@ final class ProgramLoaders {
       carrier.loads.awaitMonitor(lock);
     }
     return lock;
-  }
-
-  /// A pinned thread can release a monitor only by blocking its real thread.
-  @Patch("java/lang/Object.wait()")
-  static void waitInLoader(Carrier carrier) {
-    if (carrier.loads.includes(carrier.running())
-        && carrier.isOnThread()
-        && !carrier.delay(1, false)) {
-      throw carrier.refuse(
-          "calls Object.wait in a class loader that the JVM has called, where the simulator cannot"
-              + " switch threads: use a Condition, or load the class beforehand");
-    }
   }
 }

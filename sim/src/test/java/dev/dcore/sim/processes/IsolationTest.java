@@ -16,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.ObjectInputFilter;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -26,6 +27,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.rmi.Remote;
 import java.rmi.RemoteException;
 import java.rmi.registry.LocateRegistry;
@@ -33,15 +37,22 @@ import java.rmi.server.UnicastRemoteObject;
 import java.security.Security;
 import java.sql.DriverManager;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import javax.management.ObjectName;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The JDK's static state and its properties are a process's own, or the run warns.
 @Tag("slow")
@@ -222,5 +233,71 @@ class IsolationTest {
           console.flush();
         };
     return Trials.calmly(logs).traceHash();
+  }
+
+  static final class EditsProperties {
+    void main(String[] arguments) {
+      String key = "java.lang.Integer.IntegerCache.high";
+      Properties all = System.getProperties();
+      switch (arguments[0]) {
+        case "put" -> all.put(key, "999");
+        case "putAll" -> all.putAll(Map.of(key, "999"));
+        case "compute" -> all.computeIfAbsent(key, _ -> "999");
+        default -> new Properties(all).put(key, "999");
+      }
+    }
+  }
+
+  @Test
+  void aPropertyIsNoticedHoweverItIsSet() {
+    for (String how : List.of("put", "putAll", "compute", "copy")) {
+      passes(
+          _ -> {
+            Simulated.machine("one").start(EditsProperties.class, how).awaitExit();
+            assertEquals(how.equals("copy") ? 0 : 1, World.current().warnings().size(), how);
+          });
+    }
+  }
+
+  @Test
+  void aRealBeanThatTheTestReadsIsReported() {
+    passes(
+        _ -> {
+          var memory = new ObjectName(ManagementFactory.MEMORY_MXBEAN_NAME);
+          var _ = ManagementFactory.getPlatformMBeanServer().getAttribute(memory, "Verbose");
+          assertLinesMatch(
+              List.of("IsolationTest.java:\\d+ reads a management bean of the real JVM: .*"),
+              World.current().warnings());
+        });
+  }
+
+  static final class AsksForUser {
+    void main(String[] arguments) throws Exception {
+      Path real = Path.of(arguments[0]);
+      Class<?> unix = Class.forName("com.sun.security.auth.module.UnixSystem");
+      Object user = unix.getConstructor().newInstance();
+      say(unix.getMethod("getUsername").invoke(user));
+      say(Arrays.toString((long[]) unix.getMethod("getGroups").invoke(user)));
+      say(PosixFilePermissions.toString(Files.getPosixFilePermissions(real)));
+      say(Files.readAttributes(real, "unix:uid,owner"));
+      say(Files.getOwner(real).equals(Files.getOwner(Files.createTempFile("own", ""))));
+    }
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void realFilesBelongToTheUserOfTheProcess(@TempDir Path directory) throws Exception {
+    Path real = Files.createFile(directory.resolve("real"));
+    Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-rw-r--"));
+
+    passes(
+        said -> {
+          Simulated.machine("one")
+              .property("user.name", "shop")
+              .start(AsksForUser.class, real.toString())
+              .awaitExit();
+          assertEquals(List.of("shop", "[0]", "rw-r--r--", "{owner=shop, uid=0}", "true"), said);
+          assertEquals(List.of(), World.current().warnings());
+        });
   }
 }

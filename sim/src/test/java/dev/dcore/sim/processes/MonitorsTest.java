@@ -7,9 +7,11 @@ import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_int;
 import static java.lang.constant.ConstantDescs.MTD_void;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
 import dev.dcore.sim.runtime.Preemption;
@@ -18,6 +20,8 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodHandles;
 import java.math.BigInteger;
+import java.security.Provider;
+import java.security.Security;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -346,5 +350,51 @@ final class MonitorsTest {
   @Test
   void anIdentityHashRepeatsWhateverTheSupertypes() {
     assertEquals(saidBy(Hashes.class), saidBy(Hashes.class));
+  }
+
+  static final class UsesProvider {
+    void main(String[] arguments) {
+      Provider singleton = Security.getProvider("SunSASL");
+      if (arguments.length > 0) {
+        Holds.hold(singleton);
+      }
+      say(singleton.entrySet().size());
+    }
+  }
+
+  @Test
+  void aMonitorThatTheJdkNeedsAfterACrashIsReported() {
+    assertWarnsOf(
+        "com.sun.security.sasl.Provider",
+        () -> {
+          SimulatedMachine one = Simulated.machine("one").start(UsesProvider.class, "holds");
+          Thread.sleep(10_000);
+          one.kill();
+          one.start(UsesProvider.class);
+        });
+  }
+
+  @Test
+  void aMonitorThatALargeCheckerMayShareIsReported() {
+    assertWarnsOf(
+        "java.math.BigInteger",
+        () -> {
+          Simulated.share("large", Stream.generate(Object::new).limit(3_000).toList());
+          Simulated.machine("one").start(Holds.class, "NUMBER");
+          Simulated.machine("two").start(Holds.class, "NUMBER");
+        });
+  }
+
+  private static void assertWarnsOf(String type, Simulated.Program test) {
+    List<World> worlds = new ArrayList<>();
+    passes(
+        _ -> {
+          worlds.add(World.current());
+          test.run();
+          Thread.sleep(10_000);
+        });
+    assertLinesMatch(
+        List.of("a process has blocked another at a monitor of " + type + ", .*"),
+        worlds.getFirst().warnings());
   }
 }

@@ -20,11 +20,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.LongStream;
@@ -344,7 +347,7 @@ final class OwnLoadersTest {
     protected synchronized Class<?> findClass(String name) {
       try {
         while (name.endsWith("Verified")) {
-          wait();
+          wait(0);
         }
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
@@ -357,5 +360,58 @@ final class OwnLoadersTest {
   void aWaitThatWouldStopTheRunIsRefused() {
     String why = run(1, Preemption.SYNCHRONIZATION, Waits.class, "monitor").why();
     assertTrue(why.contains("calls Object.wait in a class loader"), why);
+  }
+
+  static final class Stalls extends Locks {
+    @Override
+    protected Class<?> findClass(String name) {
+      if (name.endsWith("Reply")) {
+        new CompletableFuture<>().completeOnTimeout(name, 5, TimeUnit.SECONDS).join();
+      }
+      return super.findClass(name);
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("soak-only") // It waits for a minute, and leaves two real threads behind.
+  void aStallDuringVerificationNamesTheLoader() {
+    String details = run(1, Preemption.NONE, Stalls.class, "monitor").details();
+    assertTrue(details.contains("is verifying") && details.contains("Stalls.findClass"), details);
+  }
+
+  public static final class Native implements Supplier<String> {
+    @Override
+    @SuppressWarnings("restricted")
+    public String get() {
+      try {
+        System.loadLibrary("absent");
+        return "";
+      } catch (UnsatisfiedLinkError e) {
+        return e.toString().contains("java.library.path") ? "searched" : "refused";
+      }
+    }
+  }
+
+  static final class LoadsNative extends ClassLoader {
+    LoadsNative() {}
+
+    LoadsNative(ClassLoader parent) {
+      super(parent);
+    }
+
+    void main() throws Exception {
+      byte[] file = Definer.file(Native.class.getName());
+      for (LoadsNative each :
+          List.of(this, new LoadsNative(getPlatformClassLoader()), new LoadsNative(getParent()))) {
+        Class<?> type = each.defineClass(null, file, 0, file.length);
+        say(((Supplier<?>) type.getConstructor().newInstance()).get());
+      }
+    }
+  }
+
+  @Test
+  void onlyALoaderApartFromTheProgramMayLoadANativeLibrary() {
+    assertEquals(List.of("searched", "searched", "refused"), saidBy(LoadsNative.class));
   }
 }

@@ -6,6 +6,7 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.service.Trial;
+import java.io.File;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
@@ -52,6 +53,7 @@ final class HostFacts {
     List<Object> facts = Simulated.shared("facts", List.class);
     ask(facts);
     facts.add(System.getProperty("user.language") + " " + System.getProperty("file.encoding"));
+    facts.add(File.separatorChar == '/' ? System.getProperty("user.name") : "");
     var server = ManagementFactory.getPlatformMBeanServer();
     var system = new ObjectName(ManagementFactory.OPERATING_SYSTEM_MXBEAN_NAME);
     facts.add(server.getAttribute(system, "FreeMemorySize"));

@@ -30,6 +30,7 @@ final class SecondJvmTest {
     return List.of(
         "-XX:ActiveProcessorCount=" + processors,
         "-Xmx" + heap,
+        "-Duser.name=user-" + language,
         "-Duser.language=" + language,
         "-Duser.timezone=" + zone,
         "-Dfile.encoding=" + charset,
