@@ -68,6 +68,9 @@ interface FileTree {
 
   default void onChanged(DirectFiles.Open file) {}
 
+  /// Runs the action once, before the system next writes back, if it ever does.
+  default void beforeNextWriteBack(Runnable action) {}
+
   default void onSynced() {}
 
   static String parent(String key) {

@@ -1,91 +1,200 @@
 package dev.dcore.sim.files;
 
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.Privates;
+import java.io.FileDescriptor;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel.MapMode;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The memory maps of a file system. A map is a copy. That is exact while nobody changes the mapped
-/// bytes, and a change fails the run. A map ends with its process or its arena, or when it is
-/// unmapped, but not by garbage collection, which does not repeat.
+/// The memory maps of a file system. Shared maps are views of their file's [MappedPages], and a
+/// private map is a copy. A map ends with its process or its arena, or when it is unmapped, but not
+/// by garbage collection, which does not repeat.
 final class MemoryMaps {
+  private final FileTree tree;
   private final List<Mapping> live = new ArrayList<>();
+  private boolean awaitsWriteBack;
 
-  /// @param buffer is empty for a segment
-  private record Mapping(
-      Metadata file,
-      long from,
-      long to,
-      @Nullable DiskUser owner,
-      MemorySegment.Scope scope,
-      WeakReference<@Nullable ByteBuffer> buffer) {
+  private static final class Mapping {
+    final FileDescriptor identity = new FileDescriptor();
+    final OpenFile file;
+    final MapMode mode;
+    final long offset;
+    final MappedPages pages;
+    final MemorySegment memory;
+    final MemorySegment.Scope scope;
+    final @Nullable DiskUser owner;
+
+    /// Empty for a segment.
+    WeakReference<@Nullable ByteBuffer> buffer = new WeakReference<>(null);
+
+    Mapping(OpenFile file, MapMode mode, long offset, long end, MappedPages pages, Arena arena) {
+      this.file = file;
+      this.mode = mode;
+      this.offset = offset;
+      this.pages = pages;
+      this.memory = pages.map(offset, end, !mode.equals(MapMode.READ_ONLY));
+      this.scope = arena.scope();
+      this.owner = file.calls.caller();
+    }
+
     boolean hasEnded() {
       return !scope.isAlive() || (owner != null && !owner.isAlive());
     }
-  }
 
-  MappedByteBuffer buffer(OpenFile file, long offset, byte[] bytes, boolean readOnly) {
-    ByteBuffer copy = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
-    ByteBuffer map = readOnly ? copy.asReadOnlyBuffer() : copy;
-    add(file, offset, bytes.length, Arena.global(), map);
-    return (MappedByteBuffer) map;
-  }
-
-  /// The arena need not be able to allocate, and a crashed process never closes it. So the memory
-  /// belongs to the garbage collector, and the segment only takes the arena's scope.
-  @SuppressWarnings("ReachabilityFenceUsage") // The scope keeps the action, and so the memory.
-  MemorySegment segment(OpenFile file, long offset, byte[] bytes, Arena arena) {
-    MemorySegment copy =
-        Arena.ofAuto().allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
-    add(file, offset, bytes.length, arena, null);
-    if (arena.scope().equals(Arena.global().scope())) {
-      return copy;
+    boolean changesFile() {
+      return mode.equals(MapMode.READ_WRITE);
     }
-    // The public way, `reinterpret`, prints a warning about native access.
-    Method scoped =
-        Carrier.outside(
-            () ->
-                Privates.method(
-                    "jdk.internal.foreign.SegmentFactories", "makeNativeSegmentUnchecked", 5));
-    Runnable keep = () -> Reference.reachabilityFence(copy);
-    return (MemorySegment)
-        Objects.requireNonNull(
-            Privates.call(
-                scoped, null, copy.address(), copy.byteSize(), arena.scope(), false, keep));
+
+    void collect() {
+      if (changesFile()) {
+        collect(offset, offset + memory.byteSize());
+      }
+    }
+
+    /// As on Linux, no watch reports a store.
+    void collect(long from, long to) {
+      if (pages.collect(from, to) && owner != null) {
+        file.metadata.modified = FileTime.fromMillis(owner.wallMillis());
+        file.metadata.changed = file.metadata.modified;
+      }
+    }
   }
 
-  private void add(OpenFile file, long offset, int size, Arena arena, @Nullable ByteBuffer buffer) {
-    live.removeIf(Mapping::hasEnded);
-    live.add(
-        new Mapping(
-            file.metadata,
-            offset,
-            offset + size,
-            file.calls.caller(),
-            arena.scope(),
-            new WeakReference<>(buffer)));
+  MemoryMaps(FileTree tree) {
+    this.tree = tree;
   }
 
-  /// @return whether the buffer was a map
-  boolean unmap(ByteBuffer buffer) {
-    return live.removeIf(each -> each.buffer.refersTo(buffer));
+  MappedByteBuffer buffer(OpenFile file, MapMode mode, long offset, long size) throws IOException {
+    Mapping mapping = add(file, mode, offset, size, Arena.global());
+    MappedByteBuffer buffer = MapMemory.buffer(mapping.memory, mapping.identity);
+    mapping.buffer = new WeakReference<>(buffer);
+    return buffer;
   }
 
-  boolean overlap(Metadata file, long from, long to) {
+  MemorySegment segment(OpenFile file, MapMode mode, long offset, long size, Arena arena)
+      throws IOException {
+    Mapping mapping = add(file, mode, offset, size, arena);
+    return MapMemory.segment(mapping.memory, mapping.identity, arena);
+  }
+
+  private Mapping add(OpenFile file, MapMode mode, long offset, long size, Arena arena)
+      throws IOException {
+    removeEnded();
+    long end = offset + size;
+    file.beforeRead(offset, size);
+    MappedPages pages =
+        mode.equals(MapMode.PRIVATE) || file.metadata.device != null
+            ? new MappedPages(tree, file.file(), end)
+            : sharedPages(file, end);
+    Mapping mapping = new Mapping(file, mode, offset, end, pages, arena);
+    live.add(mapping);
+    if (mapping.changesFile()) {
+      awaitWriteBack();
+    }
+    return mapping;
+  }
+
+  private MappedPages sharedPages(OpenFile file, long end) throws IOException {
+    Mapping other = anyShared(file.metadata);
+    if (other == null) {
+      return new MappedPages(tree, file.file(), file.size() + MappedPages.GROWTH_BYTES_MAX);
+    } else if (!other.pages.reaches(end)) {
+      throw Objects.requireNonNull(Carrier.current())
+          .refuse(
+              "maps a file that has grown by more than "
+                  + (MappedPages.GROWTH_BYTES_MAX >> 20)
+                  + " MB while it was mapped: unmap it first, or set its length in advance");
+    }
+    return other.pages;
+  }
+
+  private @Nullable Mapping anyShared(Metadata file) {
     for (Mapping each : live) {
-      if (each.file.equals(file) && from < each.to && each.from < to && !each.hasEnded()) {
+      if (each.file.metadata.equals(file) && !each.mode.equals(MapMode.PRIVATE)) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /// Turns the stores to a range of the file into writes.
+  void collect(Metadata file, long from, long to) {
+    Mapping any = anyShared(file);
+    if (any != null) {
+      any.collect(from, to);
+    }
+  }
+
+  /// Shows a change of the file in its maps.
+  void refresh(Metadata file, long from, long to) {
+    Mapping any = anyShared(file);
+    if (any != null) {
+      any.pages.refresh(from, to);
+    }
+  }
+
+  private void awaitWriteBack() {
+    if (!awaitsWriteBack) {
+      awaitsWriteBack = true;
+      tree.beforeNextWriteBack(this::onWriteBack);
+    }
+  }
+
+  private void onWriteBack() {
+    awaitsWriteBack = false;
+    removeEnded();
+    for (Mapping each : live) {
+      if (each.changesFile()) {
+        each.collect();
+        awaitWriteBack();
+      }
+    }
+  }
+
+  /// @return whether the descriptor is that of a map
+  boolean force(FileDescriptor identity, long address, long length) throws IOException {
+    for (Mapping each : live) {
+      if (each.identity.equals(identity)) {
+        if (length > 0 && each.file.writes && !each.mode.equals(MapMode.PRIVATE)) {
+          long from = each.offset + address - each.memory.address();
+          each.file.force(from, from + length);
+        }
         return true;
       }
     }
     return false;
+  }
+
+  /// @return whether the buffer was a map
+  boolean unmap(ByteBuffer buffer) {
+    for (Mapping each : live) {
+      if (each.buffer.refersTo(buffer)) {
+        remove(each);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void removeEnded() {
+    for (int i = live.size() - 1; i >= 0; i--) {
+      if (live.get(i).hasEnded()) {
+        remove(live.get(i));
+      }
+    }
+  }
+
+  private void remove(Mapping ended) {
+    ended.collect();
+    live.remove(ended);
   }
 }

@@ -8,11 +8,11 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.DiskFault;
-import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Home;
 import java.io.IOException;
 import java.nio.file.OpenOption;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ final class OpenFile {
     this.syncs = options.contains(SYNC) || options.contains(DSYNC);
   }
 
-  private DirectFiles.Open file() throws IOException {
+  DirectFiles.Open file() throws IOException {
     if (closed) {
       throw new IOException("Stream Closed");
     } else if (file == null) {
@@ -87,11 +87,22 @@ final class OpenFile {
       throw new IOException("Bad file descriptor");
     } else if (metadata.device != null) {
       return metadata.device.apply(most);
-    } else if (count > 0 && calls.feels() && disk.fails(DiskFault.READ_FAILED)) {
+    }
+    beforeRead(offset, count);
+    return count == 0 ? new byte[0] : file().read(offset, count);
+  }
+
+  /// Comes before a read or a map, and fails in its place.
+  void beforeRead(long offset, long count) throws IOException {
+    if (count > 0 && calls.feels() && disk.fails(DiskFault.READ_FAILED)) {
       calls.note("cannot read " + Keys.name(key), true);
       throw new IOException("Input/output error");
     }
-    return count == 0 ? new byte[0] : file().read(offset, count);
+    collectStores(offset, offset + count);
+  }
+
+  private void collectStores(long from, long to) {
+    maps.collect(metadata, from, to);
   }
 
   byte[] read(int most) throws IOException {
@@ -111,7 +122,8 @@ final class OpenFile {
     boolean mayFail = calls.beforeChange();
     Home.onEmitted("writes", bytes, 0, bytes.length);
     long at = appends ? target.length() : offset < 0 ? position : offset;
-    onChange(target, at, at + bytes.length);
+    long from = Math.min(at, target.length());
+    onChange(target, from, at + bytes.length);
     try {
       if (mayFail) {
         target.writeOrFail(at, bytes);
@@ -121,6 +133,8 @@ final class OpenFile {
     } catch (IOException e) {
       calls.note("cannot write " + Keys.name(key) + ": " + e.getMessage(), true);
       throw e;
+    } finally {
+      maps.refresh(metadata, from, at + bytes.length);
     }
     position(offset < 0 ? at + bytes.length : position);
     if (syncs) {
@@ -134,32 +148,42 @@ final class OpenFile {
       throw new IOException("Invalid argument");
     } else if (length != target.length() && metadata.device == null) {
       calls.change(disk, Keys.name(key));
-      onChange(target, length, Long.MAX_VALUE);
+      long from = Math.min(length, target.length());
+      long to = Math.max(length, target.length());
+      onChange(target, from, to);
       target.resize(length);
+      maps.refresh(metadata, from, to);
     }
     position(Math.min(position, length));
   }
 
   private void onChange(DirectFiles.Open target, long from, long to) {
-    Carrier carrier = Carrier.current();
-    if (maps.overlap(metadata, from, to) && carrier != null) {
-      throw carrier.refuse(
-          "changes "
-              + Keys.name(key)
-              + " while it is mapped into memory, which cannot be simulated");
-    }
+    collectStores(from, to);
     metadata.onWritten(calls.now());
     tree.onChanged(target);
   }
 
   void sync() throws IOException {
+    if (file == null) {
+      sync(this::syncDirectory);
+    } else {
+      sync(mayFail -> syncFile(file(), 0, Long.MAX_VALUE, mayFail));
+    }
+  }
+
+  /// Syncs a range of a map, which outlives the descriptor.
+  void force(long from, long to) throws IOException {
+    sync(mayFail -> syncFile(Objects.requireNonNull(file), from, to, mayFail));
+  }
+
+  private interface Sync {
+    void run(boolean mayFail) throws IOException;
+  }
+
+  private void sync(Sync sync) throws IOException {
     boolean mayFail = calls.beforeSync(disk);
     try {
-      if (file == null) {
-        syncDirectory(mayFail);
-      } else {
-        syncFile(mayFail);
-      }
+      sync.run(mayFail);
       calls.note("syncs " + Keys.name(key), false);
     } catch (IOException e) {
       calls.note("cannot sync " + Keys.name(key), true);
@@ -174,11 +198,13 @@ final class OpenFile {
     tree.syncDirectory(key);
   }
 
-  private void syncFile(boolean mayFail) throws IOException {
+  private void syncFile(DirectFiles.Open target, long from, long to, boolean mayFail)
+      throws IOException {
+    collectStores(from, to);
     if (mayFail) {
-      file().syncOrFail();
+      target.syncOrFail();
     } else {
-      file().sync();
+      target.sync();
     }
     tree.onSynced();
   }

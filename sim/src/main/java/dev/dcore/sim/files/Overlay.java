@@ -77,6 +77,7 @@ public final class Overlay implements FileTree {
   private final List<Map<String, Entry>> journal = new ArrayList<>();
 
   private final Set<DirectFiles.Open> dirty = new LinkedHashSet<>();
+  private final List<Runnable> beforeWriteBack = new ArrayList<>();
 
   /// The attributes of the real directories that the machine has changed or watched.
   private final Map<String, Metadata> realDirectories = new TreeMap<>();
@@ -319,6 +320,12 @@ public final class Overlay implements FileTree {
 
   private void change(Map<String, Entry> changes) {
     visible.putAll(changes);
+    for (String key : changes.keySet()) {
+      // Below an entry no real file shows, so a marker would only slow down listings.
+      if (visible.containsKey(parent(key))) {
+        visible.remove(key, Marker.DELETED);
+      }
+    }
     journal.add(changes);
     writeBackLater();
   }
@@ -331,6 +338,12 @@ public final class Overlay implements FileTree {
     writeBackLater();
   }
 
+  @Override
+  public void beforeNextWriteBack(Runnable action) {
+    beforeWriteBack.add(action);
+    writeBackLater();
+  }
+
   private void writeBackLater() {
     if (!writesBack) {
       writesBack = true;
@@ -340,6 +353,9 @@ public final class Overlay implements FileTree {
 
   private void writeBack() {
     writesBack = false;
+    List<Runnable> actions = List.copyOf(beforeWriteBack);
+    beforeWriteBack.clear();
+    actions.forEach(Runnable::run);
     dirty.forEach(DirectFiles.Open::sync);
     dirty.clear();
     commit();

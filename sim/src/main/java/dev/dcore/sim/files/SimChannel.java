@@ -1,6 +1,5 @@
 package dev.dcore.sim.files;
 
-import dev.dcore.sim.threads.Carrier;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -16,6 +15,7 @@ import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -186,29 +186,35 @@ final class SimChannel extends FileChannel {
     if (size > Integer.MAX_VALUE) {
       throw new IllegalArgumentException("Size exceeds Integer.MAX_VALUE");
     }
-    return file.maps.buffer(
-        file, offset, mapped(mode, offset, size), mode.equals(MapMode.READ_ONLY));
+    prepareMap(mode, offset, size);
+    return file.maps.buffer(file, mode, offset, size);
   }
 
   @Override
   public MemorySegment map(MapMode mode, long offset, long size, Arena arena) throws IOException {
-    MemorySegment copy = file.maps.segment(file, offset, mapped(mode, offset, size), arena);
-    return mode.equals(MapMode.READ_ONLY) ? copy.asReadOnly() : copy;
+    if (!arena.scope().isAlive()) {
+      throw new IllegalStateException("Already closed");
+    }
+    prepareMap(mode, offset, size);
+    return file.maps.segment(file, mode, offset, size, arena);
   }
 
-  private byte[] mapped(MapMode mode, long offset, long size) throws IOException {
-    if (!mode.equals(MapMode.READ_ONLY) && !file().writes) {
+  /// Checks the arguments, and extends the file to the end of the map.
+  private void prepareMap(MapMode mode, long offset, long size) throws IOException {
+    if (natural(offset) + natural(size) < 0) {
+      throw new IllegalArgumentException("Position + size overflow");
+    } else if (!mode.equals(MapMode.READ_ONLY) && !file().writes) {
       throw new NonWritableChannelException();
-    } else if (mode.equals(MapMode.READ_WRITE)) {
-      throw Objects.requireNonNull(Carrier.current())
-          .refuse("maps a file into memory for writing, which cannot be simulated");
-    } else if (natural(offset) + natural(size) > readable().size()) {
+    } else if (!List.of(MapMode.READ_ONLY, MapMode.READ_WRITE, MapMode.PRIVATE).contains(mode)) {
+      throw new IOException("map with mode MAP_SYNC unsupported");
+    } else if (offset + size > readable().size()) {
       if (!file.writes) {
         throw new IOException("Channel not open for writing - cannot extend file to required size");
       }
+      long position = file.position();
       file.resize(offset + size);
+      file.position(position);
     }
-    return readable().read(offset, Math.toIntExact(size));
   }
 
   @Override

@@ -65,7 +65,7 @@ public final class SimFiles extends FileSystemProvider {
   /// The open files of `java.io`.
   final Map<FileDescriptor, SimChannel> streams = new LinkedHashMap<>();
 
-  final MemoryMaps maps = new MemoryMaps();
+  final MemoryMaps maps;
   final DiskCalls calls;
   private final FileTree tree;
   private final Names names;
@@ -77,6 +77,7 @@ public final class SimFiles extends FileSystemProvider {
   SimFiles(FileTree tree, Choices choices, Supplier<@Nullable DiskUser> caller) {
     this.tree = tree;
     this.choices = choices;
+    this.maps = new MemoryMaps(tree);
     this.calls = new DiskCalls(caller);
     this.names = new Names(tree, calls);
   }
@@ -84,6 +85,11 @@ public final class SimFiles extends FileSystemProvider {
   /// @param caller gives the calling thread's process
   public static SimFiles of(Overlay tree, Supplier<@Nullable DiskUser> caller) {
     return new SimFiles(tree, tree.choices, caller);
+  }
+
+  /// Leaves what the process has stored to its maps in their files, as unsynced writes.
+  public void onProcessEnded() {
+    maps.removeEnded();
   }
 
   static UnsupportedOperationException lacks(String what) {
@@ -363,6 +369,9 @@ public final class SimFiles extends FileSystemProvider {
       delete(target);
     }
     calls.change(tree.disk(to), source.toString());
+    if (!tree.disk(from).equals(tree.disk(to))) {
+      maps.collect(tree.metadata(from), 0, Long.MAX_VALUE); // The move is a copy.
+    }
     tree.move(names.existing(source, false), to);
     names.locate(to).changed = calls.now();
     names.onEntry(ENTRY_DELETE, from);

@@ -20,6 +20,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.SyncFailedException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
@@ -288,6 +289,20 @@ public final class StreamHooks {
       carrier.home().print(text, fd == FileDescriptor.err);
     }
     return Patch.DONE;
+  }
+
+  /// Mapped buffers and segments are synced through a descriptor too.
+  @Patch("java/nio/MappedMemoryUtils.force(Ljava/io/FileDescriptor;JZJJ)")
+  public static @Nullable Object force(
+      Carrier carrier, FileDescriptor map, long address, boolean isSync, long index, long length) {
+    try {
+      return carrier.hasHome()
+              && ((DiskUser) carrier.home()).files().maps.force(map, address + index, length)
+          ? Patch.DONE
+          : null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Patch(value = DESCRIPTOR + ".sync0()", callsIn = DESCRIPTOR)

@@ -158,6 +158,7 @@ final class NodeMachine extends Machine {
   public void stop() {
     state = State.EMPTY;
     incarnation().end();
+    incarnation().files().onProcessEnded();
   }
 
   @Override

@@ -208,6 +208,7 @@ public final class ProcessMachine extends Machine {
   @Override
   public void stop() {
     incarnation().end();
+    files.onProcessEnded();
     if (!simulation.network().hasPower(process.index())) {
       tree.losePower();
       host.onPowerLoss();

@@ -99,6 +99,11 @@ public final class DirectFiles {
       return file.read(offset, count);
     }
 
+    /// Returns whether the range is known to be all zeros, without reading it.
+    public boolean isBlank(long offset, int count) {
+      return file.isBlank(offset, count);
+    }
+
     public void write(long offset, byte[] bytes) throws IOException {
       requireSpaceFor(offset + bytes.length);
       file.write(disk.nextOrdinal(), offset, bytes);

@@ -38,6 +38,16 @@ final class SimBytes {
     }
   }
 
+  /// Whether the range takes no memory, and so is all zeros.
+  boolean isBlank(long offset, int count) {
+    for (long index = offset / PAGE_BYTES; index * PAGE_BYTES < offset + count; index++) {
+      if (page(index).length > 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Writes bytes, extending the file if necessary.
   void write(long offset, byte[] source, int from, int count) {
     for (int done = 0, part; done < count; done += part) {

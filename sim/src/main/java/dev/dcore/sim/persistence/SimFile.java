@@ -59,6 +59,10 @@ final class SimFile {
     cached.read(offset, count, target);
   }
 
+  boolean isBlank(long offset, int count) {
+    return cached.isBlank(offset, count);
+  }
+
   void write(long ordinal, long offset, byte[] bytes) {
     long before = cached.length();
     cached.write(offset, bytes, 0, bytes.length);

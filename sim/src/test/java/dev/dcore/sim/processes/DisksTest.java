@@ -292,34 +292,6 @@ final class DisksTest {
     assertNotEquals(first.getLast(), second.getLast());
   }
 
-  static final class Maps {
-    void main(String[] changed) throws IOException {
-      try (FileChannel file = FileChannel.open(Path.of("/index"))) {
-        file.map(FileChannel.MapMode.READ_ONLY, 0, 3);
-      }
-      new Writes().main(changed);
-    }
-  }
-
-  @Test
-  void aMapLastsAsLongAsItsProcess() {
-    Trials.passes(
-        _ -> {
-          Simulated.machine("one").write("/index", "old").start(Maps.class).awaitExit();
-          Simulated.machine("one").start(Writes.class, "/index").awaitExit();
-        });
-    String why =
-        Trials.calmly(
-                _ ->
-                    Simulated.machine("one")
-                        .write("/index", "old")
-                        .start(Maps.class, "/index")
-                        .awaitExit())
-            .why();
-
-    assertTrue(why.contains("while it is mapped"), why);
-  }
-
   static final class Reloads {
     void main() throws Exception {
       WatchService watcher = FileSystems.getDefault().newWatchService();

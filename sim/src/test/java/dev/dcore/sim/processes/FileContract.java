@@ -25,6 +25,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
 import java.nio.channels.FileLock;
@@ -391,6 +392,64 @@ final class FileContract extends Contract {
       see(() -> channel.map(MapMode.READ_WRITE, 0, 3));
     }
     see(() -> Files.readString(written("file", "new")));
+  }
+
+  private static String stored(ByteBuffer map) {
+    return UTF_8.decode(map.duplicate().clear()).toString().replace('\0', '.');
+  }
+
+  public void mapsAndTheirFileShowTheSameBytes() throws Exception {
+    MappedByteBuffer map;
+    try (FileChannel channel = FileChannel.open(written("file", "abcdef"), READ, WRITE)) {
+      MappedByteBuffer reading = channel.map(MapMode.READ_ONLY, 0, 6);
+      map = channel.position(20).map(MapMode.READ_WRITE, 2, 8);
+      see(() -> channel.size() + " " + channel.position());
+      map.put(0, (byte) 'C');
+      see(() -> stored(reading));
+      channel.write(UTF_8.encode("D"), 3);
+      see(() -> stored(map) + stored(reading));
+      map.put(7, (byte) 'J');
+      see(() -> Files.readAllBytes(Files.copy(path("file"), path("copy"))));
+      MappedByteBuffer grown = channel.map(MapMode.READ_WRITE, 0, 10_000);
+      grown.putLong(4_092, -1).put(4, (byte) 'E');
+      see(() -> stored(map));
+      channel.truncate(4_094).write(UTF_8.encode("z"), 9_999);
+      see(() -> grown.getLong(4_092) + " " + grown.get(9_999));
+      MappedByteBuffer own = channel.map(MapMode.PRIVATE, 1, 5);
+      own.put(0, (byte) '!');
+      see(() -> stored(own.force()) + stored(reading.force()));
+      see(() -> reading.put((byte) 1));
+      see(() -> channel.map(MapMode.READ_WRITE, 3, 0).force());
+      see(() -> channel.map(MapMode.PRIVATE, 0, 0).force());
+      see(() -> channel.map(MapMode.READ_WRITE, Long.MAX_VALUE, 1));
+    }
+    Files.move(path("file"), path("moved"));
+    map.put(3, (byte) 'F');
+    see(() -> stored(map.slice(2, 3).force().load()));
+    see(() -> map.force(4, 5));
+    see(() -> Arrays.copyOf(Files.readAllBytes(path("moved")), 12));
+    Files.delete(path("moved"));
+    see(() -> stored(map.force()));
+  }
+
+  public void aMappedSegmentLeavesItsStoresInTheFile() throws Exception {
+    try (RandomAccessFile file = new RandomAccessFile(file("file"), "rw")) {
+      Arena closed;
+      MemorySegment segment;
+      try (Arena arena = Arena.ofShared()) {
+        closed = arena;
+        segment = file.getChannel().map(MapMode.READ_WRITE, 8, 16, arena);
+        see(() -> segment.isMapped() + " " + segment.address() % 4_096);
+        segment.set(ValueLayout.JAVA_LONG, 0, 7);
+        tries(segment::unload);
+        tries(segment.asSlice(4)::force);
+        tries(((MappedByteBuffer) segment.asByteBuffer())::force);
+        segment.set(ValueLayout.JAVA_LONG, 8, 9);
+      }
+      tries(segment::force);
+      see(() -> file.getChannel().map(MapMode.READ_WRITE, 0, 99, closed));
+    }
+    see(() -> Files.readAllBytes(path("file")));
   }
 
   /// The distinct events so far: the number of repeats depends on timing.

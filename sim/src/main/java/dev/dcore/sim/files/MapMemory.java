@@ -1,0 +1,87 @@
+package dev.dcore.sim.files;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.SPARSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Privates;
+import java.io.FileDescriptor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.ref.Reference;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The real memory behind simulated maps, and the JDK's views of it. The garbage collector frees
+/// it: a crashed process unmaps nothing, and an access after an unmap must not crash the JVM.
+final class MapMemory {
+  /// A nameless, sparse file that is never written. Its private maps take memory only for the pages
+  /// that are stored to, whereas the JDK's allocators touch every page.
+  private static @Nullable FileChannel zeros;
+
+  private MapMemory() {}
+
+  /// Returns zeroed memory that begins at a page.
+  static MemorySegment reserve(long bytes) {
+    try {
+      return Carrier.outside(() -> mapZeros(bytes));
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(Carrier.current())
+          .refuse("maps a file, but this computer cannot reserve the memory: " + e.getMessage());
+    }
+  }
+
+  private static synchronized MemorySegment mapZeros(long bytes) {
+    try {
+      if (zeros == null) {
+        Path name = Files.createTempFile("dcore-zeros", "");
+        Files.delete(name); // Only a new file can be made sparse.
+        zeros = FileChannel.open(name, CREATE_NEW, SPARSE, READ, WRITE, DELETE_ON_CLOSE);
+        var _ =
+            Privates.call(
+                Privates.method("sun.nio.ch.FileChannelImpl", "setUninterruptible", 0), zeros);
+      }
+      return zeros.map(FileChannel.MapMode.PRIVATE, 0, bytes, Arena.ofAuto());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The buffer claims to be non-volatile memory, for which the JDK's `load` and `unload` do
+  /// nothing. A real `unload` would discard the stores.
+  ///
+  /// @param identity is what the JDK passes on when the buffer or a view of it is forced
+  @SuppressWarnings("ReachabilityFenceUsage") // The buffer keeps the action, and so the memory.
+  static MappedByteBuffer buffer(MemorySegment memory, FileDescriptor identity) {
+    Runnable keep = () -> Reference.reachabilityFence(memory);
+    String factory = memory.isReadOnly() ? "newMappedByteBufferR" : "newMappedByteBuffer";
+    int size = Math.toIntExact(memory.byteSize());
+    return (MappedByteBuffer)
+        call("sun.nio.ch.Util", factory, null, size, memory.address(), identity, keep, true);
+  }
+
+  /// As [#buffer], with the arena's lifetime.
+  static MemorySegment segment(MemorySegment memory, FileDescriptor identity, Arena arena) {
+    Object unmapper =
+        call("java.nio.MappedByteBuffer", "unmapper", buffer(memory.asSlice(0, 0), identity));
+    Object[] arguments = {memory.byteSize(), unmapper, memory.isReadOnly(), arena.scope()};
+    return (MemorySegment)
+        call("jdk.internal.foreign.SegmentFactories", "mapSegment", null, arguments);
+  }
+
+  private static Object call(String type, String name, @Nullable Object owner, Object... values) {
+    return Carrier.outside(
+        () ->
+            Objects.requireNonNull(
+                Privates.call(Privates.method(type, name, values.length), owner, values)));
+  }
+}

@@ -1,0 +1,125 @@
+package dev.dcore.sim.files;
+
+import dev.dcore.sim.persistence.DirectFiles;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import java.util.BitSet;
+
+/// The memory that all shared maps of one file are views of, at the file's own offsets.
+///
+/// Stores run without a hook. They are found later, as differences between the memory and the file,
+/// and become unsynced writes. So [#collect] must precede each read, change or sync of the file,
+/// and [#refresh] must follow each change.
+final class MappedPages {
+  private static final int PAGE_BYTES = 4_096;
+
+  /// Maps cannot move, so addresses are reserved for the file to grow. Windows counts them as used
+  /// memory.
+  static final long GROWTH_BYTES_MAX = Keys.ON_WINDOWS ? 64 << 20 : 1 << 30;
+
+  private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
+  private final FileTree tree;
+  private final DirectFiles.Open file;
+  private final MemorySegment memory;
+  private final BitSet mapped = new BitSet();
+  private final BitSet writable = new BitSet();
+
+  MappedPages(FileTree tree, DirectFiles.Open file, long bytes) {
+    this.tree = tree;
+    this.file = file;
+    this.memory = MapMemory.reserve(Math.ceilDiv(bytes, PAGE_BYTES) * PAGE_BYTES);
+  }
+
+  boolean reaches(long offset) {
+    return offset <= memory.byteSize();
+  }
+
+  /// The range's stores must have been collected.
+  MemorySegment map(long from, long to, boolean writes) {
+    for (int page = first(from), end = end(to); page < end; page++) {
+      if (mapped.get(page) || !file.isBlank(offset(page), PAGE_BYTES)) {
+        load(page);
+      }
+    }
+    mapped.set(first(from), end(to));
+    if (writes) {
+      writable.set(first(from), end(to));
+    }
+    MemorySegment view = memory.asSlice(from, to - from);
+    return writes ? view : view.asReadOnly();
+  }
+
+  /// Writes the stores in the pages of this range to the file, except those beyond its end.
+  ///
+  /// @return whether there were any
+  boolean collect(long from, long to) {
+    boolean found = false;
+    int end = end(Math.min(to, file.length()));
+    for (int page = writable.nextSetBit(first(from));
+        page >= 0 && page < end;
+        page = writable.nextSetBit(page + 1)) {
+      found |= collectPage(page);
+    }
+    return found;
+  }
+
+  private boolean collectPage(int page) {
+    byte[] old = content(page);
+    int from = mismatch(page, old);
+    int to = (int) Math.min(PAGE_BYTES, file.length() - offset(page));
+    if (from < 0 || from >= to) {
+      return false;
+    }
+    byte[] stored = memory.asSlice(offset(page), to).toArray(ValueLayout.JAVA_BYTE);
+    while (stored[to - 1] == old[to - 1]) {
+      to--;
+    }
+    try {
+      file.write(offset(page) + from, Arrays.copyOfRange(stored, from, to));
+    } catch (IOException e) {
+      throw new IllegalStateException("a write within a file needs no space", e);
+    }
+    tree.onChanged(file);
+    return true;
+  }
+
+  /// Copies the pages of this range from the file.
+  void refresh(long from, long to) {
+    int end = end(to);
+    for (int page = mapped.nextSetBit(first(from));
+        page >= 0 && page < end;
+        page = mapped.nextSetBit(page + 1)) {
+      load(page);
+    }
+  }
+
+  private void load(int page) {
+    byte[] bytes = content(page);
+    if (mismatch(page, bytes) >= 0) {
+      MemorySegment.copy(bytes, 0, memory, ValueLayout.JAVA_BYTE, offset(page), PAGE_BYTES);
+    }
+  }
+
+  private byte[] content(int page) {
+    return file.isBlank(offset(page), PAGE_BYTES) ? ZEROS : file.read(offset(page), PAGE_BYTES);
+  }
+
+  private int mismatch(int page, byte[] bytes) {
+    return (int) memory.asSlice(offset(page), PAGE_BYTES).mismatch(MemorySegment.ofArray(bytes));
+  }
+
+  private int first(long from) {
+    return (int) (Math.min(from, memory.byteSize()) / PAGE_BYTES);
+  }
+
+  private int end(long to) {
+    return (int) Math.ceilDiv(Math.min(to, memory.byteSize()), PAGE_BYTES);
+  }
+
+  private static long offset(int page) {
+    return (long) page * PAGE_BYTES;
+  }
+}
