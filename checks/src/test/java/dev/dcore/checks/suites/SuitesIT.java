@@ -66,5 +66,9 @@ class SuitesIT {
             .map(Verdict::toString)
             .collect(joining("\n"));
     assertTrue(wrong.isEmpty(), "the stacks are in " + reports + "\n" + wrong);
+    long passed = verdicts.stream().filter(each -> each.kind() == Kind.PASSED).count();
+    // A single class may be refused altogether.
+    assertTrue(
+        !WANTED.isEmpty() || passed >= 0.95 * verdicts.size(), "over 5 % of the tests are refused");
   }
 }
