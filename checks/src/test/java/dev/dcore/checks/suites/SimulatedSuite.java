@@ -90,8 +90,8 @@ final class SimulatedSuite {
     arguments.addFirst(SuiteRunner.JOURNAL);
     BiConsumer<String, String> journal =
         (id, event) -> {
-          // JUnit continues for a while after the run has failed.
-          if (Carrier.current().failure() == null) {
+          // JUnit continues for a while after the run has failed or ended.
+          if (Carrier.current().failure() == null && !Carrier.current().isOver()) {
             events.put(id, event);
             if (!event.equals(SuiteRunner.STARTED) && !event.equals(SuiteRunner.PASSED)) {
               Runtime.getRuntime().halt(0); // What the test leaves behind could fail the next.
