@@ -356,9 +356,9 @@ public final class SocketHooks {
   @Patch(
       value = NET + "sendOOB(" + FD + "B)",
       callsIn = {SOCKET, STREAM})
-  public static @Nullable Integer sendUrgent(Carrier carrier, FileDescriptor fd) {
-    // Programs send it to test a connection, and their peers discard it.
-    return find(carrier, fd) == null ? null : 1;
+  public static @Nullable Integer sendUrgent(Carrier carrier, FileDescriptor fd, byte data)
+      throws IOException {
+    return find(carrier, fd) instanceof TcpSocket socket ? socket.writeUrgent(data) : null;
   }
 
   @Patch({

@@ -271,6 +271,16 @@ final class TcpEnd {
     return count;
   }
 
+  /// Programs send urgent data to test a connection, so it fails as any write does. An open peer
+  /// discards it, unless it reads such data inline.
+  ///
+  /// @return false when the window is full
+  boolean writeUrgent(byte data) throws IOException {
+    boolean discarded = peer != null && !peer.closed && !peer.options.isOn("SO_OOBINLINE");
+    int length = discarded ? 0 : 1;
+    return write(new byte[] {data}, 0, length) == length;
+  }
+
   private String writeFailure() {
     if (broken == null || readFailed || writeFailed || (inputEnded && broken == Failure.RESET)) {
       return "Broken pipe";

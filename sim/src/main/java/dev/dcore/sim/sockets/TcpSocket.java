@@ -114,6 +114,10 @@ final class TcpSocket extends SimSocket {
     return count == 0 && bytes.length > 0 ? UNAVAILABLE : count;
   }
 
+  int writeUrgent(byte data) throws IOException {
+    return end().writeUrgent(data) ? 1 : UNAVAILABLE;
+  }
+
   void shutdown(boolean input, boolean output) {
     inputShut |= input;
     if (output && end != null) {

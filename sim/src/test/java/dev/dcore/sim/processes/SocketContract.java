@@ -68,6 +68,33 @@ final class SocketContract extends Contract {
     }
   }
 
+  public void urgentDataIsReadOnlyInlineAndDetectsAClosedPeer() throws Exception {
+    for (boolean inline : new boolean[] {false, true}) {
+      try (ServerSocket server = server();
+          Socket client = client(server)) {
+        try (Socket accepted = server.accept()) {
+          accepted.setOOBInline(inline);
+          client.sendUrgentData(7);
+          client.getOutputStream().write(8);
+          see(() -> accepted.getInputStream().read());
+        }
+        see(() -> failsToSendUrgentData(client));
+      }
+    }
+  }
+
+  private static boolean failsToSendUrgentData(Socket socket) throws InterruptedException {
+    try {
+      for (int i = 0; i < 1_000; i++) {
+        socket.sendUrgentData(0);
+        Thread.sleep(10);
+      }
+      return false;
+    } catch (IOException _) {
+      return true;
+    }
+  }
+
   public void portsAreRefusedOrTaken() throws Exception {
     ServerSocket server = server();
     see(() -> new ServerSocket(server.getLocalPort(), 1, LOOPBACK));
