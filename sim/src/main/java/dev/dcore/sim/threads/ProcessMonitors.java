@@ -113,6 +113,10 @@ final class ProcessMonitors {
       thread.carrier.loads.beforeEndlessWait(thread, monitor);
     }
     thread.lastWait = monitor;
+    SimThread awaited = object instanceof Thread other ? thread.carrier.standIn(other) : null;
+    if (awaited != null && awaited != thread) {
+      awaited.notifiesAtEnd = true;
+    }
     if (monitor == object) {
       return null;
     }

@@ -47,6 +47,17 @@ final class ThreadContract extends Contract {
     }
   }
 
+  public void threadNotifiesItsMonitorWhenItEnds() throws Exception {
+    Thread thread = Thread.ofPlatform().start(this::block);
+    synchronized (thread) {
+      released.countDown();
+      while (thread.isAlive()) {
+        thread.wait();
+      }
+    }
+    see(thread::getState);
+  }
+
   public void poolKeepsItsParallelismAndShutsDown() throws Exception {
     ForkJoinPool pool = new ForkJoinPool(1);
     pool.execute(this::block);
