@@ -110,12 +110,7 @@ final class HostHooks {
     warn(carrier, "the option " + name);
   }
 
-  @Patch("java/lang/ProcessHandleImpl.info()")
-  static void processInfo(Carrier carrier) {
-    warn(carrier, "the command and the times");
-  }
-
-  private static void warn(Carrier carrier, String what) {
+  static void warn(Carrier carrier, String what) {
     if (isSimulated(carrier)) {
       carrier
           .home()

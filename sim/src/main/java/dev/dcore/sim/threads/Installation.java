@@ -39,6 +39,7 @@ public final class Installation implements ClassFileTransformer {
           ThreadHooks.class,
           StandInHooks.class,
           ThreadListHooks.class,
+          ProcessHandleHooks.class,
           ForkJoinHooks.class,
           SourceHooks.class,
           OutsideHooks.class,

@@ -1,0 +1,71 @@
+package dev.dcore.sim.threads;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Shows a process only itself, as in a container. Otherwise the number in a stale pid file would
+/// name a real process, which the program could then kill. See [Patch].
+// A hook takes the arguments before those that it needs, and returns null to let the JDK answer.
+@SuppressWarnings({"UnusedVariable", "NullableOptional"})
+final class ProcessHandleHooks {
+  private static final String HANDLE = "java/lang/ProcessHandleImpl";
+  private static final String INFO = HANDLE + "$Info";
+
+  private ProcessHandleHooks() {}
+
+  @Patch(HANDLE + ".get(J)")
+  static @Nullable Optional<ProcessHandle> processWithId(Carrier carrier, long pid) {
+    Jvm jvm = Jvm.current(carrier);
+    if (jvm == null) {
+      return null;
+    }
+    return pid == jvm.command.pid() ? Optional.of(ProcessHandle.current()) : Optional.empty();
+  }
+
+  @Patch(HANDLE + ".parent()")
+  static @Nullable Optional<ProcessHandle> parentProcess(Carrier carrier) {
+    return Jvm.current(carrier) == null ? null : Optional.empty();
+  }
+
+  @Patch({HANDLE + ".children()", HANDLE + ".descendants()"})
+  static @Nullable Stream<ProcessHandle> childProcesses(Carrier carrier) {
+    return Jvm.current(carrier) == null ? null : Stream.empty();
+  }
+
+  /// The JDK lists all processes as the children of 0.
+  @Patch(HANDLE + ".children(J)")
+  static @Nullable Stream<ProcessHandle> allProcesses(Carrier carrier) {
+    return Jvm.current(carrier) == null ? null : Stream.of(ProcessHandle.current());
+  }
+
+  @Patch(HANDLE + ".toString()")
+  static @Nullable String processText(Carrier carrier) {
+    Jvm jvm = Jvm.current(carrier);
+    return jvm == null ? null : Long.toString(jvm.command.pid());
+  }
+
+  @Patch(INFO + ".startInstant()")
+  static @Nullable Optional<Instant> processStart(Carrier carrier) {
+    Long millis = JvmHooks.startTime(carrier);
+    return millis == null ? null : Optional.of(Instant.ofEpochMilli(millis));
+  }
+
+  @Patch(INFO + ".totalCpuDuration()")
+  static @Nullable Optional<Duration> processCpuTime(Carrier carrier) {
+    return SharedState.isSimulated(carrier) ? Optional.of(Duration.ZERO) : null;
+  }
+
+  @Patch({
+    INFO + ".command()",
+    INFO + ".commandLine()",
+    INFO + ".arguments()",
+    INFO + ".user()",
+    INFO + ".toString()"
+  })
+  static void processCommand(Carrier carrier) {
+    HostHooks.warn(carrier, "the command or the user");
+  }
+}
