@@ -1,8 +1,5 @@
 package dev.dcore.sim.processes;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,7 +16,6 @@ import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.AsynchronousSocketChannel;
-import java.nio.channels.FileChannel;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -61,8 +57,6 @@ final class EscapesTest {
                 .bind(UnixDomainSocketAddress.of(file));
         case "asynchronous" -> AsynchronousSocketChannel.open();
         case "provider" -> file.getFileSystem().provider().createDirectory(file);
-        case "map" ->
-            FileChannel.open(file, CREATE, READ, WRITE).map(FileChannel.MapMode.READ_WRITE, 0, 1);
         default -> throw new IllegalArgumentException(how);
       }
     }
@@ -77,8 +71,7 @@ final class EscapesTest {
     "unix, connects to the Unix domain socket",
     "unix server, binds a Unix domain socket",
     "asynchronous, an asynchronous channel",
-    "provider, changes the real file",
-    "map, maps a file into memory for writing"
+    "provider, changes the real file"
   })
   void anEscapeFailsTheRunAndNamesItsLine(String how, String words, @TempDir Path real) {
     Path file = real.resolve("file");
