@@ -172,6 +172,8 @@ public final class ProcessMachine extends Machine {
     awayNanos = -1;
     Map<String, String> properties = new TreeMap<>(program.properties);
     properties.putIfAbsent("java.class.path", program.classPath.text());
+    String words = program.mainClass + " " + String.join(" ", program.arguments);
+    properties.putIfAbsent("sun.java.command", words.strip());
     Map<String, String> environment = new TreeMap<>(program.environment);
     environment.putIfAbsent("HOSTNAME", process.name());
     ReusableLoader loader =

@@ -51,6 +51,7 @@ final class JdkProperties {
           "javax.net.ssl.",
           "jdk.serialFilter",
           "networkaddress.cache.ttl",
+          "sun.java.command",
           "sun.net.inetaddr.ttl",
           "user.name",
           "user.home",
@@ -59,8 +60,9 @@ final class JdkProperties {
           "user.variant",
           "user.timezone");
 
-  /// The simulated network has only IPv4.
-  private static final String IPV4 = "java.net.preferIPv4Stack";
+  /// The simulated network has only IPv4, and a process has no console.
+  private static final List<String> WITHOUT_EFFECT =
+      List.of("java.net.preferIPv4Stack", "jdk.console");
 
   private static final String TABLE = "java/util/Properties.";
   private static final String KEY_AND_VALUE = "(Ljava/lang/Object;Ljava/lang/Object;)";
@@ -123,7 +125,9 @@ final class JdkProperties {
   }
 
   private static boolean matters(String key) {
-    return Stacks.isAmong(OF_JDK, key) && !Stacks.isAmong(READ_AGAIN, key) && !key.equals(IPV4);
+    return Stacks.isAmong(OF_JDK, key)
+        && !Stacks.isAmong(READ_AGAIN, key)
+        && !WITHOUT_EFFECT.contains(key);
   }
 
   @Patch({

@@ -1,8 +1,10 @@
 package dev.dcore.sim.threads;
 
+import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,14 +60,37 @@ final class ProcessHandleHooks {
     return SharedState.isSimulated(carrier) ? Optional.of(Duration.ZERO) : null;
   }
 
-  @Patch({
-    INFO + ".command()",
-    INFO + ".commandLine()",
-    INFO + ".arguments()",
-    INFO + ".user()",
-    INFO + ".toString()"
-  })
-  static void processCommand(Carrier carrier) {
+  @Patch(INFO + ".command()")
+  static @Nullable Optional<String> processCommand(Carrier carrier) {
+    return ofCommand(carrier, _ -> launcher());
+  }
+
+  @Patch(INFO + ".commandLine()")
+  static @Nullable Optional<String> processCommandLine(Carrier carrier) {
+    return ofCommand(carrier, words -> launcher() + " " + words);
+  }
+
+  @Patch(INFO + ".arguments()")
+  static @Nullable Optional<String[]> processArguments(Carrier carrier) {
+    return ofCommand(carrier, words -> words.split(" ", -1));
+  }
+
+  @Patch({INFO + ".user()", INFO + ".toString()"})
+  static void readsRealInfo(Carrier carrier) {
     HostHooks.warn(carrier, "the command or the user");
+  }
+
+  /// @param part gets the main class with its arguments
+  private static <T> @Nullable Optional<T> ofCommand(Carrier carrier, Function<String, T> part) {
+    Jvm jvm = Jvm.current(carrier);
+    if (jvm == null) {
+      readsRealInfo(carrier);
+      return null;
+    }
+    return Optional.ofNullable(jvm.command.properties().get("sun.java.command")).map(part);
+  }
+
+  private static String launcher() {
+    return String.join(File.separator, System.getProperty("java.home"), "bin", "java");
   }
 }

@@ -29,6 +29,29 @@ class ProcessHandlesTest {
         Trials.saidBy(Neighbours.class));
   }
 
+  /// Does what Quarkus does when it starts.
+  static final class Launched {
+    public static void main(String[] arguments) {
+      System.setProperty("jdk.console", "java.base");
+      ProcessHandle.Info info = ProcessHandle.current().info();
+      say(System.getProperty("sun.java.command"));
+      say(String.join(" ", info.arguments().orElseThrow()));
+      say(info.commandLine().orElseThrow().replace(info.command().orElseThrow(), "java"));
+    }
+  }
+
+  @Test
+  void itsCommandIsItsOwnAndCausesNoWarning() {
+    var _ = System.console(); // The JDK reads jdk.console.
+    String words = Launched.class.getName() + " serve";
+    Trials.passes(
+        said -> {
+          Simulated.machine("one").start(Launched.class, "serve").awaitExit();
+          assertEquals(List.of(words, words, "java " + words), said);
+          assertEquals(List.of(), World.current().warnings());
+        });
+  }
+
   /// Reads what an embedded node reads for its status and its metrics.
   static final class Times {
     public static void main(String[] arguments) throws InterruptedException {
