@@ -99,13 +99,20 @@ public final class ClassPath {
             entries.stream().map(each -> each + " " + each.toFile().lastModified()).toList()),
         _ ->
             new ClassPath(
-                new URLClassLoader(
-                    entries.stream().map(ClassPath::url).toArray(URL[]::new),
-                    ClassLoader.getPlatformClassLoader()),
+                finderOf(entries),
                 entries.stream()
                     .map(Path::toString)
                     .collect(Collectors.joining(File.pathSeparator)),
                 access));
+  }
+
+  /// Opens all jars now. One that a process opened would keep that process's handler of `jar:`
+  /// URLs.
+  private static ClassLoader finderOf(List<Path> entries) {
+    URL[] urls = entries.stream().map(ClassPath::url).toArray(URL[]::new);
+    URLClassLoader finder = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
+    var _ = finder.findResource("dcore/absent");
+    return finder;
   }
 
   private static ClassPath kept(Object key, Function<Object, ClassPath> maker) {
@@ -170,7 +177,7 @@ public final class ClassPath {
     return names != null && names.length > 0 && names.length == jarsIn(directory).size();
   }
 
-  private static List<Path> jarsIn(Path directory) {
+  static List<Path> jarsIn(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(each -> each.toString().toLowerCase(Locale.ROOT).endsWith(".jar"))

@@ -36,6 +36,10 @@ public record ExecutableJar(ClassPath classPath, String mainClass) {
       throw new IllegalArgumentException(
           "its Launcher-Agent-Class would change all machines; use classPath and start instead");
     }
+    ExecutableJar quarkus = QuarkusJar.read(Path.of(jar.getName()), manifest);
+    if (quarkus != null) {
+      return quarkus;
+    }
     boolean isBoot = BootJar.hasStandardLayout(manifest);
     String attribute = isBoot ? "Start-Class" : "Main-Class";
     String main =

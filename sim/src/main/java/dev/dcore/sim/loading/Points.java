@@ -45,11 +45,12 @@ record Points(Preemption preemption, Outlines outlines) {
   private static final Pattern UPDATES =
       Pattern.compile("(add|put|set|remove|retain|replace|compute|merge|clear|load).*");
 
-  /// Loggers only print. The others are hash tables that frameworks fill with classes: the points
-  /// that they pass depend on the hashes of the JDK's classes, which differ between JVMs.
+  /// Loggers only print. Spring Boot's launcher only reads its jar, in steps that depend on the
+  /// jar's path. The others are hash tables that frameworks fill with classes: the points that they
+  /// pass depend on the hashes of the JDK's classes, which differ between JVMs.
   private static final Pattern ATOMIC_CLASSES =
       Pattern.compile(
-          "(org/slf4j/|ch/qos/logback/).*"
+          "(org/slf4j/|ch/qos/logback/|org/springframework/boot/loader/).*"
               + "|.*/(ConcurrentReferenceHashMap|cache/LocalCache|MapMakerInternalMap)(\\$.*)?");
 
   /// The points within a class of this name.

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.program.Simulated;
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -68,6 +69,10 @@ final class JarsTest {
         case "open to loaders" ->
             base.isOpen("java.text", new URLClassLoader(new URL[0]).getUnnamedModule());
         case "protocol" -> URI.create("own:thing").toURL().getProtocol();
+        case "replace jar handler" -> {
+          URL.setURLStreamHandlerFactory(Handler::ofJars);
+          yield Collections.list(ClassLoader.getSystemResources("text")).size();
+        }
         case "race" -> race();
         default -> resources(question);
       };
@@ -101,6 +106,10 @@ final class JarsTest {
   }
 
   static final class Handler extends URLStreamHandler {
+    static @Nullable URLStreamHandler ofJars(String protocol) {
+      return protocol.equals("jar") ? new Handler() : null;
+    }
+
     @Override
     protected URLConnection openConnection(URL url) throws IOException {
       throw new IOException("only a name");
@@ -239,6 +248,37 @@ final class JarsTest {
 
     assertEquals(here, ask(1, save("far/away/app.jar", bootJar("own")), "path", "source"));
     assertNotEquals(here, ask(1, save("next/app.jar", bootJar("new")), "path", "source"));
+  }
+
+  @Test
+  void aLaunchersHandlerOfJarsDoesNotReachLaterProcesses() throws IOException {
+    save("a.jar", jar("", new Entry("text", "intact")));
+    Path app =
+        save(
+            "app.jar",
+            jar(MAIN + "Class-Path: a.jar\n", code("", App.class), code("", Handler.class)));
+
+    assertEquals(List.of(1), ask(1, app, "replace jar handler"));
+    assertEquals(List.of("intact"), ask(1, app, "text"));
+  }
+
+  @Test
+  void aQuarkusJarNeedsItsLauncherOnlyForAnUnknownLayout() throws IOException {
+    Path app = save("run.jar", jar("Main-Class: io.quarkus.bootstrap.runner.QuarkusEntryPoint\n"));
+    save("quarkus/transformed-bytecode.jar", jar("", new Entry("text", "1")));
+    save("quarkus/generated-bytecode.jar", jar("", new Entry("text", "2"), code("", App.class)));
+    save("app/a.jar", jar("", new Entry("text", "3")));
+    save("lib/main/a.jar", jar("", new Entry("text", "4")));
+    Path index = directory.resolve("quarkus/quarkus-application.dat");
+    try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(index))) {
+      out.writeLong(0xf0315432_00000002L);
+      out.writeUTF(App.class.getName());
+      out.writeShort(4);
+    }
+
+    assertEquals(List.of("1 2 3 4"), ask(1, app, "text"));
+    save("lib/main/unlisted.jar", jar(""));
+    refused(app, "QuarkusEntryPoint is neither");
   }
 
   @Test

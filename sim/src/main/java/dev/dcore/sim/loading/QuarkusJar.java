@@ -1,0 +1,49 @@
+package dev.dcore.sim.loading;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.Attributes;
+import org.jspecify.annotations.Nullable;
+
+/// Turns Quarkus's `fast-jar` into a class path, as its `legacy-jar` has, for the same reason as a
+/// [BootJar]. The launcher's index begins:
+///
+/// ```
+/// magic (4 bytes) | version (4) | main class (modified UTF-8) | number of jars (2)
+/// ```
+final class QuarkusJar {
+  private static final String LAUNCHER = "io.quarkus.bootstrap.runner.QuarkusEntryPoint";
+  private static final int MAGIC = 0xf0315432;
+  private static final int VERSION = 2;
+
+  private QuarkusJar() {}
+
+  /// Returns null for any other layout, and for a `mutable-jar`, whose launcher can rebuild it.
+  static @Nullable ExecutableJar read(Path jar, Attributes manifest) throws IOException {
+    Path index = jar.resolveSibling("quarkus/quarkus-application.dat");
+    if (!LAUNCHER.equals(manifest.getValue("Main-Class"))
+        || !Files.isRegularFile(index)
+        || Files.exists(jar.resolveSibling("lib/deployment"))) {
+      return null;
+    }
+    // The transformed classes precede the generated ones.
+    List<Path> path = new ArrayList<>(ClassPath.jarsIn(jar.resolveSibling("quarkus")).reversed());
+    path.addAll(ClassPath.jarsIn(jar.resolveSibling("app")));
+    path.addAll(ClassPath.jarsIn(jar.resolveSibling("lib/main")));
+    try (DataInputStream in = new DataInputStream(Files.newInputStream(index))) {
+      if (in.readInt() != MAGIC || in.readInt() != VERSION) {
+        return null;
+      }
+      String main = in.readUTF();
+      if (in.readUnsignedShort() != path.size()) {
+        return null;
+      }
+      path.add(jar); // Its Class-Path has the remaining libraries.
+      return new ExecutableJar(ClassPath.of(path, ModuleAccess.of(manifest)), main);
+    }
+  }
+}
