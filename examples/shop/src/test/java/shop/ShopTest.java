@@ -37,8 +37,8 @@ class ShopTest {
     Simulated.machine("bank").start(Bank.class);
     for (String shop : SHOPS) {
       Simulated.machine(shop)
-          .start(
-              Shop.class,
+          .startJar(
+              "target/shop.jar",
               "--dcore.seeds=shop1:7000,shop2:7000,shop3:7000",
               "--dcore.expect=3",
               "--dcore.insecure=true",

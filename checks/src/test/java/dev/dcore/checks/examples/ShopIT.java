@@ -65,7 +65,7 @@ class ShopIT {
     }
     String mended = Files.readString(example.resolve(TEST));
     project.write("target/ShopTest.java", mended.replace("idempotent=true", "idempotent=false"));
-    project.maven("package", "-DskipTests");
+    project.maven("package");
   }
 
   @Test
@@ -160,7 +160,7 @@ class ShopIT {
 
   private static Verdict simulate(String file, String... options) throws Exception {
     List<String> words = new ArrayList<>(List.of("sim", "run", file, "--limit", "10m"));
-    words.addAll(List.of("--class-path", "target/shop.jar:target/lib/*"));
+    words.addAll(List.of("--class-path", "target/shop.jar"));
     words.addAll(List.of(options));
     Dcore dcore = new Dcore(project.directory(), Map.of("DCORE_JVM_FLAGS", JVM_FLAGS));
     Dcore.Running running = dcore.start(words.toArray(String[]::new));
