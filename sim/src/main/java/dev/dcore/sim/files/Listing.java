@@ -10,17 +10,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The entries that a directory had when it was opened.
+/// The entries that a directory has at the first read, as with readdir(3).
 final class Listing implements DirectoryStream<Path> {
-  private final Iterator<Path> entries;
+  private final Supplier<List<Path>> source;
   private final Filter<? super Path> filter;
+  private @Nullable Iterator<Path> entries;
   private boolean iterated;
   private boolean closed;
 
-  Listing(List<Path> entries, Filter<? super Path> filter) {
-    this.entries = entries.iterator();
+  Listing(Supplier<List<Path>> source, Filter<? super Path> filter) {
+    this.source = source;
     this.filter = Objects.requireNonNull(filter);
   }
 
@@ -47,6 +50,9 @@ final class Listing implements DirectoryStream<Path> {
   }
 
   private Optional<Path> next() {
+    if (entries == null) {
+      entries = source.get().iterator();
+    }
     try {
       while (!closed && entries.hasNext()) {
         Path entry = entries.next();

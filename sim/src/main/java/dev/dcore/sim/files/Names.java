@@ -29,6 +29,7 @@ final class Names {
   private final FileTree tree;
   private final DiskCalls calls;
   private long inodeNumbers;
+  private long entryChanges;
 
   Names(FileTree tree, DiskCalls calls) {
     this.tree = tree;
@@ -164,7 +165,12 @@ final class Names {
 
   /// The name has been added to its directory, or removed.
   void onEntry(WatchEvent.Kind<Path> kind, String key) throws IOException {
+    entryChanges++;
     tree.metadata(FileTree.parent(key)).onEntry(kind, FileTree.name(key), now());
+  }
+
+  long entryChanges() {
+    return entryChanges;
   }
 
   int linkCount(Metadata file) {

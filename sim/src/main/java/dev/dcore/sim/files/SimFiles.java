@@ -298,17 +298,30 @@ public final class SimFiles extends FileSystemProvider {
 
   // ----------------------------------------------------------------------------------------- names
 
-  /// The nodes of a `LocalCluster` list their own files alphabetically.
   @Override
   public DirectoryStream<Path> newDirectoryStream(
       Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
-    List<String> entries = new ArrayList<>(tree.children(names.directory(directory)));
+    String key = names.directory(directory);
+    List<Path> whenOpened = entries(directory, key);
+    long changes = names.entryChanges();
+    // A directory that has been renamed meanwhile keeps its entries.
+    return new Listing(
+        () ->
+            changes == names.entryChanges() || !tree.isDirectory(key)
+                ? whenOpened
+                : entries(directory, key),
+        filter);
+  }
+
+  /// The nodes of a `LocalCluster` list their own files alphabetically.
+  private List<Path> entries(Path directory, String key) {
+    List<String> entries = new ArrayList<>(tree.children(key));
     if (entries.size() > 1
         && (tree instanceof Overlay || (calls.caller() != null && Stacks.isUsedByUser()))) {
       order = order != null ? order : Listing.order(choices.choice("listing-order").bits());
       entries.sort(order);
     }
-    return new Listing(entries.stream().map(directory::resolve).toList(), filter);
+    return entries.stream().map(directory::resolve).toList();
   }
 
   Metadata directory(Path path) throws IOException {

@@ -375,6 +375,14 @@ final class FileContract extends Contract {
     }
   }
 
+  public void aListingBeginsAtItsFirstRead() throws Exception {
+    Path early = written("early", "");
+    try (var entries = Files.newDirectoryStream(directory)) {
+      Files.move(early, path("late"));
+      entries.forEach(each -> see(() -> each));
+    }
+  }
+
   public void aMapEndsWithItsArenaOrItsCleaner() throws Exception {
     try (FileChannel channel = FileChannel.open(written("file", "old"))) {
       MemorySegment segment;
