@@ -68,7 +68,10 @@ install_packages() {
 install_conda_packages() {
   printf 'installing %s from conda-forge\n' "$*"
   mkdir -p "$logs"
-  micromamba create -y -p "$conda_prefix" --override-channels -c conda-forge "$@" >>"$logs/micromamba.log" 2>&1 </dev/null \
+  # `create` would remove what an earlier command has installed.
+  local verb=create
+  [[ ! -d $conda_prefix/conda-meta ]] || verb=install
+  micromamba "$verb" -y -p "$conda_prefix" --override-channels -c conda-forge "$@" >>"$logs/micromamba.log" 2>&1 </dev/null \
     || fail "could not install $*; see ${logs#"$PWD"/}/micromamba.log"
 }
 

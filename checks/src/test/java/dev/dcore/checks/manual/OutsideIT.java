@@ -166,7 +166,7 @@ class OutsideIT {
     /// `LightClientIT` has the short form.
     @Test
     void aClientProjectHasALightTreeAndTestsWithMembers() throws Exception {
-      layPom(ManualPage.named("simulated-programs"));
+      layPom(ManualPage.named("test-your-service"));
       String client = ManualSection.of("embedding", "Dependency").blocks("xml").getLast();
       Path pom = directory.resolve("pom.xml");
       Files.writeString(
@@ -194,7 +194,7 @@ class OutsideIT {
     @Test
     void theManualsSimulatedTestRuns() throws Exception {
       ManualPage page = ManualPage.named("simulated-programs");
-      layPom(page);
+      layPom(ManualPage.named("test-your-service"));
       Path sources = Files.createDirectories(directory.resolve("src/test/java"));
       Files.writeString(
           sources.resolve("TicketsTest.java"), page.blocks(Kind.JAVA).getFirst().code());

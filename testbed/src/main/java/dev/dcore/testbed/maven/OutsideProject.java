@@ -100,6 +100,20 @@ public final class OutsideProject {
     List<String> command = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-Dstyle.color=never"));
     command.add("-Dmaven.repo.local=" + repository());
     command.addAll(List.of(arguments));
+    return run(command, 0);
+  }
+
+  /// Runs a command line of Maven or Gradle as [#maven] does. Gradle leaves no daemon behind.
+  ///
+  /// @throws TestbedFailed if it ends with another exit code
+  public String shell(String line, int exitCode)
+      throws IOException, InterruptedException, TestbedFailed {
+    return run(
+        List.of("sh", "-c", line + " \"$0\"", "-Dmaven.repo.local=" + repository()), exitCode);
+  }
+
+  private String run(List<String> command, int exitCode)
+      throws IOException, InterruptedException, TestbedFailed {
     Path output = scratch.resolve("maven.log");
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -108,11 +122,12 @@ public final class OutsideProject {
             .redirectOutput(output.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("MAVEN_OPTS", JVM_FLAGS);
+    builder.environment().put("GRADLE_OPTS", "-Dorg.gradle.daemon=false");
     Process process = builder.start();
     try {
-      if (!process.waitFor(BUILD_MAX) || process.exitValue() != 0) {
+      if (!process.waitFor(BUILD_MAX) || process.exitValue() != exitCode) {
         throw new TestbedFailed(
-            "mvn " + String.join(" ", arguments) + " failed:\n" + Files.readString(output));
+            String.join(" ", command) + " failed:\n" + Files.readString(output));
       }
       return Files.readString(output);
     } finally {
