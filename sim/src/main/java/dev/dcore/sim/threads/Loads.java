@@ -137,8 +137,7 @@ final class Loads {
         return "It may need a class that the JVM is verifying on the thread \""
             + load.thread.name()
             + "\", whose class loader is blocked. The simulator cannot switch threads there:"
-            + " initialize that class beforehand."
-            + Stacks.frames(load.thread.stack());
+            + " initialize that class beforehand.";
       }
     }
     return "";
