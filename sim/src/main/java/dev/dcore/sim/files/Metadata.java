@@ -70,7 +70,7 @@ final class Metadata {
   /// The directory and the name under which watches report its changes.
   private @Nullable Metadata parent;
 
-  private String name = "";
+  private @Nullable String name;
 
   private record ProcessUser() implements GroupPrincipal {
     @Override
@@ -144,7 +144,7 @@ final class Metadata {
 
   void onChanged(FileTime now) {
     changed = now;
-    if (parent != null) {
+    if (parent != null && name != null) {
       parent.signal(ENTRY_MODIFY, name);
     }
   }

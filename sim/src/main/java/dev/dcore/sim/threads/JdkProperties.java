@@ -10,13 +10,13 @@ import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.security.Security;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Warns when a process sets a system or security property that the JDK reads once for the whole
@@ -67,7 +67,7 @@ final class JdkProperties {
   private static final String TABLE = "java/util/Properties.";
   private static final String KEY_AND_VALUE = "(Ljava/lang/Object;Ljava/lang/Object;)";
 
-  private static final Set<String> READ_ONCE = ConcurrentHashMap.newKeySet();
+  private static final Set<String> READ_ONCE = Collections.synchronizedSet(new TreeSet<>());
 
   /// The JDK's classes that were initialized before the hooks could see it.
   private static final List<Class<?>> EARLY = new ArrayList<>();
