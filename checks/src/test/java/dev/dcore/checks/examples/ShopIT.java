@@ -1,32 +1,23 @@
 package dev.dcore.checks.examples;
 
+import static dev.dcore.checks.examples.SpringExample.call;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.dcore.cli.Dcore;
 import dev.dcore.testbed.cluster.ThisHost;
-import dev.dcore.testbed.maven.OutsideProject;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,51 +36,36 @@ class ShopIT {
 
   private static final String TEST = "src/test/java/shop/ShopTest.java";
 
-  /// Most of a run is the loading of Spring's classes.
-  private static final String JVM_FLAGS =
-      "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
-          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
-
   @TempDir private static Path scratch;
-  private static OutsideProject project;
+  private static SpringExample example;
 
   @BeforeAll
   static void build() throws Exception {
-    Path example = OutsideProject.checkout().resolve("examples/shop");
-    project = OutsideProject.in(scratch);
-    project.write("pom.xml", Files.readString(example.resolve("pom.xml")));
-    try (Stream<Path> sources = Files.walk(example.resolve("src"))) {
-      for (Path file : sources.filter(Files::isRegularFile).toList()) {
-        project.write(example.relativize(file).toString(), Files.readString(file));
-      }
-    }
-    String mended = Files.readString(example.resolve(TEST));
-    project.write("target/ShopTest.java", mended.replace("idempotent=true", "idempotent=false"));
-    project.maven("package");
+    example = SpringExample.build("shop", "target/shop.jar", scratch);
+    example.plant(TEST, "idempotent=true", "idempotent=false");
   }
 
   @Test
   void theMendedShopPassesInJUnit() throws Exception {
-    String said = project.maven("surefire:test", "-Ddcore.seed=" + SEED);
-
-    assertTrue(said.contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"), said);
+    example.passesInJUnit(SEED);
   }
 
   @Test
   void theDoubleChargeIsFound() throws Exception {
-    simulate("target/ShopTest.java", "--seed", SEED).shows(1, "is charged twice");
+    example.simulate("target/ShopTest.java", "--seed", SEED).shows(1, "is charged twice");
   }
 
   /// The long form of [#theMendedShopPassesInJUnit].
   @Test
   void theMendedShopPassesMoreSeeds() throws Exception {
-    simulate(TEST, "--runs", "5").shows(0, "all 5 runs pass");
+    example.simulate(TEST, "--runs", "5").shows(0, "all 5 runs pass");
   }
 
   /// The long form of [#theDoubleChargeIsFound].
   @Test
   void theDoubleChargeIsShrunkAndReported() throws Exception {
-    simulate("target/ShopTest.java", "--seed", SEED, "--shrink", "--report", "run.html")
+    example
+        .simulate("target/ShopTest.java", "--seed", SEED, "--shrink", "--report", "run.html")
         .shows(1, "is charged twice", "surprises are left", "the shrunk run is in");
   }
 
@@ -121,53 +97,12 @@ class ShopIT {
   }
 
   private static Child startShop(int port, int nodePort, int bankPort) throws TestbedFailed {
-    List<String> command =
-        List.of(
-            Child.ofJdk("java"),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-jar",
-            project.directory().resolve("target/shop.jar").toString(),
-            "--server.address=127.0.0.1",
-            "--server.port=" + port,
-            "--shop.bank=http://127.0.0.1:" + bankPort,
-            "--spring.datasource.url=jdbc:h2:file:" + scratch.resolve("orders"),
-            "--dcore.bind=127.0.0.1:" + nodePort,
-            "--dcore.data-directory=" + scratch.resolve("node"),
-            "--dcore.start-timeout=" + PATIENCE.toSeconds() + "s");
-    return Child.start("the shop", command, scratch.resolve("shop.log"));
-  }
-
-  /// Returns the body of a successful answer.
-  private static Optional<String> call(HttpClient http, String method, URI address)
-      throws TestbedFailed, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(address).method(method, HttpRequest.BodyPublishers.noBody()).build();
-    try {
-      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-      return answer.statusCode() == 200 ? Optional.of(answer.body()) : Optional.empty();
-    } catch (IOException e) {
-      throw new TestbedFailed(method + " " + address + " failed: " + e, e);
-    }
-  }
-
-  private record Verdict(int exitCode, String said) {
-    void shows(int expected, String... texts) {
-      assertEquals(expected, exitCode, said);
-      assertTrue(Stream.of(texts).allMatch(said::contains), said);
-    }
-  }
-
-  private static Verdict simulate(String file, String... options) throws Exception {
-    List<String> words = new ArrayList<>(List.of("sim", "run", file, "--limit", "10m"));
-    words.addAll(List.of("--class-path", "target/shop.jar"));
-    words.addAll(List.of(options));
-    Dcore dcore = new Dcore(project.directory(), Map.of("DCORE_JVM_FLAGS", JVM_FLAGS));
-    Dcore.Running running = dcore.start(words.toArray(String[]::new));
-    try {
-      return new Verdict(running.process().waitFor(), running.said());
-    } finally {
-      running.process().destroyForcibly();
-    }
+    return example.start(
+        port,
+        "--shop.bank=http://127.0.0.1:" + bankPort,
+        "--spring.datasource.url=jdbc:h2:file:" + scratch.resolve("orders"),
+        "--dcore.bind=127.0.0.1:" + nodePort,
+        "--dcore.data-directory=" + scratch.resolve("node"),
+        "--dcore.start-timeout=" + PATIENCE.toSeconds() + "s");
   }
 }
