@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Builds one small service with each framework, and starts it from the framework's own package:
-/// Quarkus's fast-jar, which has its own class loader, and Dropwizard's shaded jar.
+/// Quarkus's fast-jar and Dropwizard's shaded jar.
 @Tag("slow")
 @Tag("soak")
 @Tag("soak-only")
