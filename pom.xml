@@ -25,6 +25,7 @@
     <module>sim</module>
     <module>adapters</module>
     <module>etcd-server</module>
+    <module>integrations/postgres</module>
     <module>cli</module>
     <module>testbed</module>
     <module>integrations/jackson</module>
@@ -82,6 +83,7 @@
     <junit.version>6.1.3</junit.version>
     <microraft.version>0.7</microraft.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <pekko.version>1.2.1</pekko.version>
     <ratis.version>3.2.0</ratis.version>
     <snappy.version>1.1.10.7</snappy.version>
@@ -171,6 +173,11 @@
       <dependency>
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-postgres</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

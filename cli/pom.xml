@@ -37,6 +37,11 @@
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-etcd</artifactId>
     </dependency>
+    <!-- For the programs of `sim run`. -->
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-postgres</artifactId>
+    </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>

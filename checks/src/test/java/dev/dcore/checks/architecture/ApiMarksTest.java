@@ -21,7 +21,17 @@ import org.junit.jupiter.api.Test;
 @Tag("static")
 class ApiMarksTest {
   private static final List<String> LIBRARIES =
-      List.of("kernel", "io", "node", "sim", "adapters", "etcd", "jackson", "spring", "vertx");
+      List.of(
+          "kernel",
+          "io",
+          "node",
+          "sim",
+          "adapters",
+          "etcd",
+          "jackson",
+          "postgres",
+          "spring",
+          "vertx");
 
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```");
   private static final MarkedApi API = new MarkedApi(exportedSources());

@@ -56,6 +56,7 @@ class TypedFailuresTest {
           "adapters.zookeeper.ZooKeeperServer", // ZooKeeper's status
           "cli.queue.JobInput", // Jackson's errors
           "node.configuration.SettingValues",
+          "postgres.server.Postmaster", // PostgreSQL's log
           "io.transport.Encryption", // the names of TLS alerts
           "io.platform.OpenFiles"); // /proc/self/limits
 

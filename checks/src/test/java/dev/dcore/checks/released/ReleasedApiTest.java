@@ -7,6 +7,7 @@ import dev.dcore.io.persistence.WriteAheadLog;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.released.ReleasedApi;
 import dev.dcore.node.Node;
+import dev.dcore.postgres.SimulatedPostgres;
 import dev.dcore.sim.runtime.Simulation;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,7 @@ class ReleasedApiTest {
         Simulation.class,
         Node.class,
         EtcdDoor.class,
+        SimulatedPostgres.class,
         RocksBytes.class,
         Main.class);
   }

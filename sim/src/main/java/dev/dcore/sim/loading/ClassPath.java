@@ -38,7 +38,7 @@ public final class ClassPath {
   private static final int KEPT_MAX = 8;
 
   private static final Pattern PRODUCT =
-      Pattern.compile("dev\\.dcore\\.(kernel|io|node|sim|cli)\\.");
+      Pattern.compile("dev\\.dcore\\.(kernel|io|node|sim|cli|postgres)\\.");
 
   private static final ClassLoader OWN = ClassPath.class.getClassLoader();
 

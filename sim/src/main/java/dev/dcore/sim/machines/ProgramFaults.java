@@ -224,6 +224,10 @@ public final class ProgramFaults implements Observer {
         || (socketNemesis != null && socketNemesis.losesReply(connection));
   }
 
+  boolean losesCommitReply(Connection connection) {
+    return socketNemesis != null && socketNemesis.losesCommitReply(connection);
+  }
+
   private void beforeLookup(int machine) {
     if (socketNemesis != null) {
       socketNemesis.beforeLookup(machine);

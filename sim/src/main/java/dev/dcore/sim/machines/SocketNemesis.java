@@ -37,6 +37,10 @@ final class SocketNemesis {
   /// A handshake and a transaction take a handful of replies.
   private static final int SPARED_MAX = 12;
 
+  /// The probability that the first commit of a slot loses its reply. That of the nth is an nth of
+  /// this, so that a busy database still makes progress.
+  private static final double COMMIT_SHARE = 0.2;
+
   private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
   /// Real firewalls wait for minutes, which is longer than most runs.
@@ -64,6 +68,9 @@ final class SocketNemesis {
 
   /// The replies that pass before one is lost; negative while none is to be lost.
   private int spared = -1;
+
+  /// The number of commits, by slot.
+  private final Map<Long, Integer> commits = new TreeMap<>();
 
   /// @param label of its draws; it differs from that of the run's other instances
   /// @param lastNanos no fault begins after it
@@ -173,6 +180,23 @@ final class SocketNemesis {
       return false;
     }
     count(CONNECTION_RESET, Fault.NETWORK, lostReply(connection), 0);
+    return true;
+  }
+
+  /// As [#losesReply], for a reply that is known to acknowledge a commit.
+  boolean losesCommitReply(Connection connection) {
+    if (!mayBegin(CONNECTION_RESET)) {
+      return false;
+    }
+    int nth = commits.merge(slot(), 1, Integer::sum);
+    if (!draws("commit-" + nth).choice("happens").chance(COMMIT_SHARE / nth)) {
+      return false;
+    }
+    count(
+        CONNECTION_RESET,
+        Fault.NETWORK,
+        connection + " is reset between a commit and its reply",
+        0);
     return true;
   }
 

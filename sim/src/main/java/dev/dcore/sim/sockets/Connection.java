@@ -1,5 +1,7 @@
 package dev.dcore.sim.sockets;
 
+import java.net.SocketAddress;
+
 /// An established TCP connection between a process and another host, as a firewall or a load
 /// balancer between them sees it.
 public final class Connection {
@@ -33,6 +35,14 @@ public final class Connection {
   /// The index of the machine that has connected, or [IpNetwork#OUTSIDE].
   public int clientMachine() {
     return client.owner.machine();
+  }
+
+  public String clientHost() {
+    return client.owner.host().name;
+  }
+
+  public boolean isFrom(SocketAddress address) {
+    return client.local().equals(address);
   }
 
   /// The index of the machine that has accepted, or [IpNetwork#OUTSIDE].
@@ -69,6 +79,6 @@ public final class Connection {
   @Override
   public String toString() {
     String target = server.owner.host().name + ":" + server.local().getPort();
-    return "the connection from " + client.owner.host().name + " to " + target;
+    return "the connection from " + clientHost() + " to " + target;
   }
 }

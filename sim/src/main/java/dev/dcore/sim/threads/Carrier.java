@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,6 +59,7 @@ public final class Carrier extends Thread {
 
   final PreemptedThreads preempted = new PreemptedThreads(this);
   final Loads loads = new Loads(this);
+  final List<RealThread> realThreads = new CopyOnWriteArrayList<>();
 
   private final List<Object> kept = new ArrayList<>();
   private final List<Class<?>> classesInUse = new ArrayList<>();
@@ -131,6 +133,10 @@ public final class Carrier extends Thread {
     } catch (InterruptedException _) {
       abandon("was running when the run was stopped");
       Thread.currentThread().interrupt();
+    } finally {
+      for (RealThread each : realThreads) {
+        each.end();
+      }
     }
     if (crash instanceof Error error) {
       throw error;

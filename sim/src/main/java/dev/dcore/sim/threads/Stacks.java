@@ -38,6 +38,8 @@ public final class Stacks {
           "dev.dcore.io.",
           "dev.dcore.node.",
           "dev.dcore.cli.",
+          "dev.dcore.postgres.relay.",
+          "dev.dcore.postgres.SimulatedPostgres",
           "dev.dcore.sim.threads.",
           "dev.dcore.sim.machines.",
           "dev.dcore.sim.files.",

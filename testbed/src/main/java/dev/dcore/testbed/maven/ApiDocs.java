@@ -66,7 +66,7 @@ public final class ApiDocs {
     return Stream.of(
             List.of("-doctitle", "distributed-core", "-overview", overview.toString()),
             List.of("-group", "Members and clients", "dev.dcore.node*"),
-            List.of("-group", "Simulator", "dev.dcore.sim.*"),
+            List.of("-group", "Simulator", "dev.dcore.sim.*:dev.dcore.postgres"),
             List.of(
                 "-group",
                 "Integrations",

@@ -1,0 +1,67 @@
+package dev.dcore.postgres;
+
+import dev.dcore.kernel.annotations.Api;
+import dev.dcore.postgres.relay.Database;
+import dev.dcore.postgres.server.Script;
+import dev.dcore.sim.program.SimulatedMachine;
+import java.util.Objects;
+
+/// The installed PostgreSQL, run in lock step with a simulation. Clients reach it over the
+/// simulated network with their ordinary driver. The seed decides the order of statements, the time
+/// and all random numbers.
+///
+/// ```java
+/// SimulatedPostgres db = SimulatedPostgres.on(Simulated.machine("db")).script("schema.sql").start();
+/// Simulated.machine("orders").environment("DATABASE_URL", db.jdbcUrl()).startJar("orders.jar");
+/// ```
+///
+/// It needs Linux, PostgreSQL 14 or later, and a C compiler. Use it only inside its run.
+@Api
+public final class SimulatedPostgres {
+  private final SimulatedMachine machine;
+  private final Database database;
+
+  private SimulatedPostgres(SimulatedMachine machine) {
+    this.machine = machine;
+    this.database = Database.on(machine.name());
+  }
+
+  /// Returns the server of this machine. It runs after [#start], and the machine's faults strike
+  /// it.
+  public static SimulatedPostgres on(SimulatedMachine machine) {
+    return new SimulatedPostgres(machine);
+  }
+
+  /// Adds a script that prepares the database. `psql` runs the scripts in order, with a superuser's
+  /// rights. Each run gets a copy of the result.
+  ///
+  /// @param path of a real file in UTF-8
+  /// @throws IllegalArgumentException if the file cannot be read
+  /// @throws IllegalStateException after [#start]
+  public SimulatedPostgres script(String path) {
+    database.add(() -> Script.read(path));
+    return this;
+  }
+
+  /// Like [#script], for the text of a script.
+  public SimulatedPostgres sql(String statements) {
+    Objects.requireNonNull(statements);
+    database.add(() -> new Script(null, statements));
+    return this;
+  }
+
+  /// Starts the server as its machine's process, and waits until it listens at port 5432. If the
+  /// test has stopped or killed the machine, the server recovers its data.
+  ///
+  /// @throws IllegalStateException if a program is missing, a script fails, or the machine has a
+  ///   process already
+  public SimulatedPostgres start() throws InterruptedException {
+    database.start(machine);
+    return this;
+  }
+
+  /// Returns the URL of the database `test` for its owner `test`. Any password is accepted.
+  public String jdbcUrl() {
+    return "jdbc:postgresql://" + machine.name() + ":" + Database.PORT + "/test?user=test";
+  }
+}

@@ -1,0 +1,99 @@
+package dev.dcore.postgres.relay;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Set;
+
+/// A client's simulated socket, with its buffers. It never blocks.
+final class Client {
+  /// Beyond this, a buffer applies backpressure.
+  private static final int BUFFERED_BYTES_MAX = 1 << 20;
+
+  final Messages input = new Messages();
+  final SocketAddress address;
+  private final SocketChannel socket;
+  private final SelectionKey key;
+  private final ByteBuffer chunk = ByteBuffer.allocate(1 << 14);
+  private final Deque<ByteBuffer> output = new ArrayDeque<>();
+  private long outputBytes;
+  private boolean gone;
+
+  Client(SocketChannel socket, Selector selector) throws IOException {
+    this.socket = socket;
+    this.address = socket.getRemoteAddress();
+    this.key = socket.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+  }
+
+  void transfer(Set<SelectionKey> ready) {
+    if (!ready.contains(key)) {
+      return;
+    }
+    try {
+      int count = wantsInput() ? socket.read(chunk.clear()) : 0;
+      gone |= count < 0;
+      input.add(chunk.array(), Math.max(0, count));
+    } catch (IOException _) {
+      gone = true;
+    }
+    flush();
+  }
+
+  void send(byte[] bytes) {
+    if (bytes.length > 0) {
+      output.add(ByteBuffer.wrap(bytes));
+      outputBytes += bytes.length;
+    }
+    flush();
+  }
+
+  private void flush() {
+    try {
+      while (!output.isEmpty()) {
+        outputBytes -= socket.write(output.element());
+        if (output.element().hasRemaining()) {
+          break;
+        }
+        output.remove();
+      }
+    } catch (IOException _) {
+      gone = true;
+      output.clear();
+      outputBytes = 0;
+    }
+    key.interestOps(
+        (wantsInput() ? SelectionKey.OP_READ : 0) | (output.isEmpty() ? 0 : SelectionKey.OP_WRITE));
+  }
+
+  private boolean wantsInput() {
+    return !gone && (input.size() < BUFFERED_BYTES_MAX || !input.hasNext(true));
+  }
+
+  /// Whether no more input will arrive.
+  boolean isGone() {
+    return gone;
+  }
+
+  boolean isCongested() {
+    return outputBytes >= BUFFERED_BYTES_MAX;
+  }
+
+  /// Returns false while output is left to send.
+  boolean tryClose() {
+    if (!output.isEmpty()) {
+      return false;
+    }
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,72 @@
+package dev.dcore.postgres.relay;
+
+import dev.dcore.postgres.server.Cluster;
+import dev.dcore.postgres.server.Script;
+import dev.dcore.sim.machines.RealServer;
+import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.program.SimulatedMachine;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/// What a machine's server keeps across restarts, during one run.
+public final class Database {
+  public static final int PORT = 5432;
+
+  final RealServer real;
+  private final List<Script> scripts = new ArrayList<>();
+  private @Nullable Cluster cluster;
+  private int sessions;
+
+  /// The machine's program. It is shared with the process, which therefore runs this module's own
+  /// classes instead of a fresh copy.
+  public static final class Main {
+    private Main() {}
+
+    public static void main(String[] arguments) throws IOException {
+      new Relay(on(arguments[0])).run();
+    }
+  }
+
+  private Database(RealServer real) {
+    this.real = real;
+  }
+
+  public static Database on(String machine) {
+    return RealServer.on(machine, Database.class, Database::new);
+  }
+
+  /// @param script is called outside the simulation
+  public void add(Callable<Script> script) {
+    if (cluster != null) {
+      throw new IllegalStateException(
+          "the database has been started: add scripts before start(), or send this SQL through JDBC");
+    }
+    scripts.add(real.call(script));
+  }
+
+  public void start(SimulatedMachine machine) throws InterruptedException {
+    if (cluster == null) {
+      cluster =
+          real.call(
+              () -> {
+                Cluster made = Cluster.of(scripts);
+                real.atEnd(made::discard);
+                return made;
+              });
+      Simulated.share(Main.class.getName(), new Main());
+    }
+    machine.start(Main.class, machine.name()).awaitPort(PORT);
+  }
+
+  Cluster cluster() {
+    return Objects.requireNonNull(cluster);
+  }
+
+  int nextSession() {
+    return ++sessions;
+  }
+}

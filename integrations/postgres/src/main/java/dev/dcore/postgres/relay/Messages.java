@@ -1,0 +1,59 @@
+package dev.dcore.postgres.relay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+
+/// Splits a stream into the messages of PostgreSQL's protocol.
+///
+/// ```
+/// type (1 byte; a client's first messages have none) | length (4 bytes, counts itself) | body
+/// ```
+final class Messages {
+  /// PostgreSQL's limits.
+  private static final int STARTUP_BYTES_MAX = 10_000;
+
+  private static final int BYTES_MAX = 1 << 30;
+
+  private ByteBuffer bytes = ByteBuffer.allocate(0);
+
+  void add(byte[] more, int count) {
+    if (bytes.capacity() - bytes.limit() < count) {
+      bytes = ByteBuffer.allocate(2 * bytes.remaining() + count).put(bytes).flip();
+    }
+    int end = bytes.limit();
+    bytes.limit(end + count).put(end, more, 0, count);
+  }
+
+  int size() {
+    return bytes.remaining();
+  }
+
+  boolean hasNext(boolean typed) {
+    return size() >= nextLength(typed);
+  }
+
+  /// Returns a whole message. If its length is impossible, only the header is returned, for the
+  /// server to reject.
+  byte[] next(boolean typed) {
+    byte[] message = new byte[nextLength(typed)];
+    bytes.get(message);
+    return message;
+  }
+
+  private int nextLength(boolean typed) {
+    int offset = typed ? 1 : 0;
+    int length = size() < offset + 4 ? 0 : bytes.getInt(bytes.position() + offset);
+    return offset + (length < 4 || length > (typed ? BYTES_MAX : STARTUP_BYTES_MAX) ? 4 : length);
+  }
+
+  /// Reads a string that ends with a zero byte.
+  static String string(ByteBuffer body) {
+    int start = body.position();
+    int length = 0;
+    while (body.get() != 0) {
+      length++;
+    }
+    return new String(body.array(), body.arrayOffset() + start, length, UTF_8);
+  }
+}

@@ -1,0 +1,204 @@
+package dev.dcore.postgres.relay;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Describes one session's messages: a line for each statement with its result, and for each lock
+/// wait. It only observes; the bytes pass unchanged.
+final class Transcript {
+  private static final int SQL_CHARACTERS_MAX = 300;
+
+  /// What shows the real server: its background processes, files, memory and creation.
+  private static final Pattern UNREPEATABLE =
+      Pattern.compile(
+          "(?i)\\bpg_(?:stat(?:io)?_|control_|current_wal_|backend_memory_|database_size)\\w*");
+
+  private static final Pattern SPACE = Pattern.compile("\\s+");
+  private static final int[] NONE = {};
+
+  /// A statement, with the types of its parameters and columns.
+  private static final class Parsed {
+    final String sql;
+    final int[] parameters;
+    int[] columns = NONE;
+
+    Parsed(String sql, int[] parameters) {
+      this.sql = sql;
+      this.parameters = parameters;
+    }
+  }
+
+  /// @param text the statement with its arguments
+  /// @param formats of its columns
+  private record Portal(Parsed statement, String text, int[] formats) {}
+
+  /// An Execute, Query or Sync that awaits its reply.
+  private static final class Request {
+    final byte type;
+    final @Nullable Portal portal;
+    boolean shown;
+
+    Request(byte type, @Nullable Portal portal) {
+      this.type = type;
+      this.portal = portal;
+    }
+  }
+
+  private final Consumer<String> lines;
+  private final Consumer<String> warnings;
+  private final Map<String, Parsed> statements = new TreeMap<>();
+  private final Map<String, Portal> portals = new TreeMap<>();
+  private final Deque<Request> requests = new ArrayDeque<>();
+  private final Messages output = new Messages();
+  private @Nullable String firstRow;
+  private boolean inTransaction;
+
+  Transcript(Consumer<String> lines, Consumer<String> warnings) {
+    this.lines = lines;
+    this.warnings = warnings;
+  }
+
+  void onRequest(byte[] message) {
+    ByteBuffer body = ByteBuffer.wrap(message).position(5);
+    byte type = message[0];
+    try {
+      switch (type) {
+        case 'P' ->
+            statements.put(Messages.string(body), new Parsed(sql(body), Values.types(body)));
+        case 'B' -> onBind(body);
+        case 'C' -> (body.get() == 'S' ? statements : portals).remove(Messages.string(body));
+        case 'E' -> requests.add(new Request(type, portals.get(Messages.string(body))));
+        case 'S', 'F' -> requests.add(new Request(type, null));
+        case 'Q' -> {
+          Parsed query = new Parsed(sql(body), NONE);
+          requests.add(new Request(type, new Portal(query, query.sql, NONE)));
+        }
+        default -> {}
+      }
+    } catch (BufferUnderflowException | IndexOutOfBoundsException _) {
+      lines.accept("sends a malformed message");
+    }
+  }
+
+  private String sql(ByteBuffer body) {
+    String sql = Messages.string(body);
+    Matcher real = UNREPEATABLE.matcher(sql);
+    if (real.find()) {
+      warnings.accept(
+          real.group()
+              + " describes the real PostgreSQL server, so a run that reads it may not repeat");
+    }
+    return Values.shortened(SPACE.matcher(sql).replaceAll(" ").strip(), SQL_CHARACTERS_MAX);
+  }
+
+  private void onBind(ByteBuffer body) {
+    String name = Messages.string(body);
+    Parsed statement = statements.get(Messages.string(body));
+    if (statement == null) {
+      portals.remove(name);
+      return;
+    }
+    String arguments = Values.row(body, Values.formats(body), statement.parameters);
+    String text = arguments.isEmpty() ? statement.sql : statement.sql + " [" + arguments + "]";
+    portals.put(name, new Portal(statement, text, Values.formats(body)));
+  }
+
+  void onOutput(byte[] bytes) {
+    output.add(bytes, bytes.length);
+    while (output.hasNext(true)) {
+      byte[] message = output.next(true);
+      try {
+        onReply(message[0], ByteBuffer.wrap(message).position(5));
+      } catch (BufferUnderflowException _) {
+        lines.accept("is rejected in an obsolete version of the protocol");
+      }
+    }
+  }
+
+  private void onReply(byte type, ByteBuffer body) {
+    Portal portal = requests.isEmpty() ? null : requests.element().portal;
+    switch (type) {
+      case 'T' -> {
+        if (portal != null) {
+          portal.statement.columns = Values.columns(body);
+        }
+      }
+      case 'D' -> {
+        if (portal != null && firstRow == null) {
+          firstRow = Values.row(body, portal.formats, portal.statement.columns);
+        }
+      }
+      case 'C' -> complete(Messages.string(body), false);
+      case 's' -> complete("some rows", false);
+      case 'I' -> complete("", false);
+      case 'E' -> complete(error(body), true);
+      case 'A' ->
+          lines.accept(
+              "is notified on "
+                  + Messages.string(body.position(9))
+                  + ": "
+                  + Values.quoted(Messages.string(body)));
+      case 'Z' -> {
+        inTransaction = body.get() != 'I';
+        while (!requests.isEmpty() && requests.remove().type == 'E') {
+          // After an error, the server skips all up to the Sync.
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private void complete(String result, boolean failed) {
+    Request request = requests.peek();
+    String outcome = firstRow == null || failed ? result : result + " (" + firstRow + ")";
+    firstRow = null;
+    if (request == null || request.portal == null) {
+      lines.accept(outcome);
+    } else if (!result.isEmpty() && (failed || !request.shown)) {
+      String text = request.portal.text;
+      lines.accept(text.equalsIgnoreCase(outcome) ? text : text + " -> " + outcome);
+    }
+    if (request != null && request.type == 'E') {
+      requests.remove();
+    }
+  }
+
+  private static String error(ByteBuffer body) {
+    StringJoiner text = new StringJoiner(" ");
+    for (byte field = body.get(); field != 0; field = body.get()) {
+      String value = Messages.string(body);
+      if (field == 'S' || field == 'C' || field == 'M') {
+        text.add(Values.shortened(value, SQL_CHARACTERS_MAX));
+      }
+    }
+    return text.toString();
+  }
+
+  /// The server holds back the replies to earlier statements, such as BEGIN, so they are shown now.
+  void onLockWait() {
+    Request last = requests.peekLast();
+    for (Request each : requests) {
+      if (!each.equals(last) && !each.shown && each.portal != null) {
+        each.shown = true;
+        lines.accept(each.portal.text);
+      }
+    }
+    lines.accept(
+        "waits for a lock" + (last == null || last.portal == null ? "" : ": " + last.portal.text));
+  }
+
+  void onExit() {
+    if (inTransaction) {
+      lines.accept("is disconnected during a transaction");
+    }
+  }
+}

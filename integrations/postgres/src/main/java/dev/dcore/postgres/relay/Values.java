@@ -1,0 +1,137 @@
+package dev.dcore.postgres.relay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/// Reads the arguments and rows of PostgreSQL's protocol, as short text.
+final class Values {
+  // A line of the excerpt should stay readable.
+  private static final int VALUES_MAX = 12;
+  private static final int CHARACTERS_MAX = 48;
+
+  // The object ids of types that drivers send in binary.
+  private static final int INT8 = 20;
+  private static final int INT2 = 21;
+  private static final int INT4 = 23;
+  private static final int FLOAT4 = 700;
+  private static final int FLOAT8 = 701;
+  private static final int TIMESTAMP = 1114;
+  private static final int TIMESTAMPTZ = 1184;
+  private static final int NUMERIC = 1700;
+  private static final int UUID_TYPE = 2950;
+
+  private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+  private static final Pattern NUMBER = Pattern.compile("-?\\d{1,20}(\\.\\d{1,20})?");
+
+  private Values() {}
+
+  /// The parameter types of a Parse.
+  static int[] types(ByteBuffer body) {
+    int[] types = new int[body.getChar()];
+    Arrays.setAll(types, _ -> body.getInt());
+    return types;
+  }
+
+  /// The format codes of a Bind: 0 is text. A single code holds for all values.
+  static int[] formats(ByteBuffer body) {
+    int[] formats = new int[body.getChar()];
+    Arrays.setAll(formats, _ -> body.getShort());
+    return formats;
+  }
+
+  /// The types of a RowDescription.
+  static int[] columns(ByteBuffer body) {
+    int[] types = new int[body.getChar()];
+    for (int i = 0; i < types.length; i++) {
+      var _ = Messages.string(body);
+      types[i] = body.getInt(body.position() + 6);
+      body.position(body.position() + 18);
+    }
+    return types;
+  }
+
+  /// The values of a Bind or a DataRow.
+  static String row(ByteBuffer body, int[] formats, int[] types) {
+    StringJoiner text = new StringJoiner(", ");
+    int count = body.getChar();
+    for (int i = 0; i < count; i++) {
+      int length = body.getInt();
+      ByteBuffer value = body.slice(body.position(), Math.max(0, length));
+      body.position(body.position() + value.remaining());
+      if (i >= VALUES_MAX) {
+        continue;
+      }
+      if (length < 0) {
+        text.add("null");
+      } else if (formats.length > 0 && formats[Math.min(i, formats.length - 1)] != 0) {
+        text.add(shortened(binary(value, i < types.length ? types[i] : 0), CHARACTERS_MAX));
+      } else {
+        text.add(quoted(new String(value.array(), value.arrayOffset(), length, UTF_8)));
+      }
+    }
+    return count > VALUES_MAX ? text + ", …" : text.toString();
+  }
+
+  private static String binary(ByteBuffer value, int type) {
+    return switch (type) {
+      case INT2 -> Short.toString(value.getShort());
+      case INT4 -> Integer.toString(value.getInt());
+      case INT8 -> Long.toString(value.getLong());
+      case FLOAT4 -> Float.toString(value.getFloat());
+      case FLOAT8 -> Double.toString(value.getDouble());
+      case TIMESTAMP, TIMESTAMPTZ ->
+          quoted(EPOCH.plus(value.getLong(), ChronoUnit.MICROS).toString());
+      case NUMERIC -> numeric(value);
+      case UUID_TYPE -> quoted(new UUID(value.getLong(), value.getLong()).toString());
+      default ->
+          "\\x"
+              + HexFormat.of()
+                  .formatHex(
+                      value.array(), value.arrayOffset(), value.arrayOffset() + value.remaining());
+    };
+  }
+
+  /// Digits in base 10,000, after their count, the weight of the first, the sign and the scale.
+  private static String numeric(ByteBuffer value) {
+    int digits = value.getChar();
+    int weight = value.getShort();
+    int sign = value.getChar();
+    int scale = value.getChar();
+    BigDecimal sum = BigDecimal.ZERO;
+    for (int i = 0; i < digits; i++) {
+      sum = sum.add(BigDecimal.valueOf(value.getShort(), 4 * (i - weight)));
+    }
+    String magnitude = sum.setScale(scale, RoundingMode.DOWN).toPlainString();
+    return switch (sign) {
+      case 0 -> magnitude;
+      case 0x4000 -> "-" + magnitude;
+      case 0xd000 -> "Infinity";
+      case 0xf000 -> "-Infinity";
+      default -> "NaN";
+    };
+  }
+
+  static String quoted(String text) {
+    return NUMBER.matcher(text).matches() ? text : "'" + shortened(text, CHARACTERS_MAX) + "'";
+  }
+
+  /// Leaves out the middle, because a statement's condition is at its end.
+  static String shortened(String text, int most) {
+    if (text.codePointCount(0, text.length()) <= most) {
+      return text;
+    }
+    return text.substring(0, text.offsetByCodePoints(0, most / 2))
+        + "…"
+        + text.substring(text.offsetByCodePoints(text.length(), -most / 2));
+  }
+}

@@ -1,0 +1,179 @@
+package dev.dcore.postgres.server;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/// The server's process for one connection. It runs only during [#run], and reports when it rests,
+/// so nothing is polled and real time decides nothing.
+///
+/// Besides the client's socket, it has a gate to `lockstep.c`, with 64-bit words in native order:
+///
+/// ```
+/// turn    wall clock | monotonic clock | signals | pid | seed
+/// report  WAITS      | wait event      | deadline     ends the turn
+///         SIGNALS    | pid             | signal       signal 0 is answered by a byte: pid exists
+///         COMMITTED  | 0               | 0
+/// ```
+public final class Backend {
+  /// Simulated process ids lie above this, and real ones below.
+  public static final int PID_BASE = 5_000_000;
+
+  private static final int WAITS = 0;
+  private static final int SIGNALS = 1;
+
+  // PostgreSQL's wait events. The highest byte is their class.
+  private static final int CLIENT_READ = 0x06000000;
+  private static final int CLIENT_WRITE = 0x06000001;
+  private static final int LOCK_CLASS = 0x03;
+
+  /// A turn's output is held in memory.
+  private static final int OUTPUT_MEGABYTES_MAX = 128;
+
+  /// Why a turn has ended.
+  public enum State {
+    /// It is about to execute a statement or to commit, and lets others run first.
+    RUNNABLE,
+    READING,
+    LOCKED,
+    /// Any other wait, which a signal or its deadline ends.
+    SLEEPING,
+    EXITED
+  }
+
+  /// A signal for another backend.
+  public record Signal(int pid, int number) {}
+
+  /// @param signals one bit for each signal to deliver
+  /// @param hangsUp whether the client has gone, and all its input has been read
+  public record Turn(
+      Instant now, long monotonicMicros, long signals, byte[] input, boolean hangsUp) {}
+
+  /// @param deadlineMicros when it needs a turn even if nothing happens; may be `Long.MAX_VALUE`
+  /// @param committed whether the request that it has finished has committed a write
+  public record Result(
+      State state, long deadlineMicros, byte[] output, List<Signal> signals, boolean committed) {}
+
+  final int pid;
+  private final long seed;
+  private final SocketChannel client;
+  private final SocketChannel gate;
+  private final IntPredicate exists;
+  private final Selector selector = Selector.open();
+  private final ByteBuffer words =
+      ByteBuffer.allocate(5 * Long.BYTES).order(ByteOrder.nativeOrder());
+  private final ByteBuffer chunk = ByteBuffer.allocate(1 << 16);
+  private ByteBuffer unsent = ByteBuffer.allocate(0);
+
+  Backend(int pid, long seed, SocketChannel client, SocketChannel gate, IntPredicate exists)
+      throws IOException {
+    this.pid = pid;
+    this.seed = seed;
+    this.client = client;
+    this.gate = gate;
+    this.exists = exists;
+    client.configureBlocking(false);
+    gate.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+  }
+
+  /// Only a backend that is new or [State#READING] takes input. A full socket does not end the
+  /// turn, so the size of the kernel's buffers has no effect on a run.
+  public Result run(Turn turn) throws IOException {
+    if (turn.input.length > 0) {
+      unsent = ByteBuffer.wrap(turn.input);
+    } else if (turn.hangsUp) {
+      client.shutdownOutput();
+    }
+    var output = new ByteArrayOutputStream();
+    List<Signal> signals = new ArrayList<>();
+    boolean committed = false;
+    resume(turn, turn.signals);
+    while (readReport()) {
+      long kind = words.getLong();
+      int first = (int) words.getLong();
+      long second = words.getLong();
+      if (kind == WAITS) {
+        drain(output);
+        if (first != CLIENT_WRITE && !(first == CLIENT_READ && unsent.hasRemaining())) {
+          return new Result(stateOf(first), second, output.toByteArray(), signals, committed);
+        }
+        resume(turn, 0);
+      } else if (kind == SIGNALS && second == 0) {
+        gate.write(ByteBuffer.wrap(new byte[] {(byte) (exists.test(first) ? 1 : 0)}));
+      } else if (kind == SIGNALS) {
+        signals.add(new Signal(first, (int) second));
+      } else {
+        committed = true;
+      }
+    }
+    drain(output);
+    close();
+    return new Result(State.EXITED, Long.MAX_VALUE, output.toByteArray(), signals, committed);
+  }
+
+  private static State stateOf(int event) {
+    return switch (event) {
+      case 0 -> State.RUNNABLE;
+      case CLIENT_READ -> State.READING;
+      default -> event >>> 24 == LOCK_CLASS ? State.LOCKED : State.SLEEPING;
+    };
+  }
+
+  private void resume(Turn turn, long signals) throws IOException {
+    if (unsent.hasRemaining()) {
+      client.write(unsent);
+    }
+    words.clear().putLong(ChronoUnit.MICROS.between(Instant.EPOCH, turn.now));
+    gate.write(
+        words.putLong(turn.monotonicMicros).putLong(signals).putLong(pid).putLong(seed).flip());
+  }
+
+  /// Returns false if the process has exited. By then it has released its locks.
+  private boolean readReport() throws IOException {
+    words.clear().limit(3 * Long.BYTES);
+    while (words.hasRemaining()) {
+      if (selector.select(_ -> {}, Workspace.PATIENCE.toMillis()) == 0) {
+        throw new IOException(
+            "a statement has computed for "
+                + Workspace.PATIENCE.toMinutes()
+                + " real minutes, while virtual time stood still: if it waits in a loop, add pg_sleep");
+      } else if (gate.read(words) < 0) {
+        return false;
+      }
+    }
+    words.flip();
+    return true;
+  }
+
+  private void drain(ByteArrayOutputStream output) throws IOException {
+    try {
+      while (client.read(chunk.clear()) > 0) {
+        output.write(chunk.array(), 0, chunk.position());
+      }
+    } catch (IOException _) {
+      // An exit with unread input resets the socket, after the last output.
+    }
+    if (output.size() > OUTPUT_MEGABYTES_MAX << 20) {
+      throw new IOException("a result exceeds " + OUTPUT_MEGABYTES_MAX + " MB: set a fetch size");
+    }
+  }
+
+  boolean isOpen() {
+    return gate.isOpen();
+  }
+
+  void close() throws IOException {
+    selector.close();
+    gate.close();
+    client.close();
+  }
+}

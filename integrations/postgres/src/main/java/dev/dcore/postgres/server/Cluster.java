@@ -1,0 +1,90 @@
+package dev.dcore.postgres.server;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One run's copy of a template, and its server. Confined to one real thread.
+public final class Cluster {
+  private final List<Backend> backends = new ArrayList<>();
+  private final Templates templates;
+  private final Path data;
+  private final Selector selector = Selector.open();
+  private final ServerSocketChannel gate = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+  private @Nullable Postmaster server;
+
+  private Cluster(Templates templates, Path data) throws IOException {
+    this.templates = templates;
+    this.data = data;
+    gate.bind(UnixDomainSocketAddress.of(data.resolve("gate")));
+    gate.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+    templates.workspace.handOver(data.resolve("gate"));
+  }
+
+  /// @throws IllegalStateException in one sentence, if a program is missing or a script fails
+  public static Cluster of(List<Script> scripts) throws InterruptedException {
+    try {
+      Templates templates = Templates.ofJvm();
+      return new Cluster(templates, templates.copy(scripts));
+    } catch (IOException e) {
+      throw new IllegalStateException("PostgreSQL cannot start: " + e.getMessage(), e);
+    }
+  }
+
+  /// Starts the server. If it is running, it crashes first, and then recovers from its log.
+  public void restart(Instant now) throws IOException, InterruptedException {
+    crash();
+    server = Postmaster.start(templates.programs, templates.workspace, data, now, true);
+  }
+
+  /// Returns a new backend, which has not run yet.
+  ///
+  /// @param pid its simulated process id
+  /// @param seed of its random numbers
+  public Backend connect(int pid, long seed) throws IOException {
+    backends.removeIf(each -> !each.isOpen());
+    SocketChannel client =
+        SocketChannel.open(UnixDomainSocketAddress.of(data.resolve(".s.PGSQL.5432")));
+    var _ = selector.select(_ -> {}, Workspace.PATIENCE.toMillis());
+    SocketChannel turns = gate.accept();
+    if (turns == null) {
+      client.close();
+      throw new IOException("the server starts no backend");
+    }
+    Backend backend = new Backend(pid, seed, client, turns, this::hasBackend);
+    backends.add(backend);
+    return backend;
+  }
+
+  private boolean hasBackend(int pid) {
+    return backends.stream().anyMatch(each -> each.pid == pid && each.isOpen());
+  }
+
+  /// No backend gets another turn, so no waiter commits when the holder of its lock dies.
+  private void crash() throws IOException, InterruptedException {
+    for (Backend each : backends) {
+      each.close();
+    }
+    if (server != null) {
+      server.crash();
+      server = null;
+    }
+  }
+
+  /// Ends the server, and deletes its data.
+  public void discard() throws IOException, InterruptedException {
+    selector.close();
+    gate.close();
+    crash();
+    Workspace.delete(data);
+  }
+}

@@ -1,0 +1,109 @@
+package dev.dcore.postgres.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A server's main process. It ends with all its children when its standard input is closed, so it
+/// cannot outlive the JVM.
+final class Postmaster {
+  static final String LIBRARY = "lockstep.so";
+
+  /// The library's first line. The dynamic linker only warns if it cannot preload a library.
+  private static final String PRELOADED = "lock step";
+
+  private static final String READY = "ready to accept connections";
+  private static final Pattern COMPLAINT = Pattern.compile("(?:FATAL|PANIC|error): +(.*)");
+
+  private final Process process;
+
+  /// Completes with whether the server has come up.
+  private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+
+  private volatile boolean preloaded;
+  private volatile String complaint = "the server has exited";
+
+  private Postmaster(Process process) {
+    this.process = process;
+  }
+
+  /// Returns when the server accepts connections.
+  ///
+  /// @param gated whether backends wait for turns
+  static Postmaster start(
+      Programs programs, Workspace workspace, Path data, Instant now, boolean gated)
+      throws IOException, InterruptedException {
+    ProcessBuilder command =
+        workspace.asServer(
+            data,
+            "env",
+            "LD_PRELOAD=../" + LIBRARY,
+            programs.path("postgres"),
+            "-D",
+            data.toString());
+    command
+        .environment()
+        .put("DCORE_TIME", Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, now)));
+    if (gated) {
+      command.environment().put("DCORE_GATE", "1");
+    }
+    Postmaster server = new Postmaster(command.start());
+    Thread.ofPlatform().daemon().name("dcore-postgres-log").start(server::readLog);
+    if (!server
+        .ready
+        .completeOnTimeout(false, Workspace.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .join()) {
+      server.crash();
+      throw new IOException(server.complaint);
+    } else if (!server.preloaded) {
+      server.shutDown();
+      throw new IOException(
+          "it cannot load a library from the temporary directory: set java.io.tmpdir to one that is not mounted with noexec");
+    }
+    return server;
+  }
+
+  private void readLog() {
+    try (BufferedReader log = process.inputReader(UTF_8)) {
+      for (String line = log.readLine(); line != null; line = log.readLine()) {
+        Matcher failure = COMPLAINT.matcher(line);
+        if (failure.find()) {
+          complaint = failure.group(1);
+        } else if (line.equals(PRELOADED)) {
+          preloaded = true;
+        } else if (line.contains(READY)) {
+          ready.complete(true);
+        }
+      }
+    } catch (IOException _) {
+      // The server has been killed.
+    }
+    ready.complete(false);
+  }
+
+  /// Ends with a checkpoint, so that the next start needs no recovery.
+  void shutDown() throws InterruptedException {
+    process.toHandle().destroy();
+    awaitExit();
+  }
+
+  /// PostgreSQL's immediate shutdown, which writes nothing more.
+  void crash() throws IOException, InterruptedException {
+    process.getOutputStream().close();
+    awaitExit();
+  }
+
+  private void awaitExit() throws InterruptedException {
+    if (!process.waitFor(Workspace.PATIENCE)) {
+      process.destroyForcibly();
+    }
+  }
+}

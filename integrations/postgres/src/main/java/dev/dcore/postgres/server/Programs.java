@@ -1,0 +1,77 @@
+package dev.dcore.postgres.server;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// The installed programs.
+///
+/// @param bin PostgreSQL's directory
+record Programs(Path bin, Path compiler) {
+  /// Names the directory of PostgreSQL's programs.
+  static final String VARIABLE = "DCORE_POSTGRES_BIN";
+
+  /// Debian keeps each release in a directory here, and none on the `PATH`.
+  static final Path DEBIAN = Path.of("/usr/lib/postgresql");
+
+  /// @throws IllegalStateException in one sentence, if something is missing
+  static Programs find(String system, Map<String, String> environment, Path releases) {
+    if (!system.equals("Linux")) {
+      throw new IllegalStateException(
+          "a simulated PostgreSQL needs Linux, not "
+              + system
+              + ": run this test in a Linux container");
+    }
+    List<Path> path =
+        Arrays.stream(environment.getOrDefault("PATH", "").split(":"))
+            .filter(each -> !each.isEmpty())
+            .map(Path::of)
+            .toList();
+    String chosen = environment.get(VARIABLE);
+    Stream<Path> candidates =
+        chosen != null
+            ? Stream.of(Path.of(chosen))
+            : Stream.concat(path.stream(), newestFirst(releases));
+    String missing =
+        chosen != null
+            ? VARIABLE + " is " + chosen + ": set it to a directory with postgres, initdb and psql"
+            : "PostgreSQL is not installed: install Debian's or conda-forge's package postgresql, or set "
+                + VARIABLE
+                + " to the directory of its programs";
+    Path bin =
+        candidates
+            .filter(Programs::isComplete)
+            .findFirst()
+            .orElseThrow(() -> new IllegalStateException(missing));
+    Path compiler =
+        Stream.concat(path.stream(), Stream.of(bin))
+            .flatMap(each -> Stream.of("cc", "gcc", "clang").map(each::resolve))
+            .filter(Files::isExecutable)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "a simulated PostgreSQL needs a C compiler: install Debian's packages gcc and libc6-dev, or conda-forge's gcc"));
+    return new Programs(bin.toAbsolutePath(), compiler.toAbsolutePath());
+  }
+
+  private static Stream<Path> newestFirst(Path releases) {
+    return Stream.ofNullable(releases.toFile().list())
+        .flatMap(Arrays::stream)
+        .filter(each -> each.matches("\\d\\d"))
+        .sorted(Comparator.reverseOrder())
+        .map(each -> releases.resolve(each, "bin"));
+  }
+
+  private static boolean isComplete(Path bin) {
+    return Stream.of("postgres", "initdb", "psql").map(bin::resolve).allMatch(Files::isExecutable);
+  }
+
+  String path(String program) {
+    return bin.resolve(program).toString();
+  }
+}

@@ -1,0 +1,177 @@
+package dev.dcore.postgres.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Data directories in which scripts have run. A run copies a whole directory, because object and
+/// transaction ids are cluster-wide. Thread-safe.
+final class Templates {
+  /// The first release with all that `lockstep.c` uses.
+  private static final int RELEASE_MIN = 14;
+
+  /// From this release on, background workers read files unless they are turned off.
+  private static final int RELEASE_WITH_IO_WORKERS = 18;
+
+  /// Each takes 10 MB or more, and a test may build its script from the seed.
+  private static final int KEPT_MAX = 16;
+
+  /// A day before every run begins.
+  private static final Instant SCRIPT_TIME = Instant.parse("2025-12-31T00:00:00Z");
+
+  private static @Nullable Templates ofJvm;
+
+  final Programs programs;
+  final Workspace workspace;
+  private final Path empty;
+
+  /// The least recently used comes first.
+  private final Map<List<Script>, Path> kept = new LinkedHashMap<>(KEPT_MAX, 1, true);
+
+  static synchronized Templates ofJvm() throws IOException, InterruptedException {
+    if (ofJvm == null) {
+      Programs programs =
+          Programs.find(System.getProperty("os.name"), System.getenv(), Programs.DEBIAN);
+      Workspace workspace = new Workspace();
+      try {
+        ofJvm = new Templates(programs, workspace);
+      } catch (IOException | InterruptedException e) {
+        workspace.discard();
+        throw e;
+      }
+    }
+    return ofJvm;
+  }
+
+  private Templates(Programs programs, Workspace workspace)
+      throws IOException, InterruptedException {
+    this.programs = programs;
+    this.workspace = workspace;
+    if (!workspace.isReachable(programs.bin())) {
+      throw new IOException(
+          "it refuses to run as root, and the user nobody cannot enter "
+              + programs.bin()
+              + ": install it in a public directory such as /opt");
+    }
+    compile();
+    empty = workspace.newDirectory();
+    var _ =
+        workspace.run(
+            workspace.asServer(
+                empty,
+                programs.path("initdb"),
+                "--pgdata=" + empty,
+                "--username=dcore",
+                "--auth=trust",
+                "--no-sync",
+                "--locale=C",
+                "--lc-ctype=C.UTF-8",
+                "--encoding=UTF8",
+                "--wal-segsize=1"));
+    double release = Double.parseDouble(Files.readString(empty.resolve("PG_VERSION")));
+    if (release < RELEASE_MIN) {
+      throw new IOException(
+          "the release in " + programs.bin() + " is too old: install " + RELEASE_MIN + " or later");
+    }
+    String more = release >= RELEASE_WITH_IO_WORKERS ? "io_method = sync\n" : "";
+    Files.writeString(empty.resolve("postgresql.conf"), resource("postgresql.conf") + more);
+  }
+
+  private void compile() throws IOException, InterruptedException {
+    Path source = Files.writeString(workspace.resolve("lockstep.c"), resource("lockstep.c"));
+    Path library = workspace.resolve(Postmaster.LIBRARY);
+    try {
+      var _ =
+          workspace.run(
+              Workspace.command(
+                  programs.compiler().toString(),
+                  "-shared",
+                  "-fPIC",
+                  "-o",
+                  library.toString(),
+                  source.toString(),
+                  "-ldl"));
+    } catch (IOException e) {
+      throw new IOException(
+          "the C compiler needs glibc's headers, as in Debian's package libc6-dev: "
+              + e.getMessage(),
+          e);
+    }
+    workspace.handOver(library);
+  }
+
+  /// Returns a new data directory with the result of these scripts.
+  synchronized Path copy(List<Script> scripts) throws IOException, InterruptedException {
+    Path template = kept.get(scripts);
+    if (template == null) {
+      template = workspace.copy(empty);
+      try {
+        prepare(template, scripts);
+      } catch (IOException e) {
+        Workspace.delete(template);
+        throw e;
+      }
+      kept.put(List.copyOf(scripts), template);
+      if (kept.size() > KEPT_MAX) {
+        var oldest = kept.values().iterator();
+        Workspace.delete(oldest.next());
+        oldest.remove();
+      }
+    }
+    return workspace.copy(template);
+  }
+
+  private void prepare(Path data, List<Script> scripts) throws IOException, InterruptedException {
+    Postmaster server = Postmaster.start(programs, workspace, data, SCRIPT_TIME, false);
+    try {
+      psql(
+          data,
+          "dcore",
+          "postgres",
+          new Script(null, "create user test superuser; create database test owner test"));
+      for (Script each : scripts) {
+        psql(data, "test", "test", each);
+      }
+      psql(data, "dcore", "test", new Script(null, resource("seal.sql")));
+      server.shutDown();
+    } finally {
+      server.crash();
+    }
+  }
+
+  private void psql(Path data, String user, String database, Script script)
+      throws IOException, InterruptedException {
+    Path file =
+        script.file() != null
+            ? script.file()
+            : Files.writeString(workspace.resolve("sql"), script.text());
+    ProcessBuilder psql =
+        Workspace.command(
+            programs.path("psql"),
+            "--no-psqlrc",
+            "--quiet",
+            "--set=ON_ERROR_STOP=1",
+            "--output=/dev/null",
+            "--host=" + data,
+            "--file=" + file,
+            database,
+            user);
+    psql.environment().put("PGOPTIONS", "-c client_min_messages=error");
+    var _ = workspace.run(psql);
+  }
+
+  private static String resource(String name) throws IOException {
+    try (InputStream in = Objects.requireNonNull(Templates.class.getResourceAsStream(name))) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+}

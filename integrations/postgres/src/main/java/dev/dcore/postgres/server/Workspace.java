@@ -1,0 +1,148 @@
+package dev.dcore.postgres.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// This JVM's private directory, and the user who works in it. A watchdog deletes the directory
+/// when the JVM ends in any way.
+final class Workspace {
+  /// Real time after which a program counts as hung, even on a busy machine.
+  static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  /// PostgreSQL refuses to run as root, so root runs it as `nobody`.
+  private static final int NOBODY = 65_534;
+
+  /// A reserved group without members. It keeps other processes of `nobody` out.
+  private static final int GROUP = 65_533;
+
+  /// The path of a Unix socket has at most 107 bytes, and `psql` splits it at commas.
+  private static final Pattern FIT_FOR_SOCKETS = Pattern.compile("/[\\w/. -]{0,44}");
+
+  /// It retries, because a server that is shutting down may still create files.
+  private static final String WATCHDOG =
+      "trap '' HUP INT TERM; read -r _; for _ in 1 2 3 4 5; do rm -rf -- \"$0\" && break; sleep 1; done";
+
+  private final Path directory;
+  private final boolean root;
+  private final Process watchdog;
+  private int names;
+
+  Workspace() throws IOException {
+    String temporary = System.getProperty("java.io.tmpdir");
+    root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+    boolean fits = FIT_FOR_SOCKETS.matcher(temporary).matches() && isReachable(Path.of(temporary));
+    directory = Files.createTempDirectory(Path.of(fits ? temporary : "/tmp"), "dcore-postgres-");
+    try {
+      watchdog =
+          new ProcessBuilder("setsid", "sh", "-c", WATCHDOG, directory.toString())
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+    } catch (IOException e) {
+      Files.delete(directory);
+      throw new IOException("setsid cannot be run: install the package util-linux", e);
+    }
+    if (root) {
+      Files.setAttribute(directory, "unix:gid", GROUP);
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x---"));
+    }
+  }
+
+  /// Whether the server's user may enter this directory.
+  boolean isReachable(Path path) throws IOException {
+    for (Path each = path.toRealPath(); root && each != null; each = each.getParent()) {
+      if (((int) Files.getAttribute(each, "unix:mode") & 1) == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  Path resolve(String name) {
+    return directory.resolve(name);
+  }
+
+  synchronized Path newDirectory() throws IOException {
+    Path made = Files.createDirectory(resolve(Integer.toString(++names)));
+    handOver(made);
+    return made;
+  }
+
+  /// Gives a file to the server's user alone.
+  void handOver(Path file) throws IOException {
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    if (root) {
+      Files.setAttribute(file, "unix:uid", NOBODY);
+    }
+  }
+
+  Path copy(Path data) throws IOException, InterruptedException {
+    Path copy = newDirectory();
+    var _ = run(asServer(copy, "cp", "-R", data + "/.", "."));
+    return copy;
+  }
+
+  static void delete(Path data) throws IOException {
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path each : files.toList().reversed()) {
+        Files.delete(each);
+      }
+    }
+  }
+
+  /// Deletes everything now.
+  void discard() throws IOException, InterruptedException {
+    watchdog.getOutputStream().close();
+    var _ = watchdog.waitFor(PATIENCE);
+  }
+
+  /// A command of the server's user.
+  ProcessBuilder asServer(Path where, String... command) {
+    ProcessBuilder builder = command(command).directory(where.toFile());
+    if (root) {
+      builder
+          .command()
+          .addAll(0, List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + GROUP, "--clear-groups"));
+    }
+    return builder;
+  }
+
+  /// A command that variables such as `PGHOST` and `LANG` do not reach.
+  static ProcessBuilder command(String... command) {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().keySet().retainAll(List.of("PATH", "LD_LIBRARY_PATH"));
+    builder.environment().put("TZ", "UTC");
+    return builder.redirectErrorStream(true);
+  }
+
+  /// Returns the command's output.
+  ///
+  /// @throws IOException with that output, if it fails
+  String run(ProcessBuilder command) throws IOException, InterruptedException {
+    Path log = Files.createTempFile(directory, "output", "");
+    Process process = command.redirectOutput(log.toFile()).start();
+    try {
+      process.getOutputStream().close();
+      if (!process.waitFor(PATIENCE)) {
+        throw new IOException(String.join(" ", command.command()) + " does not end");
+      }
+      String output =
+          new String(Files.readAllBytes(log), UTF_8).replace(directory + "/", "").strip();
+      if (process.exitValue() != 0) {
+        throw new IOException(output.replaceAll("(?m)^ *\\^$", "").replaceAll("\\s+", " ").strip());
+      }
+      return output;
+    } finally {
+      process.destroyForcibly();
+      Files.delete(log);
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/// The real side: PostgreSQL's programs, directories and processes. Start with [Backend], and its
+/// counterpart in the server, the resource `lockstep.c`.
+///
+/// Invariant: this package never lets two backends of a cluster run at once.
+package dev.dcore.postgres.server;

@@ -1,0 +1,99 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.threads.RealThread;
+import java.net.SocketAddress;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+
+/// What a module needs to run a real server in lock step, behind a simulated process that relays
+/// its connections. Confined to the run's carrier.
+public final class RealServer {
+  private final World world;
+  private final ProcessMachine machine;
+  private final RealThread thread;
+
+  private RealServer(World world, ProcessMachine machine) {
+    this.world = world;
+    this.machine = machine;
+    this.thread = new RealThread(world.carrier());
+  }
+
+  /// Returns the module's state for a machine of the calling run. The first call makes it.
+  public static <T> T on(String machine, Class<T> type, Function<RealServer, T> maker) {
+    World world = World.current();
+    Map<String, T> all = world.shared(type, TreeMap::new);
+    return all.computeIfAbsent(
+        machine, _ -> maker.apply(new RealServer(world, world.machine(machine))));
+  }
+
+  /// Does real work while the run stands still. The test gets the work's unchecked exceptions. Any
+  /// other failure ends the run, because a restart of the relay would hide it.
+  public <T> T call(Callable<T> work) {
+    try {
+      return thread.call(work);
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNull(e.getCause());
+      if (cause instanceof RuntimeException mistake && world.carrier().home().jvm() == null) {
+        mistake.setStackTrace(e.getStackTrace());
+        throw mistake;
+      }
+      world
+          .carrier()
+          .fail(
+              "the real server of " + machine.process + " has failed: " + cause.getMessage(),
+              cause);
+      world.carrier().freezeCaller();
+      throw new IllegalStateException(cause);
+    }
+  }
+
+  /// See [RealThread#atEnd].
+  public void atEnd(AutoCloseable resource) {
+    thread.atEnd(resource);
+  }
+
+  public Choices choices() {
+    return world.simulation().choices("world").of(machine.process.name()).of("server");
+  }
+
+  /// Adds a line to the excerpt and the report.
+  public void show(String line) {
+    world.onLine(machine.process, line, false);
+  }
+
+  /// See [World#warn].
+  public void warn(String sentence) {
+    world.warn(sentence);
+  }
+
+  /// The name of a client's host, without a lookup that a fault could strike.
+  public String hostOf(SocketAddress client) {
+    return connectionOf(client).map(Connection::clientHost).orElse("a client");
+  }
+
+  /// Makes a reply part of the trace, so that a server that does not repeat is noticed.
+  ///
+  /// @param commits whether it acknowledges a commit; a fault may then reset the connection
+  public void beforeReply(SocketAddress client, byte[] reply, boolean commits) {
+    world.simulation().fact(Arrays.hashCode(reply));
+    if (commits) {
+      connectionOf(client)
+          .filter(world.programFaults()::losesCommitReply)
+          .ifPresent(Connection::reset);
+    }
+  }
+
+  private Optional<Connection> connectionOf(SocketAddress client) {
+    return world.network().connections().stream()
+        .filter(each -> each.serverMachine() == machine.process.index() && each.isFrom(client))
+        .findFirst();
+  }
+}

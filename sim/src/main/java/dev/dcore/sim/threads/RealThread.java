@@ -1,0 +1,118 @@
+package dev.dcore.sim.threads;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// A thread outside a run that does blocking work for it. The whole run stands still meanwhile, so
+/// the real duration of the work has no effect on it.
+public final class RealThread {
+  /// The carrier wakes this often, to notice an abandoned run. That also keeps the wait from
+  /// counting as a [Standstill], so the work must have its own time limit.
+  private static final long LOOK_NANOS = 200_000_000;
+
+  private final Carrier carrier;
+  private final Thread thread;
+  private final List<AutoCloseable> resources = new ArrayList<>();
+  private volatile @Nullable Job<?> job;
+  private volatile boolean ended;
+
+  private static final class Job<T> {
+    final Callable<T> work;
+    final Thread waiter = Internals.carrier();
+    @Nullable T result;
+    @Nullable Throwable thrown;
+
+    Job(Callable<T> work) {
+      this.work = work;
+    }
+
+    void run() {
+      try {
+        result = work.call();
+      } catch (Exception | Error e) {
+        thrown = e;
+      }
+    }
+  }
+
+  /// Starts a thread that ends with the run.
+  public RealThread(Carrier carrier) {
+    this.carrier = carrier;
+    this.thread =
+        carrier.really(
+            () -> new Thread(carrier.getThreadGroup(), this::serve, "dcore-real", 0, false));
+    boolean _ =
+        carrier.really(
+            () -> {
+              thread.setDaemon(true);
+              thread.setContextClassLoader(RealThread.class.getClassLoader());
+              thread.start();
+              return carrier.realThreads.add(this);
+            });
+  }
+
+  /// Called by a thread of the run.
+  ///
+  /// @throws ExecutionException with what the work has thrown
+  public <T> T call(Callable<T> work) throws ExecutionException {
+    if (carrier.isOver()) {
+      throw new RunOver();
+    }
+    Job<T> own = new Job<>(work);
+    job = own;
+    Internals.unparkCarrier(thread);
+    while (job != null) {
+      if (carrier.isOver()) {
+        throw new RunOver();
+      }
+      Internals.parkCarrier(LOOK_NANOS);
+    }
+    if (own.thrown != null) {
+      throw new ExecutionException(own.thrown);
+    }
+    return Objects.requireNonNull(own.result);
+  }
+
+  /// Closes a resource when the run ends. To be called within [#call].
+  public void atEnd(AutoCloseable resource) {
+    resources.add(resource);
+  }
+
+  private void serve() {
+    while (!ended) {
+      Job<?> next = job;
+      if (next == null) {
+        LockSupport.park();
+      } else {
+        next.run();
+        job = null;
+        Internals.unparkCarrier(next.waiter);
+      }
+    }
+    boolean _ = Thread.interrupted();
+    for (AutoCloseable each : resources) {
+      try {
+        each.close();
+      } catch (Exception e) {
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+      }
+    }
+  }
+
+  /// Interrupts the work, and waits until the resources are closed.
+  void end() {
+    thread.interrupt();
+    ended = true;
+    LockSupport.unpark(thread);
+    try {
+      thread.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
