@@ -10,27 +10,33 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// A real file's attributes without what differs between hosts: its times, its owner, and the
-/// user's umask.
+/// A real file's attributes without what differs between hosts: its times, its owner, its inode,
+/// and the user's umask.
 sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileAttributes {
   /// The start of the year 2000, before any run.
   static final FileTime TIME = FileTime.fromMillis(946_684_800_000L);
 
   final A real;
+  private final RealInodes inodes;
 
-  private RealAttributes(A real) {
+  private RealAttributes(A real, RealInodes inodes) {
     this.real = real;
+    this.inodes = inodes;
   }
 
-  static BasicFileAttributes of(BasicFileAttributes real) {
+  static BasicFileAttributes of(BasicFileAttributes real, RealInodes inodes) {
     if (real instanceof PosixFileAttributes posix) {
-      return new Posix(posix);
+      return new Posix(posix, inodes);
     }
-    return real instanceof DosFileAttributes dos ? new Dos(dos) : new RealAttributes<>(real);
+    return real instanceof DosFileAttributes dos
+        ? new Dos(dos, inodes)
+        : new RealAttributes<>(real, inodes);
   }
 
-  static Map<String, Object> of(Map<String, Object> real) {
+  /// @param basic what the other method returns for the same file
+  static Map<String, Object> of(Map<String, Object> real, BasicFileAttributes basic) {
     Map<String, Object> fixed = new TreeMap<>(real);
     fixed.replaceAll(
         (name, value) ->
@@ -40,8 +46,11 @@ sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileA
               case Set<?> granted -> masked(granted);
               case Integer mode when name.equals("mode") -> mode(mode);
               case Integer _ when name.equals("uid") || name.equals("gid") -> 0;
+              case Long _ when name.equals("dev") -> RealInodes.DEVICE;
+              case Long _ when name.equals("ino") -> ((RealInodes.Key) basic.fileKey()).number();
               case null, default -> value;
             });
+    fixed.computeIfPresent("fileKey", (_, _) -> basic.fileKey());
     return fixed;
   }
 
@@ -95,14 +104,15 @@ sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileA
   }
 
   @Override
-  public Object fileKey() {
-    return real.fileKey();
+  public @Nullable Object fileKey() {
+    Object key = real.fileKey();
+    return key == null ? null : inodes.of(key);
   }
 
   private static final class Posix extends RealAttributes<PosixFileAttributes>
       implements PosixFileAttributes {
-    Posix(PosixFileAttributes real) {
-      super(real);
+    Posix(PosixFileAttributes real, RealInodes inodes) {
+      super(real, inodes);
     }
 
     @Override
@@ -123,8 +133,8 @@ sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileA
 
   private static final class Dos extends RealAttributes<DosFileAttributes>
       implements DosFileAttributes {
-    Dos(DosFileAttributes real) {
-      super(real);
+    Dos(DosFileAttributes real, RealInodes inodes) {
+      super(real, inodes);
     }
 
     @Override

@@ -69,6 +69,7 @@ public final class SimFiles extends FileSystemProvider {
   final DiskCalls calls;
   private final FileTree tree;
   private final Names names;
+  private final RealInodes inodes = new RealInodes();
   private final Choices choices;
 
   /// The order of listings, drawn at the first one.
@@ -534,7 +535,7 @@ public final class SimFiles extends FileSystemProvider {
   public <A extends BasicFileAttributes> A readAttributes(
       Path path, Class<A> type, LinkOption... options) throws IOException {
     if (hasRealAttributes(path, type == PosixFileAttributes.class)) {
-      return type.cast(RealAttributes.of(REAL.readAttributes(path, type, options)));
+      return type.cast(RealAttributes.of(REAL.readAttributes(path, type, options), inodes));
     } else if (type != BasicFileAttributes.class
         && (!type.isAssignableFrom(Stat.class) || path instanceof SimPath)) {
       throw lacks(type.getSimpleName());
@@ -546,7 +547,9 @@ public final class SimFiles extends FileSystemProvider {
   public Map<String, Object> readAttributes(Path path, String list, LinkOption... options)
       throws IOException {
     return hasRealAttributes(path, list.matches("(unix|posix):.*"))
-        ? RealAttributes.of(REAL.readAttributes(path, list, options))
+        ? RealAttributes.of(
+            REAL.readAttributes(path, list, options),
+            readAttributes(path, BasicFileAttributes.class, options))
         : view(path, viewOf(list), options).get(list.substring(list.indexOf(':') + 1));
   }
 

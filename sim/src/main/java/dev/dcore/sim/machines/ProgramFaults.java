@@ -317,7 +317,8 @@ public final class ProgramFaults implements Observer {
     return effects.among(fired());
   }
 
-  private Map<FaultKind, Integer> fired() {
+  /// Also counts the faults that had no effect. Unlike [#counts], it changes nothing.
+  public Map<FaultKind, Integer> fired() {
     return Counts.sum(schedules.stream().map(FaultSchedule::fired));
   }
 }

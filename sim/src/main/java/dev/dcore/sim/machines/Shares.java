@@ -10,8 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// The objects that the test shares with its processes, and the classes that they therefore have in
 /// common.
 public final class Shares {
-  /// The class through which a process reaches its run.
-  private static final String ENTRANCE = "dev.dcore.sim.program.Simulated";
+  /// The class through which a process reaches its run, and the types of its methods for a run.
+  private static final List<String> ENTRANCE =
+      List.of(
+          "dev.dcore.sim.program.Simulated",
+          "dev.dcore.sim.program.SimulatedMachine",
+          "dev.dcore.sim.runtime.Preemption");
 
   /// All objects of each name, newest last. A process may still use one that has been replaced.
   private final Map<String, List<Object>> objects = new TreeMap<>();
@@ -23,7 +27,9 @@ public final class Shares {
   private List<Object> all = List.of();
 
   Shares() {
-    loaders.put(ENTRANCE, Shares.class.getClassLoader());
+    for (String type : ENTRANCE) {
+      loaders.put(type, Shares.class.getClassLoader());
+    }
   }
 
   public void put(String name, Object object) {

@@ -31,6 +31,7 @@ final class ProgramRun {
   private final Simulated.Program main;
   private final Function<Simulation, World.Diary> diaries;
   private final Carrier carrier = new Carrier(this::simulate, World.HOOKS);
+  private volatile @Nullable World begun;
   private volatile @Nullable String evidence;
   private volatile List<String> warnings = List.of();
   private volatile Simulated.@Nullable Outcome outcome;
@@ -57,6 +58,7 @@ final class ProgramRun {
     simulation.observe(story);
     trial.watch().accept(simulation);
     World world = new World(simulation, trial.faults(), diaries.apply(simulation));
+    begun = world;
     world.run(this::runMain);
     warn(world);
     warnings = world.warnings();
@@ -137,7 +139,7 @@ final class ProgramRun {
     return failure == null ? null : failure.thrown();
   }
 
-  /// Of an abandoned run, whose carrier may still be busy, it has only the failure.
+  /// Of an abandoned run, whose carrier may still be busy, it has no trace.
   Simulated.Outcome outcome() {
     Simulated.Outcome known = outcome;
     if (known != null) {
@@ -145,7 +147,19 @@ final class ProgramRun {
     }
     Carrier.Failure failure = carrier.failure();
     evidence = failure == null ? "" : failure.stacks();
-    return new Simulated.Outcome(why(), evidence, "", 0, 0, Collections.emptyMap(), List.of());
+    World world = begun;
+    if (world == null) {
+      return new Simulated.Outcome(why(), evidence, "", 0, 0, Collections.emptyMap(), List.of());
+    }
+    var queue = world.simulation().queue();
+    return new Simulated.Outcome(
+        why(),
+        evidence,
+        "",
+        queue.nowNanos(),
+        queue.executed(),
+        world.programFaults().fired(),
+        List.of());
   }
 
   void requirePassed() {

@@ -7,6 +7,7 @@ import dev.dcore.sim.loading.ExecutableJar;
 import dev.dcore.sim.machines.ProcessMachine;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Jvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,9 @@ public final class SimulatedMachine {
 
   /// Longer than any stretch of faults.
   private static final Duration PORT_WAIT = Duration.ofMinutes(5);
+
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   private final String name;
   private final ProcessMachine machine;
@@ -104,8 +108,7 @@ public final class SimulatedMachine {
   ///
   /// @throws IllegalArgumentException if the class path has no such class
   public SimulatedMachine start(String mainClass, String... arguments) {
-    StackWalker stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-    return start(mainClass, stack.getCallerClass(), arguments);
+    return start(mainClass, STACK.getCallerClass(), arguments);
   }
 
   private SimulatedMachine start(String mainClass, Class<?> beside, String... arguments) {
@@ -194,12 +197,25 @@ public final class SimulatedMachine {
   /// Kills the process. It stays down until the next [#start].
   public void kill() {
     machine.kill(false);
+    stopIfKilled(STACK.getCallerClass());
   }
 
   /// Cuts the power, which can lose all that was not synced. The machine stays down until the next
   /// [#start].
   public void losePower() {
     machine.kill(true);
+    stopIfKilled(STACK.getCallerClass());
+  }
+
+  /// A process may end itself. A shared checker that does so continues, to release its locks.
+  private static void stopIfKilled(Class<?> caller) {
+    Carrier carrier = Carrier.current();
+    if (carrier != null
+        && carrier.hasHome()
+        && carrier.home().jvm() instanceof Jvm jvm
+        && jvm.defines(caller)) {
+      carrier.parkIfFrozen();
+    }
   }
 
   /// Cuts the link to another machine in both directions, for this time or until [Simulated#heal].

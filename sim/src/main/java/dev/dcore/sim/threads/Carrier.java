@@ -126,7 +126,9 @@ public final class Carrier extends Thread {
               "runs for "
                   + STEP_MAX.toSeconds()
                   + " s without blocking"
-                  + (shifts.hasPins() ? ", or needs a class whose initializer is blocked" : ""));
+                  + (shifts.hasPins()
+                      ? ", or needs a class whose loader or initializer is blocked"
+                      : ""));
           return;
         }
       }
@@ -154,9 +156,21 @@ public final class Carrier extends Thread {
     if (thread != null) {
       thread.virtual.interrupt();
     }
-    try {
-      boolean _ = !isAlive() || join(WATCH);
-    } catch (InterruptedException _) {
+    awaitEvidence();
+  }
+
+  /// Lets an abandoned run describe its end, however busy the computer is.
+  private void awaitEvidence() {
+    boolean interrupted = false;
+    Standstill spent = new Standstill();
+    while (isAlive() && spent.after(WATCH, 0, shifts.processorNanos()).compareTo(WATCH) < 0) {
+      try {
+        boolean _ = join(WATCH);
+      } catch (InterruptedException _) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
       Thread.currentThread().interrupt();
     }
   }

@@ -33,6 +33,9 @@ final class ForkJoinHooks {
   /// The largest parallelism that the JDK allows.
   private static final int UNLIMITED = 0x7fff;
 
+  /// An idle worker scans the queues of all others, so their cost is quadratic.
+  private static final int QUEUES_MAX = 512;
+
   private static final Field PARALLELISM = Privates.field(TYPE, "parallelism");
   private static final Constructor<?> COMMON = Privates.constructor(ForkJoinPool.class, byte.class);
   private static final Field CONTAINER = Privates.field(TYPE, "container");
@@ -44,6 +47,10 @@ final class ForkJoinHooks {
   private static final Method SUBMIT = Privates.method(TYPE, "poolSubmit", 2);
   private static final Method SCHEDULE = Privates.method(TYPE, "scheduleDelayedTask", 1);
   private static final Method TERMINATE = Privates.method(TYPE, "tryTerminate", 2);
+  private static final Method POLL = Privates.method(TYPE, "pollScan", 1);
+  private static final Method SIGNAL = Privates.method(TYPE, "signalWork", 0);
+  private static final Method DEREGISTER = Privates.method(TYPE, "deregisterWorker", 2);
+  private static final Method EXECUTE = Privates.method(ForkJoinTask.class.getName(), "doExec", 0);
   private static final Field POOL_OF_DELAYED = Privates.field(DELAYED, "pool");
   private static final Field DEADLINE = Privates.field(DELAYED, "when");
 
@@ -64,6 +71,36 @@ final class ForkJoinHooks {
       Privates.set(PARALLELISM, pool, UNLIMITED);
     }
     return pool;
+  }
+
+  /// Beyond [#QUEUES_MAX], the test's pool gets plain threads. It counts them as active workers,
+  /// but they have no queues, and end when they find no task.
+  @Patch(POOL + ".createWorker()")
+  static @Nullable Boolean startExtraWorker(Carrier carrier, ForkJoinPool pool) {
+    if (pool.getPoolSize() <= QUEUES_MAX || !isOfTest(pool) || !SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    String name = "ForkJoinPool.commonPool-worker-" + pool.getPoolSize();
+    Thread worker = new Thread(null, () -> drain(pool), name, 0, false);
+    worker.setDaemon(true);
+    carrier.startStandIn(worker, containerOf(pool));
+    return true;
+  }
+
+  private static void drain(ForkJoinPool pool) {
+    Object task = Privates.call(POLL, pool, false);
+    if (task != null) {
+      var _ = Privates.call(SIGNAL, pool); // This task may block, with others behind it.
+    }
+    for (; task != null; task = Privates.call(POLL, pool, false)) {
+      var _ = Privates.call(EXECUTE, task);
+      boolean _ = Thread.interrupted();
+    }
+    var _ = Privates.call(DEREGISTER, pool, null, null);
+  }
+
+  private static boolean isOfTest(ForkJoinPool pool) {
+    return isCommon(pool) && Objects.equals(Privates.get(PARALLELISM, pool), UNLIMITED);
   }
 
   static Object newCommonGroup() {
@@ -221,9 +258,7 @@ final class ForkJoinHooks {
     if (substitute != null) {
       return substitute.getParallelism();
     }
-    return Objects.equals(Privates.get(PARALLELISM, pool), UNLIMITED)
-        ? HostHooks.PROCESSORS - 1
-        : null;
+    return isOfTest(pool) ? HostHooks.PROCESSORS - 1 : null;
   }
 
   @Patch(POOL + ".isQuiescent()")

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.BufferPoolMXBean;
@@ -18,6 +19,7 @@ import java.util.List;
 import javax.management.JMException;
 import javax.management.MBeanNotificationInfo;
 import javax.management.MBeanServer;
+import javax.management.Notification;
 import javax.management.NotificationEmitter;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,16 @@ final class HostBeans {
         || ALL.stream().anyMatch(bean -> bean.getObjectName().getKeyProperty("type").equals(type));
   }
 
+  /// Libraries warn of a collector that offers no notifications. This one never collects.
+  private static MBeanNotificationInfo[] notificationsOf(Object bean) {
+    String[] types = {GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION};
+    return bean instanceof GarbageCollectorMXBean
+        ? new MBeanNotificationInfo[] {
+          new MBeanNotificationInfo(types, Notification.class.getName(), "GC Notification")
+        }
+        : new MBeanNotificationInfo[0];
+  }
+
   private record Figures(String name) implements InvocationHandler {
     @Override
     @SuppressWarnings("ReferenceEquality")
@@ -107,7 +119,7 @@ final class HostBeans {
         case "getType" -> MemoryType.HEAP;
         case "getMemoryManagerNames" -> new String[] {COLLECTOR};
         case "getMemoryPoolNames" -> new String[] {HEAP};
-        case "getNotificationInfo" -> new MBeanNotificationInfo[0];
+        case "getNotificationInfo" -> notificationsOf(bean);
         case "isValid", "isUsageThresholdSupported", "isCollectionUsageThresholdSupported" -> true;
         default ->
             method.getReturnType() == void.class

@@ -127,6 +127,10 @@ final class HostHooks {
   /// Replaces the real computer's settings in the properties of a new process.
   static void standardize(Properties properties) {
     properties.keySet().removeIf(name -> Stacks.isAmong(REGIONAL, name.toString()));
+    if ("Linux".equals(properties.getProperty("os.name"))) {
+      // On other systems, libraries select their code by the version.
+      properties.setProperty("os.version", "6.1.0");
+    }
     properties.setProperty("user.name", USER);
     properties.setProperty("user.language", "en");
     properties.setProperty("user.country", "US");

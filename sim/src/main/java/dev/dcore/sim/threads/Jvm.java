@@ -211,4 +211,9 @@ public final class Jvm {
   long idOf(Thread thread) {
     return threadIds.computeIfAbsent(thread, _ -> threadIds.size() + 1L);
   }
+
+  /// Whether the class is this process's own.
+  public boolean defines(Class<?> type) {
+    return ProgramLoaders.stemsFrom(type.getClassLoader(), command.loader());
+  }
 }

@@ -62,6 +62,19 @@ final class StandInHooks {
     return own == null ? null : own.plainName;
   }
 
+  /// Only `sleep` makes this call, and its exception has a message only on a platform thread.
+  @Patch(
+      value = "java/lang/VirtualThread.getAndClearInterrupt()",
+      callsIn = "java/lang/VirtualThread")
+  static @Nullable Boolean interruptSleep(Carrier carrier, Thread thread)
+      throws InterruptedException {
+    SimThread own = thread.isInterrupted() ? Internals.simulated(thread) : null;
+    if (own != null && own.isStandIn() && Thread.interrupted()) {
+      throw new InterruptedException("sleep interrupted");
+    }
+    return null;
+  }
+
   static void clearThreadLocals() {
     MEMORY.putReference(Thread.currentThread(), LOCALS, null);
     MEMORY.putReference(Thread.currentThread(), INHERITED_LOCALS, null);

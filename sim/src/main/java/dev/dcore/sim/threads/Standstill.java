@@ -5,6 +5,10 @@ import java.time.Duration;
 /// Measures for how long a run has been in one step. Time in which its thread waits for a processor
 /// does not count, so a busy machine cannot fail a run.
 final class Standstill {
+  /// A thread that uses less than one part in so many of the time is blocked outside the
+  /// simulation. It still uses some, because the JVM polls a monitor for a pinned thread.
+  private static final int BLOCKED_PARTS = 1_000;
+
   private long step = -1;
   private long processorNanos;
   private Duration length = Duration.ZERO;
@@ -14,8 +18,8 @@ final class Standstill {
   /// @param usedNanos the processor time of the run's thread so far
   Duration after(Duration passed, long current, long usedNanos) {
     Duration used = Duration.ofNanos(usedNanos - processorNanos);
-    // A thread that uses no processor at all is blocked outside the simulation.
-    length = current != step ? Duration.ZERO : length.plus(used.isPositive() ? used : passed);
+    boolean works = used.compareTo(passed.dividedBy(BLOCKED_PARTS)) > 0;
+    length = current != step ? Duration.ZERO : length.plus(works ? used : passed);
     step = current;
     processorNanos = usedNanos;
     return length;

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.sun.net.httpserver.HttpServer;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.Preemption;
 import java.beans.Introspector;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +30,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.rmi.Remote;
 import java.rmi.RemoteException;
@@ -36,6 +38,7 @@ import java.rmi.registry.LocateRegistry;
 import java.rmi.server.UnicastRemoteObject;
 import java.security.Security;
 import java.sql.DriverManager;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
@@ -46,11 +49,13 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import javax.management.NotificationEmitter;
 import javax.management.ObjectName;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -299,5 +304,55 @@ class IsolationTest {
           assertEquals(List.of("shop", "[0]", "rw-r--r--", "{owner=shop, uid=0}", "true"), said);
           assertEquals(List.of(), World.current().warnings());
         });
+  }
+
+  static final class AsksForHost {
+    void main(String[] files) throws Exception {
+      say(System.getProperty("os.version"));
+      for (String file : files) {
+        say(Files.readAttributes(Path.of(file), "unix:dev,ino"));
+      }
+      say(Files.readAttributes(Path.of(files[0]), BasicFileAttributes.class).fileKey());
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theKernelAndTheInodesOfTheHostAreHidden(@TempDir Path directory) throws Exception {
+    Path real = Files.createFile(directory.resolve("real"));
+    Path link = Files.createLink(directory.resolve("link"), real);
+    String first = "{dev=2, ino=1073741824}";
+
+    assertEquals(
+        List.of("6.1.0", first, first, "{dev=2, ino=1073741825}", "(dev=2,ino=1073741824)"),
+        Trials.saidBy(AsksForHost.class, real.toString(), link.toString(), directory.toString()));
+  }
+
+  @Test
+  void theCollectorOffersTheNotificationsOfARealOne() {
+    var real = (NotificationEmitter) ManagementFactory.getGarbageCollectorMXBeans().getFirst();
+    var offered = List.of(real.getNotificationInfo());
+
+    passes(
+        _ -> {
+          var own = (NotificationEmitter) ManagementFactory.getGarbageCollectorMXBeans().getFirst();
+          assertEquals(offered, List.of(own.getNotificationInfo()));
+        });
+  }
+
+  static final class CausesFaults {
+    void main() throws Exception {
+      Simulated.preempt(Preemption.NONE);
+      Simulated.machine("one").pause(Duration.ofMinutes(1));
+      Thread.sleep(1);
+      say(Duration.ofNanos(Simulated.nanos()).toMinutes());
+      Simulated.machine("one").kill();
+      say("survived");
+    }
+  }
+
+  @Test
+  void aProcessCanCauseFaults() {
+    assertEquals(List.of("1"), Trials.saidBy(CausesFaults.class));
   }
 }

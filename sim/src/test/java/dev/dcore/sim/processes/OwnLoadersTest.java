@@ -20,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -358,6 +360,25 @@ final class OwnLoadersTest {
   void aWaitThatWouldStopTheRunIsRefused() {
     String why = run(1, Preemption.SYNCHRONIZATION, Waits.class, "monitor").why();
     assertTrue(why.contains("calls Object.wait in a class loader"), why);
+  }
+
+  static final class Stalls extends Locks {
+    @Override
+    protected Class<?> findClass(String name) {
+      if (name.endsWith("Reply")) {
+        new CompletableFuture<>().completeOnTimeout(name, 5, TimeUnit.SECONDS).join();
+      }
+      return super.findClass(name);
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("soak-only") // It waits for a minute, and leaves two real threads behind.
+  void aStallDuringVerificationNamesTheLoader() {
+    Simulated.Outcome end = run(1, Preemption.NONE, Stalls.class, "monitor");
+    assertTrue(
+        end.why().contains("for 60 s") && end.details().contains("is verifying"), end::toString);
   }
 
   public static final class Native implements Supplier<String> {

@@ -116,6 +116,32 @@ final class PoolsTest {
   }
 
   @Test
+  void thousandsOfClientsLeaveFewQueuesToScan() {
+    Trials.passes(
+        _ -> {
+          ForkJoinPool pool = ForkJoinPool.commonPool();
+          Semaphore gate = new Semaphore(0, true);
+          for (int i = 0; i < 2_000; i++) {
+            pool.execute(
+                () -> {
+                  assertEquals(45, IntStream.range(0, 10).parallel().sum());
+                  gate.acquireUninterruptibly();
+                });
+          }
+          Thread.sleep(1_000);
+          assertEquals(2_000, gate.getQueueLength());
+
+          gate.release(1_999);
+          Thread.sleep(1_000);
+          assertEquals(1, pool.getActiveThreadCount());
+
+          gate.release();
+          assertTrue(pool.awaitQuiescence(1, MINUTES));
+          assertTrue(pool.getPoolSize() <= 512, pool::toString);
+        });
+  }
+
+  @Test
   void commonPoolOfTheTestRunsAllTasksAtOnce() {
     Trials.passes(
         _ -> {

@@ -121,6 +121,23 @@ final class ThreadContract extends Contract {
     see(heard::get);
   }
 
+  public void interruptedSleepHasTheMessageOfItsKindOfThread() {
+    for (Thread.Builder kind : List.of(Thread.ofPlatform(), Thread.ofVirtual())) {
+      FutureTask<String> sleep =
+          new FutureTask<>(
+              () -> {
+                try {
+                  Thread.sleep(60_000);
+                  return "slept";
+                } catch (InterruptedException e) {
+                  return e.toString();
+                }
+              });
+      kind.start(sleep).interrupt();
+      see(sleep::get);
+    }
+  }
+
   public void groupHandlesAnException() {
     ThreadGroup outer =
         new ThreadGroup("outer") {

@@ -25,4 +25,11 @@ final class StandstillTest {
     assertEquals(SECOND, standstill.after(SECOND, 7, 5));
     assertEquals(Duration.ZERO, standstill.after(SECOND, 8, 5));
   }
+
+  @Test
+  void aThreadThatOnlyPollsAMonitorCountsAsBlocked() {
+    var _ = standstill.after(SECOND, 7, 0);
+
+    assertEquals(SECOND, standstill.after(SECOND, 7, 80_000));
+  }
 }
