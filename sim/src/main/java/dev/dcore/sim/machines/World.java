@@ -20,8 +20,8 @@ import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimClock;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.AddressHooks;
 import dev.dcore.sim.sockets.ClientHooks;
-import dev.dcore.sim.sockets.HostHooks;
 import dev.dcore.sim.sockets.IpNetwork;
 import dev.dcore.sim.sockets.SocketHooks;
 import dev.dcore.sim.story.Caveat;
@@ -56,7 +56,7 @@ public final class World {
   public static final List<Class<?>> HOOKS =
       List.of(
           SocketHooks.class,
-          HostHooks.class,
+          AddressHooks.class,
           ClientHooks.class,
           LatePoints.class,
           FileHooks.class,

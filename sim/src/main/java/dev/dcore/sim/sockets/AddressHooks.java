@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// JDK's cache of names. See [Patch].
 // Only generated code calls hooks, with the arguments before those that they need.
 @SuppressWarnings({"UnusedVariable", "AddressSelection"})
-public final class HostHooks {
+public final class AddressHooks {
   private static final String ADDRESS = "java/net/InetAddress.";
   private static final String INTERFACE = "java/net/NetworkInterface";
   private static final String LOOPBACK = "lo";
   private static final int MTU_BYTES = 1_500;
 
-  private HostHooks() {}
+  private AddressHooks() {}
 
   private static @Nullable SimTcp caller(Carrier carrier) {
     return SharedState.isSimulated(carrier) ? SimTcp.of(carrier) : null;
