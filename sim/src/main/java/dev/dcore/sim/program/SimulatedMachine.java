@@ -210,10 +210,8 @@ public final class SimulatedMachine {
   /// A process may end itself. A shared checker that does so continues, to release its locks.
   private static void stopIfKilled(Class<?> caller) {
     Carrier carrier = Carrier.current();
-    if (carrier != null
-        && carrier.hasHome()
-        && carrier.home().jvm() instanceof Jvm jvm
-        && jvm.defines(caller)) {
+    Jvm jvm = carrier != null && carrier.hasHome() ? carrier.home().jvm() : null;
+    if (carrier != null && jvm != null && jvm.defines(caller)) {
       carrier.parkIfFrozen();
     }
   }
