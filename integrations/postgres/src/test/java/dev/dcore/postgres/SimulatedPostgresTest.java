@@ -13,6 +13,8 @@ import dev.dcore.sim.service.Trial;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -277,6 +279,32 @@ final class SimulatedPostgresTest {
           for (String option : List.of("&sslmode=require", "&user=dcore")) {
             assertThrows(
                 SQLException.class, () -> DriverManager.getConnection(db.jdbcUrl() + option));
+          }
+        });
+  }
+
+  @Test
+  void malformedMessagesEndOnlyTheirSession() {
+    String startup = "\0\0\0\23\0\3\0\0user\0test\0\0";
+    Simulated.run(
+        1,
+        () -> {
+          Connection one = Sql.connect(Sql.start());
+          for (String bytes :
+              List.of(
+                  "",
+                  "GET / HTTP/1.1\r\n",
+                  "\0\0\0\10\0\2\0\0",
+                  startup + "B\0\0\0\5x",
+                  startup + "Q\0\0\0\0",
+                  startup + "Q\0\0\1\0half")) {
+            try (Socket socket = new Socket(Simulated.machine("db").address(), 5432)) {
+              socket.getOutputStream().write(bytes.getBytes(StandardCharsets.UTF_8));
+              socket.shutdownOutput();
+              assertEquals(
+                  bytes.startsWith("\0"), socket.getInputStream().readAllBytes().length > 0);
+            }
+            assertTrue(one.isValid(1));
           }
         });
   }

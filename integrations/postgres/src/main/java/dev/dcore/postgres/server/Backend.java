@@ -23,6 +23,7 @@ import java.util.function.IntPredicate;
 /// report  WAITS      | wait event      | deadline     ends the turn
 ///         SIGNALS    | pid             | signal       signal 0 is answered by a byte: pid exists
 ///         COMMITTED  | 0               | 0
+///         EXITS      | 0               | 0            it has released its locks
 /// ```
 public final class Backend {
   /// Simulated process ids lie above this, and real ones below.
@@ -30,6 +31,7 @@ public final class Backend {
 
   private static final int WAITS = 0;
   private static final int SIGNALS = 1;
+  private static final int EXITS = 3;
 
   // PostgreSQL's wait events. The highest byte is their class.
   private static final int CLIENT_READ = 0x06000000;
@@ -97,8 +99,7 @@ public final class Backend {
     List<Signal> signals = new ArrayList<>();
     boolean committed = false;
     resume(turn, turn.signals);
-    while (readReport()) {
-      long kind = words.getLong();
+    for (long kind = readReport(); kind != EXITS; kind = readReport()) {
       int first = (int) words.getLong();
       long second = words.getLong();
       if (kind == WAITS) {
@@ -137,8 +138,8 @@ public final class Backend {
         words.putLong(turn.monotonicMicros).putLong(signals).putLong(pid).putLong(seed).flip());
   }
 
-  /// Returns false if the process has exited. By then it has released its locks.
-  private boolean readReport() throws IOException {
+  /// Returns its kind, and leaves the rest in [#words].
+  private long readReport() throws IOException {
     words.clear().limit(3 * Long.BYTES);
     while (words.hasRemaining()) {
       if (selector.select(_ -> {}, Workspace.PATIENCE.toMillis()) == 0) {
@@ -147,11 +148,10 @@ public final class Backend {
                 + Workspace.PATIENCE.toMinutes()
                 + " real minutes, while virtual time stood still: if it waits in a loop, add pg_sleep");
       } else if (gate.read(words) < 0) {
-        return false;
+        throw new IOException("a backend has crashed or was killed, perhaps for lack of memory");
       }
     }
-    words.flip();
-    return true;
+    return words.flip().getLong();
   }
 
   private void drain(ByteArrayOutputStream output) throws IOException {

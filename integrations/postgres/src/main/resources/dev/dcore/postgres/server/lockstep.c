@@ -41,7 +41,7 @@ enum {
   YIELDS_MAX = 32,    /* For one request: a trigger may run a statement for each of many rows. */
   MILLION = 1000000
 };
-enum { WAITS, SIGNALS, COMMITTED };
+enum { WAITS, SIGNALS, COMMITTED, EXITS };
 #define NEVER INT64_MAX
 
 /* Times are in microseconds. */
@@ -131,6 +131,10 @@ __attribute__((constructor)) static void start(void) {
   fputs("lock step\n", stderr);
 }
 
+__attribute__((destructor)) static void end(void) {
+  if (gate >= 0) report(EXITS, 0, 0);
+}
+
 int accept(int listener, __SOCKADDR_ARG address, socklen_t *length) {
   int client = accept4(listener, address, length, 0);
   accepted = client >= 0;
@@ -177,10 +181,15 @@ int kill(pid_t pid, int number) {
   return exists ? 0 : -1;
 }
 
-/* dblink and foreign servers would leave the simulation. */
+/* dblink, foreign servers and COPY with a program would leave the simulation. */
 int connect(int client, __CONST_SOCKADDR_ARG address, socklen_t length) {
   errno = EPERM;
   return -1;
+}
+
+FILE *popen(const char *command, const char *mode) {
+  errno = EPERM;
+  return NULL;
 }
 
 /* ----------------------------------------------------------------------------------------- time */
