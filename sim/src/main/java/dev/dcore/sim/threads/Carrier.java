@@ -59,6 +59,7 @@ public final class Carrier extends Thread {
 
   final PreemptedThreads preempted = new PreemptedThreads(this);
   final Loads loads = new Loads(this);
+  final JdbcDrivers jdbcDrivers = new JdbcDrivers();
   final List<RealThread> realThreads = new CopyOnWriteArrayList<>();
 
   private final List<Object> kept = new ArrayList<>();
@@ -120,6 +121,9 @@ public final class Carrier extends Thread {
       start();
       Standstill standstill = new Standstill();
       while (!join(WATCH)) {
+        if (realThreads.stream().anyMatch(RealThread::isBusy)) {
+          continue;
+        }
         if (standstill.after(WATCH, steps(), shifts.processorNanos()).compareTo(STEP_MAX) >= 0
             && !Debugger.isEnabled()) {
           abandon(

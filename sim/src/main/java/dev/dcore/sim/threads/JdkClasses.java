@@ -102,6 +102,10 @@ final class JdkClasses {
       Thread carrier, @Nullable Object real, Class<?> owner, String field) {
     Jvm jvm = Jvm.current(carrier);
     Copy copy = jvm == null ? null : jvm.classes.holding(owner, field);
+    JdbcDrivers drivers = jvm == null ? JdbcDrivers.holding(carrier, owner, field) : null;
+    if (drivers != null) {
+      return drivers.read(field, real);
+    }
     return copy == null ? real : copy.values.get(field);
   }
 
@@ -109,7 +113,10 @@ final class JdkClasses {
   static void writeCopy(Thread carrier, @Nullable Object value, Class<?> owner, String field) {
     Jvm jvm = Jvm.current(carrier);
     Copy copy = jvm == null ? null : jvm.classes.holding(owner, field);
-    if (copy != null) {
+    JdbcDrivers drivers = jvm == null ? JdbcDrivers.holding(carrier, owner, field) : null;
+    if (drivers != null) {
+      drivers.write(field, value);
+    } else if (copy != null) {
       copy.values.put(field, value);
     } else {
       Field real = Privates.field(JdkInitializer.declaring(owner, field).getName(), field);

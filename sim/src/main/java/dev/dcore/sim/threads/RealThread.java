@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// A thread outside a run that does blocking work for it. The whole run stands still meanwhile, so
 /// the real duration of the work has no effect on it.
 public final class RealThread {
-  /// The carrier wakes this often, to notice an abandoned run. That also keeps the wait from
-  /// counting as a [Standstill], so the work must have its own time limit.
+  /// The carrier wakes this often, to notice an abandoned run.
   private static final long LOOK_NANOS = 200_000_000;
 
   private final Carrier carrier;
@@ -56,7 +55,8 @@ public final class RealThread {
             });
   }
 
-  /// Called by a thread of the run.
+  /// Called by a thread of the run. The wait is no [Standstill], so the work needs its own time
+  /// limit.
   ///
   /// @throws ExecutionException with what the work has thrown
   public <T> T call(Callable<T> work) throws ExecutionException {
@@ -81,6 +81,10 @@ public final class RealThread {
   /// Closes a resource when the run ends. To be called within [#call].
   public void atEnd(AutoCloseable resource) {
     resources.add(resource);
+  }
+
+  boolean isBusy() {
+    return job != null;
   }
 
   private void serve() {

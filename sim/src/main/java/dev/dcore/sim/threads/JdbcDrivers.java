@@ -1,0 +1,47 @@
+package dev.dcore.sim.threads;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/// One run's values of the fields in which `DriverManager` registers drivers. It searches for them
+/// only once, so a `main` whose classes are loaded for each run would find none in the second run.
+final class JdbcDrivers {
+  private static final String DRIVERS = "registeredDrivers";
+  private static final String SEARCHED = "driversInitialized";
+  private static final String LOCK = "lockForInitDrivers";
+
+  /// Empty while the run uses the JVM's registry.
+  private final Map<String, @Nullable Object> values = new TreeMap<>();
+
+  /// Returns null if the caller, which is not a process, is to use the real field.
+  static @Nullable JdbcDrivers holding(Thread real, Class<?> owner, String field) {
+    Carrier carrier = Carrier.of(real);
+    if (carrier == null
+        || !owner.getName().equals("java.sql.DriverManager")
+        || !List.of(DRIVERS, SEARCHED, LOCK).contains(field)
+        || !SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    JdbcDrivers own = carrier.jdbcDrivers;
+    if (own.values.isEmpty() && OwnLoader.covers(Thread.currentThread().getContextClassLoader())) {
+      own.values.put(SEARCHED, false);
+      own.values.put(LOCK, new Object());
+    }
+    return own.values.isEmpty() ? null : own;
+  }
+
+  /// The run keeps the JVM's drivers, because their classes will not register again.
+  @Nullable Object read(String field, @Nullable Object real) {
+    if (real instanceof List<?> drivers && !values.containsKey(field)) {
+      values.put(field, new CopyOnWriteArrayList<>(drivers));
+    }
+    return values.get(field);
+  }
+
+  void write(String field, @Nullable Object value) {
+    values.put(field, value);
+  }
+}
