@@ -247,9 +247,9 @@ final class SimulatedPostgresTest {
             .getMessage();
     for (String line :
         List.of(
-            "main #2 waits for a lock: " + UPDATE + 1,
-            "main #1 commit",
-            "main #2 " + UPDATE + "1 -> UPDATE 1",
+            "main #2: waits for a lock: " + UPDATE + 1,
+            "main #1: commit",
+            "main #2: " + UPDATE + "1 -> UPDATE 1",
             "select $1, $2, $3 [7, -12345.60, '",
             "-> SELECT 1 (7, -12345.60, '",
             "select 1 / 0 -> ERROR 22012 division by zero")) {

@@ -25,6 +25,17 @@ final class JdbcDrivers {
         || !SharedState.isSimulated(carrier)) {
       return null;
     }
+    return of(carrier);
+  }
+
+  /// Whether this method, of the class with this internal name, changes only the run's registry.
+  static boolean covers(Carrier carrier, String type, String method) {
+    return type.equals("java/sql/DriverManager")
+        && method.endsWith("registerDriver")
+        && of(carrier) != null;
+  }
+
+  private static @Nullable JdbcDrivers of(Carrier carrier) {
     JdbcDrivers own = carrier.jdbcDrivers;
     if (own.values.isEmpty() && OwnLoader.covers(Thread.currentThread().getContextClassLoader())) {
       own.values.put(SEARCHED, false);

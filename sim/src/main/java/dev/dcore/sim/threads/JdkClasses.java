@@ -127,7 +127,7 @@ final class JdkClasses {
   /// Runs at the start of a static method that changes a setting of the JDK.
   static void changeSetting(Carrier carrier, String type, String method) {
     boolean own = Jvm.current(carrier) != null && isCopied(type);
-    if (own || !SharedState.isSimulated(carrier)) {
+    if (own || !SharedState.isSimulated(carrier) || JdbcDrivers.covers(carrier, type, method)) {
       return;
     }
     StackTraceElement caller =

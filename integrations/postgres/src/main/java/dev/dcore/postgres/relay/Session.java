@@ -57,7 +57,7 @@ final class Session {
     this.others = others;
     this.transcript =
         new Transcript(
-            line -> database.real.show(host + " #" + number + " " + line), database.real::warn);
+            line -> database.real.show(host + " #" + number + ": " + line), database.real::warn);
     Choices draws = database.real.choices().of("session-" + number);
     this.seed = draws.choice("random").bits() + number;
     this.slow = draws.choice("slow");
