@@ -35,7 +35,7 @@ public final class SimulatedPostgres {
   /// Adds a script that prepares the database. `psql` runs the scripts in order, with a superuser's
   /// rights. Each run gets a copy of the result.
   ///
-  /// @param path of a real file in UTF-8
+  /// @param path of a real file in UTF-8 or UTF-16
   /// @throws IllegalArgumentException if the file cannot be read
   /// @throws IllegalStateException after [#start]
   public SimulatedPostgres script(String path) {

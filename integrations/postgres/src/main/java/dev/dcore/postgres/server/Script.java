@@ -2,6 +2,7 @@ package dev.dcore.postgres.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dcore.kernel.base.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,13 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Input for `psql`.
 ///
-/// @param file where the text comes from, if from a file
+/// @param file where `psql` can read the text, or null if it needs a copy in UTF-8
 public record Script(@Nullable Path file, String text) {
   /// @throws IllegalArgumentException if the file cannot be read
   public static Script read(String path) {
     Path file = Path.of(path).toAbsolutePath();
     try {
-      return new Script(file, new String(Files.readAllBytes(file), UTF_8));
+      byte[] bytes = Files.readAllBytes(file);
+      return new Script(
+          TypedText.charset(bytes).equals(UTF_8) ? file : null, TypedText.decode(bytes));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "the script " + file + " is not a readable file: check its path", e);

@@ -28,6 +28,19 @@ final class Templates {
   /// A day before every run begins.
   private static final Instant SCRIPT_TIME = Instant.parse("2025-12-31T00:00:00Z");
 
+  /// Most dumps name `postgres` as their objects' owner, so `test` has that role's rights too.
+  private static final String SETUP =
+      "create user test superuser; create user postgres superuser role test; create database test owner test";
+
+  /// Follows each script, because `psql` would roll its work back in silence.
+  private static final String REQUIRE_COMMIT =
+      """
+      do $$ begin
+        if pg_current_xact_id_if_assigned() is not null then
+          raise 'a script ends inside a transaction: add COMMIT';
+        end if;
+      end $$""";
+
   private static @Nullable Templates ofJvm;
 
   final Programs programs;
@@ -133,11 +146,7 @@ final class Templates {
   private void prepare(Path data, List<Script> scripts) throws IOException, InterruptedException {
     Postmaster server = Postmaster.start(programs, workspace, data, SCRIPT_TIME, false);
     try {
-      psql(
-          data,
-          "dcore",
-          "postgres",
-          new Script(null, "create user test superuser; create database test owner test"));
+      psql(data, "dcore", "postgres", new Script(null, SETUP));
       for (Script each : scripts) {
         psql(data, "test", "test", each);
       }
@@ -163,6 +172,8 @@ final class Templates {
             "--output=/dev/null",
             "--host=" + data,
             "--file=" + file,
+            "--command=\\set VERBOSITY terse",
+            "--command=" + REQUIRE_COMMIT,
             database,
             user);
     psql.environment().put("PGOPTIONS", "-c client_min_messages=error");

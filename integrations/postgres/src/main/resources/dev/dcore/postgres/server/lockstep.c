@@ -38,7 +38,7 @@ enum { XACT_EVENT_PRE_COMMIT = 5, WAIT_EVENT_CLIENT_READ = 0x06000000 };
 
 enum {
   PID_BASE = 5000000, /* Above Linux's limit, so a simulated id never names a real process. */
-  YIELDS_MAX = 32,    /* For one request: a trigger may run a statement for each of many rows. */
+  YIELD_EVERY = 32,   /* A trigger may run a statement for each of many rows. */
   MILLION = 1000000
 };
 enum { WAITS, SIGNALS, COMMITTED, EXITS };
@@ -47,8 +47,8 @@ enum { WAITS, SIGNALS, COMMITTED, EXITS };
 /* Times are in microseconds. */
 static struct { int64_t wall, monotonic, signals, pid, seed; } turn;
 static int64_t alarm_at = NEVER;
-static uint64_t random_state, reported_commit;
-static int gated, gate = -1, accepted, connections, yields;
+static uint64_t random_state, reported_commit, statements;
+static int gated, gate = -1, accepted, connections;
 
 /* ---------------------------------------------------------------------------------------- turns */
 
@@ -64,7 +64,7 @@ static void await_turn(void) {
 /* Ends this turn, and begins the next. The event is 0 if the backend could continue at once. */
 static void rest(uint32_t event, int64_t deadline) {
   if (event == WAIT_EVENT_CLIENT_READ) {
-    yields = 0;
+    statements = 0;
     if (reported_commit != XactLastCommitEnd) {
       reported_commit = XactLastCommitEnd;
       XLogFlush(reported_commit); /* For an asynchronous commit, in place of the WAL writer. */
@@ -97,12 +97,12 @@ int epoll_wait(int set, struct epoll_event *events, int most, int millis) {
   }
 }
 
-/* The statement has its snapshot by now. */
+/*
+ * The statement has its snapshot by now. A request's first statements all yield. Some later ones
+ * do too, or a loop that waits for another session or for a timeout would never end.
+ */
 static void before_statement(void *query, int flags) {
-  if (yields < YIELDS_MAX) {
-    yields++;
-    rest(0, NEVER);
-  }
+  if (++statements < YIELD_EVERY || statements % YIELD_EVERY == 0) rest(0, NEVER);
   standard_ExecutorStart(query, flags);
 }
 

@@ -4,13 +4,28 @@ drop database template0;
 drop database template1;
 drop database postgres;
 
+-- ALTER SYSTEM could open a real port, start background work, or divert the log.
+\set VERBOSITY terse
+do $$
+declare
+  refused text := (
+    select min(setting.name)
+    from pg_file_settings file join pg_settings setting on lower(setting.name) = lower(file.name)
+    where file.sourcefile like '%.auto.conf'
+      and (context in ('postmaster', 'sighup') or setting.name in ('log_min_messages', 'lc_messages'))
+      and setting.name !~ '^(shared_buffers|max_(connections|prepared_transactions|.*locks_per_.*))$');
+begin
+  if refused is not null then
+    raise 'the simulation needs its own value of %: remove that ALTER SYSTEM from the scripts', refused;
+  end if;
+end $$;
+
 -- These rights reach real files, programs and the checkpointer, which are outside the simulation.
 select format('alter role %I nosuperuser nocreatedb noreplication', rolname)
 from pg_roles where rolname <> current_user and rolname !~ '^pg_' order by rolname \gexec
 delete from pg_auth_members where roleid::regrole::text ~ '^pg_(checkpoint|.*_server_.*)$';
 alter role current_user nologin;
 
-\set VERBOSITY terse
 do $$ begin
   if exists (select from pg_language where lanispl and not lanpltrusted) then
     raise 'an untrusted language could leave the simulation: remove it from the scripts';
