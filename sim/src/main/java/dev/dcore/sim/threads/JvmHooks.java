@@ -253,17 +253,18 @@ final class JvmHooks {
     return awaitReference(carrier, queue, 0);
   }
 
-  /// A cleaner would stop a timer, a pool or an HTTP client from outside the run, at a real time.
-  /// It would also keep a process's classes in memory after the run.
+  /// A cleaner would stop a timer, a pool or a library's connection from outside the run, at a real
+  /// time. It would also keep a process's classes in memory after the run.
   @Patch("java/lang/ref/Cleaner.register(Ljava/lang/Object;Ljava/lang/Runnable;)")
   static Cleaner.@Nullable Cleanable register(
       Carrier carrier, Cleaner cleaner, Object watched, Runnable action) {
     boolean isHttpClient = watched.getClass().getName().endsWith(".HttpClientFacade");
+    ClassLoader loader = action.getClass().getClassLoader();
     boolean ofRun =
         isHttpClient
             || watched instanceof Timer
             || watched instanceof Executor
-            || OwnLoader.covers(action.getClass().getClassLoader());
+            || (loader != null && !loader.equals(ClassLoader.getPlatformClassLoader()));
     if (!ofRun || !SharedState.isSimulated(carrier)) {
       return null;
     }

@@ -1,8 +1,10 @@
 package dev.dcore.sim.threads;
 
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinTask;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"ReferenceEquality", "UnusedVariable", "DoNotCallSuggester"})
 final class ThreadHooks {
   private static final String TREE_BIN = "java/util/concurrent/ConcurrentHashMap$TreeBin";
+  private static final Field THREAD_OF_TIMER = Privates.field("java.util.Timer", "thread");
 
   /// The containers of the pools that have had a worker in some run.
   private static final List<WeakReference<Object>> USED_POOLS = new ArrayList<>();
@@ -265,6 +268,20 @@ final class ThreadHooks {
     throw carrier.refuse(
         "hands work to a static %s, whose threads belong to another run: create it inside the run, or start the code as a process with Simulated.machine"
             .formatted(pool instanceof ScheduledThreadPoolExecutor ? "scheduled pool" : "pool"));
+  }
+
+  /// A timer that outlives its run has no thread, and that of a parallel run has another clock.
+  @Patch("java/util/Timer.sched(Ljava/util/TimerTask;JJ)")
+  static void scheduleOnTimer(Carrier carrier, Timer timer) {
+    if (!carrier.isOver()
+        && SharedState.isSimulated(carrier)
+        && carrier.home().jvm() == null
+        && Privates.get(THREAD_OF_TIMER, timer) instanceof Thread thread
+        && carrier.standIn(thread) == null
+        && !thread.isAlive()) {
+      throw carrier.refuse(
+          "hands work to a static Timer, whose thread belongs to another run: create it inside the run, or start the code as a process with Simulated.machine");
+    }
   }
 
   /// Replaces the call in programs.

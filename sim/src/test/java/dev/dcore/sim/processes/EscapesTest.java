@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.sim.program.Simulated;
 import io.netty.channel.epoll.Epoll;
 import io.netty.util.HashedWheelTimer;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -22,6 +24,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Timer;
+import java.util.TimerTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -178,5 +182,34 @@ final class EscapesTest {
     String why = Trials.calmly(_ -> pool.submit(() -> {}).get()).why();
 
     assertTrue(why.matches("EscapesTest\\.java:\\d+ hands work to a static pool, .*"), why);
+  }
+
+  @Test
+  void aTimerOfAnEarlierRunIsNamed() {
+    Timer[] timer = new Timer[1];
+    Trials.passes(_ -> timer[0] = new Timer(true));
+    TimerTask task =
+        new TimerTask() {
+          @Override
+          public void run() {}
+        };
+
+    String why = Trials.calmly(_ -> timer[0].schedule(task, 1)).why();
+
+    assertTrue(why.matches("EscapesTest\\.java:\\d+ hands work to a static Timer, .*"), why);
+  }
+
+  @Test
+  void aSharedLibraryCleansUpOnlyWhenItIsAsked() {
+    Cleaner cleaner = Cleaner.create();
+    Trials.passes(
+        _ -> {
+          int[] calls = {0};
+          Cleaner.Cleanable cleanable = cleaner.register(new Object(), () -> calls[0]++);
+          assertFalse(cleanable instanceof Reference<?>, "the collector would run it");
+          cleanable.clean();
+          cleanable.clean();
+          assertEquals(1, calls[0]);
+        });
   }
 }
