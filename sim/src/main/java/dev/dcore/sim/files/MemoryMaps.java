@@ -126,6 +126,12 @@ final class MemoryMaps {
     return null;
   }
 
+  /// Whether a store can change the file.
+  boolean isWritable(Metadata file) {
+    return !live.isEmpty()
+        && live.stream().anyMatch(each -> each.file.metadata.equals(file) && each.changesFile());
+  }
+
   /// Turns the stores to a range of the file into writes.
   void collect(Metadata file, long from, long to) {
     Mapping any = anyShared(file);

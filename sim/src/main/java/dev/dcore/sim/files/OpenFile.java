@@ -201,8 +201,12 @@ final class OpenFile {
   private void syncFile(DirectFiles.Open target, long from, long to, boolean mayFail)
       throws IOException {
     collectStores(from, to);
-    if (mayFail) {
+    if (mayFail && !maps.isWritable(metadata)) {
       target.syncOrFail();
+    } else if (mayFail && disk.fails(DiskFault.SYNC_FAILED)) {
+      // The changes stay unsynced. If they were dropped, storing the same bytes again could not
+      // bring them back, because such a store leaves no difference to find.
+      throw new IOException("Input/output error");
     } else {
       target.sync();
     }

@@ -51,6 +51,7 @@ public final class DirectFiles {
     return switch (kind) {
       case READ_FAILED -> disk.injector().readFails("");
       case WRITE_FAILED -> disk.injector().writeFails("");
+      case SYNC_FAILED -> disk.injector().syncFails("");
       default -> disk.injector().directorySyncFails("");
     };
   }

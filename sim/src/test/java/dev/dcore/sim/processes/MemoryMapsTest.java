@@ -126,6 +126,54 @@ final class MemoryMapsTest {
     assertTrue(found.contains(failure), found::toString);
   }
 
+  /// Sets each byte, and repeats both the store and the force after a failure.
+  static final class Repeats {
+    static final int BYTES = 100;
+
+    void main() throws Exception {
+      MappedByteBuffer map =
+          FileChannel.open(Path.of("/index"), READ, WRITE).map(READ_WRITE, 0, BYTES);
+      int next = 0;
+      while (next < BYTES) {
+        Thread.sleep(100);
+        try {
+          map.put(next, (byte) 1);
+          map.force();
+          next++;
+        } catch (UncheckedIOException _) {
+          say("failed");
+        }
+      }
+      say("done");
+      Thread.sleep(Duration.ofDays(1));
+    }
+  }
+
+  @Test
+  void aStoreThatIsRepeatedAfterAFailedForceBecomesDurable() {
+    Set<String> found = new TreeSet<>();
+    Trials.Test test =
+        said -> {
+          SimulatedMachine machine =
+              Simulated.machine("one").write("/index", new byte[Repeats.BYTES]);
+          machine.start(Repeats.class);
+          Simulated.faults(Duration.ofSeconds(10));
+          while (!said.contains("done")) {
+            Thread.sleep(1_000);
+          }
+          machine.losePower();
+          found.addAll(said);
+          for (byte each : machine.read("/index")) {
+            assertEquals(1, each);
+          }
+        };
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      Trials.assertPassed(Trials.attempt(seed, Trials.heavy(FaultKind.DISK_FAILURES), test));
+    }
+
+    assertTrue(found.contains("failed"));
+  }
+
   static final class Outgrows {
     void main() throws IOException {
       FileChannel file = FileChannel.open(Path.of("/index"), CREATE, READ, WRITE);
