@@ -190,7 +190,8 @@ public final class Stacks {
         .collect(Collectors.joining("\nCaused by: "));
   }
 
-  /// From the call into the JDK down to the program's outermost frame.
+  /// From the call into the JDK down to the program's outermost frame. A stack that has only
+  /// libraries' frames is shown whole.
   static String frames(StackTraceElement... whole) {
     StackTraceElement[] stack =
         Stream.of(whole)
@@ -199,6 +200,9 @@ public final class Stacks {
     int first = 0;
     while (first + 1 < stack.length && isLibrary(stack[first + 1]) && isLibrary(stack[first])) {
       first++;
+    }
+    if (first == stack.length - 1 && isLibrary(stack[first])) {
+      first = 0;
     }
     int last = stack.length - 1;
     while (last >= 0 && !isUsers(stack[last])) {
