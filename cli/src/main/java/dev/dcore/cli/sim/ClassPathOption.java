@@ -5,6 +5,7 @@ import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.loading.ClassPath;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -30,16 +31,22 @@ final class ClassPathOption {
     return typed.strip();
   }
 
-  /// Also warns if they are not those of `--origin`.
   List<Path> entries() throws CommandFailed {
     try {
-      List<Path> entries = ClassPath.parse(typed);
+      return ClassPath.parse(typed);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Warns if `--origin` names another one.
+  void checkOrigin(Supplier<Origin> here) throws CommandFailed {
+    try {
       if (origin != null) {
         Origin.parse(origin)
-            .warnings(Origin.here(entries))
+            .warnings(here.get())
             .forEach(warning -> System.err.println("dcore: warning: " + warning));
       }
-      return entries;
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     }

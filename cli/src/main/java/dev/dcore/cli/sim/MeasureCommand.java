@@ -5,6 +5,7 @@ import static dev.dcore.cli.sim.PlanOptions.require;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,8 +98,10 @@ final class MeasureCommand implements Callable<Integer> {
         (long) protocols.size() * variants.size() * runs <= ALL_RUNS_MAX,
         "a sweep can have 200,000 runs at most");
     List<Contender> contenders = new ArrayList<>();
+    List<Path> libraries = classPath.entries();
+    classPath.checkOrigin(() -> Origin.here(libraries));
     for (String typed : protocols.stream().distinct().toList()) {
-      contenders.add(Contender.of(typed, classPath.entries()));
+      contenders.add(Contender.of(typed, libraries));
     }
     Sweep sweep = Sweep.run(contenders, variants, ParallelSeeds.range(seed, runs), timeout);
     SweepReport results = new SweepReport(sweep, this::replay);

@@ -20,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -88,7 +89,8 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = {"--timeout", "--limit"},
       paramLabel = "TIME",
-      description = "Wall-clock time limit for each run (default: 2m; with --class-path: 10m).")
+      description =
+          "Wall-clock time limit for each run (default: 2m; with --class-path or startJar: 10m).")
   private @Nullable Duration timeout;
 
   @Option(names = "--watch", description = "Reruns whenever the file changes.")
@@ -119,6 +121,9 @@ final class RunCommand implements Callable<Integer> {
   @Mixin private GuidedOptions guided = new GuidedOptions();
   @Mixin private Surprises surprises = new Surprises();
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
+
+  /// Whether the file has libraries or starts a jar.
+  private boolean isLarge;
 
   /// One run, as `dcore sim show` has it.
   static RunCommand one(
@@ -181,6 +186,10 @@ final class RunCommand implements Callable<Integer> {
   private int run(Path source, FaultChoice choice) throws CommandFailed {
     List<Path> libraries = classPath.entries();
     SourceFile loaded = configured(SourceFile.load(source, libraries));
+    StartedJars jars = StartedJars.of(loaded.source());
+    isLarge = jars.any() || !libraries.isEmpty();
+    Supplier<Origin> origin = () -> jars.addTo(Origin.here(libraries));
+    classPath.checkOrigin(origin);
     require(
         loaded instanceof ProgramFile || !faults.namesPreemption(),
         "--preempt does not apply to a protocol, which has no threads");
@@ -193,7 +202,7 @@ final class RunCommand implements Callable<Integer> {
             choice,
             faults.preemption(),
             surprises.draws());
-    return guided.wanted() ? search(loaded, plan) : sample(plan, libraries);
+    return guided.wanted() ? search(loaded, plan) : sample(plan, origin);
   }
 
   private SourceFile configured(SourceFile loaded) {
@@ -252,7 +261,7 @@ final class RunCommand implements Callable<Integer> {
 
   /// A framework's first runs can take minutes on a busy machine.
   private Duration limit() {
-    return timeout != null ? timeout : Duration.ofMinutes(classPath.typed().isEmpty() ? 2 : 10);
+    return timeout != null ? timeout : Duration.ofMinutes(isLarge ? 10 : 2);
   }
 
   private Shard shard() throws CommandFailed {
@@ -263,15 +272,15 @@ final class RunCommand implements Callable<Integer> {
     }
   }
 
-  private int sample(FilePlan plan, List<Path> libraries) throws CommandFailed {
+  private int sample(FilePlan plan, Supplier<Origin> here) throws CommandFailed {
     boolean one = seed != null && runs == null && limits.time() == null && shard == null;
     long usual = limits.time() == null ? RUNS : (long) RUNS_MAX * shard().count();
     long count = one ? 1 : runs == null ? usual : runs;
     int shown = messages != null ? messages : one ? MESSAGES : 0;
     boolean program = plan.file() instanceof ProgramFile;
     // A protocol has no threads, so its schedule does not depend on the JDK's code.
-    boolean hasOrigin = shard != null || (count > 1 && (program || !libraries.isEmpty()));
-    Origin origin = hasOrigin ? Origin.here(libraries) : null;
+    boolean hasOrigin = shard != null || (count > 1 && (program || !plan.classPath().isEmpty()));
+    Origin origin = hasOrigin ? here.get() : null;
     FileCampaign campaign =
         new FileCampaign(
             plan, limits.scope(seed == null ? 1 : seed, count, shard(), program), origin);

@@ -42,6 +42,13 @@ public record Origin(String jdk, String classPath) {
     return of(Stream.concat(libraries.stream(), own).toList());
   }
 
+  /// Adds a process's own class path, which neither hides other classes nor is hidden by them.
+  public Origin with(List<Path> entries) {
+    CRC32 both = new CRC32();
+    both.update((classPath + of(entries).classPath).getBytes(UTF_8));
+    return new Origin(jdk, HexFormat.of().toHexDigits((int) both.getValue()));
+  }
+
   static Origin of(List<Path> entries) {
     Map<String, Long> files = new TreeMap<>();
     for (Path entry : entries) {

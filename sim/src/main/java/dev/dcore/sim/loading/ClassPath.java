@@ -50,10 +50,11 @@ public final class ClassPath {
   /// @param manifest null outside a jar
   record ClassFile(byte[] bytes, CodeSource source, boolean inJar, @Nullable Manifest manifest) {}
 
-  /// By a class loader, or by the entries with their times of modification.
+  /// By a class loader, or by the entries.
   private static final Map<Object, ClassPath> KEPT = new LinkedHashMap<>();
 
   private final ClassLoader finder;
+  private final PathFiles files;
   private final String text;
   final ModuleAccess access;
   private final Map<String, Optional<ClassFile>> classes =
@@ -69,7 +70,8 @@ public final class ClassPath {
   private final Map<String, Resettable.Code> preemptible =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
-  private ClassPath(ClassLoader finder, String text, ModuleAccess access) {
+  private ClassPath(ClassLoader finder, PathFiles files, String text, ModuleAccess access) {
+    this.files = files;
     this.finder = finder;
     this.text = text;
     this.access = access;
@@ -84,7 +86,12 @@ public final class ClassPath {
     ClassLoader finder = loader == null ? ClassLoader.getPlatformClassLoader() : loader;
     return kept(
         finder,
-        _ -> new ClassPath(finder, System.getProperty("java.class.path", ""), ModuleAccess.NONE));
+        _ ->
+            new ClassPath(
+                finder,
+                PathFiles.NONE,
+                System.getProperty("java.class.path", ""),
+                ModuleAccess.NONE));
   }
 
   /// @param entries directories and jars
@@ -93,31 +100,23 @@ public final class ClassPath {
   }
 
   static ClassPath of(List<Path> entries, ModuleAccess access) {
-    return kept(
-        List.of(
-            access,
-            entries.stream().map(each -> each + " " + each.toFile().lastModified()).toList()),
-        _ ->
-            new ClassPath(
-                finderOf(entries),
-                entries.stream()
-                    .map(Path::toString)
-                    .collect(Collectors.joining(File.pathSeparator)),
-                access));
+    return kept(List.of(access, List.copyOf(entries)), _ -> open(entries, access));
   }
 
-  /// Opens all jars now. One that a process opened would keep that process's handler of `jar:`
-  /// URLs.
-  private static ClassLoader finderOf(List<Path> entries) {
+  private static ClassPath open(List<Path> entries, ModuleAccess access) {
     URL[] urls = entries.stream().map(ClassPath::url).toArray(URL[]::new);
     URLClassLoader finder = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
-    var _ = finder.findResource("dcore/absent");
-    return finder;
+    String text =
+        entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    return new ClassPath(finder, PathFiles.open(finder), text, access);
   }
 
   private static ClassPath kept(Object key, Function<Object, ClassPath> maker) {
     synchronized (KEPT) {
-      ClassPath found = Optional.ofNullable(KEPT.remove(key)).orElseGet(() -> maker.apply(key));
+      ClassPath found =
+          Optional.ofNullable(KEPT.remove(key))
+              .filter(old -> !old.files.haveChanged())
+              .orElseGet(() -> maker.apply(key));
       KEPT.put(key, found);
       if (KEPT.size() > KEPT_MAX) {
         KEPT.remove(KEPT.keySet().iterator().next());
@@ -231,6 +230,11 @@ public final class ClassPath {
   /// As the property `java.class.path`.
   public String text() {
     return text;
+  }
+
+  /// The entries and the jars that their manifests add. Empty for the path of a class loader.
+  public List<Path> files() {
+    return files.paths();
   }
 
   public boolean has(String type) {

@@ -12,19 +12,23 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 
 /// A private directory of real files that were extracted from jars. Programs see their paths, so a
 /// path depends on the file's content, and not on the JVM or on the jar's location. Threads and
-/// JVMs may share the directory.
+/// JVMs may share the directory. Each new file evicts those that have not been used for a day.
 final class ExtractedFiles {
   @FunctionalInterface
   interface Content {
     void writeTo(OutputStream out) throws IOException;
   }
+
+  private static final Duration UNUSED_MAX = Duration.ofDays(1);
 
   private final Path root;
 
@@ -86,11 +90,13 @@ final class ExtractedFiles {
 
   private static synchronized void writeOnce(Path directory, Path file, Content content)
       throws IOException {
-    if (Files.isRegularFile(file)) {
-      return;
-    }
+    // This also records the use, as the directory's time of modification.
     Path partial = Files.createTempFile(Files.createDirectories(directory), "partial", null);
     try {
+      if (Files.isRegularFile(file)) {
+        return;
+      }
+      prune(directory.resolveSibling(""), partial.toFile().lastModified() - UNUSED_MAX.toMillis());
       try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(partial))) {
         content.writeTo(out);
       }
@@ -101,6 +107,23 @@ final class ExtractedFiles {
     } finally {
       Files.deleteIfExists(partial);
     }
+  }
+
+  /// Ignores failures: another JVM may be deleting a file too, or have it open on Windows.
+  private static void prune(Path root, long beforeMillis) {
+    for (File directory : children(root.toFile())) {
+      if (Files.isDirectory(directory.toPath(), LinkOption.NOFOLLOW_LINKS)
+          && directory.lastModified() < beforeMillis) {
+        for (File file : children(directory)) {
+          var _ = file.delete();
+        }
+        var _ = directory.delete();
+      }
+    }
+  }
+
+  private static File[] children(File directory) {
+    return Objects.requireNonNullElse(directory.listFiles(), new File[0]);
   }
 
   private static String safe(String name) {

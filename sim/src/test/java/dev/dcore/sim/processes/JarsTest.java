@@ -172,6 +172,22 @@ final class JarsTest {
   }
 
   @Test
+  void aRebuiltJarOrLibraryIsReadAgain() throws IOException {
+    String manifest = MAIN + "Class-Path: a+b%20[1].jar\nImplementation-Version: ";
+    Path library = save("a+b [1].jar", jar("", new Entry("text", "old")));
+    Path app = save("app.jar", jar(manifest + "1\n", code("", App.class)));
+    assertEquals(List.of("1", "old"), ask(1, app, "version", "text"));
+
+    Files.delete(app);
+    save("app.jar", jar(manifest + "22\n", code("", App.class)));
+    assertEquals(List.of("22", "old"), ask(1, app, "version", "text"));
+
+    Files.delete(library);
+    save("a+b [1].jar", jar("", new Entry("text", "newer")));
+    assertEquals(List.of("22", "newer"), ask(1, app, "version", "text"));
+  }
+
+  @Test
   void theManifestAloneGivesTheClassPath() throws IOException {
     String versions =
         "Implementation-Version: 1\n\nName: dev/dcore/sim/processes/\nImplementation-Version: 2\n";

@@ -1,0 +1,84 @@
+package dev.dcore.sim.loading;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.JarURLConnection;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.jar.JarFile;
+
+/// The real files of a class path, with the jars that its manifests add, as they were when it was
+/// opened. A build may replace them while the JVM runs, as under `sim run --watch`.
+final class PathFiles {
+  static final PathFiles NONE = new PathFiles();
+
+  /// The version that was opened last, by the file's URL.
+  private static final Map<String, String> OPENED = new ConcurrentSkipListMap<>();
+
+  private final Map<File, String> versions = new LinkedHashMap<>();
+
+  private PathFiles() {}
+
+  /// Opens all jars now. One that a process opened would keep that process's handler of `jar:`
+  /// URLs.
+  static PathFiles open(URLClassLoader finder) {
+    PathFiles files = new PathFiles();
+    List.of(finder.getURLs()).forEach(files::add);
+    try {
+      for (URL each : Collections.list(finder.findResources(JarFile.MANIFEST_NAME))) {
+        if (each.openConnection() instanceof JarURLConnection jar) {
+          files.add(jar.getJarFileURL());
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return files;
+  }
+
+  /// A manifest's URL need not be a valid URI.
+  private void add(URL url) {
+    File file =
+        new File(URLDecoder.decode(url.getFile().replace("+", "%2B"), StandardCharsets.UTF_8));
+    String version = versionOf(file);
+    versions.put(file, version);
+    String before = OPENED.put(url.toString(), version);
+    if (before != null && !before.equals(version)) {
+      evict(url);
+    }
+  }
+
+  /// The JDK serves `jar:` URLs from its open copy of the old file, until that is closed.
+  @SuppressWarnings("deprecation") // The replacement takes only valid URIs.
+  private static void evict(URL file) {
+    try {
+      if (new URL("jar:" + file + "!/").openConnection() instanceof JarURLConnection jar) {
+        jar.getJarFile().close();
+      }
+    } catch (IOException _) {
+      // It is not a jar, so the JDK has no copy.
+    }
+  }
+
+  private static String versionOf(File file) {
+    return file.lastModified() + " " + file.length();
+  }
+
+  boolean haveChanged() {
+    return versions.entrySet().stream()
+        .anyMatch(each -> !versionOf(each.getKey()).equals(each.getValue()));
+  }
+
+  List<Path> paths() {
+    return versions.keySet().stream().map(File::toPath).toList();
+  }
+}
