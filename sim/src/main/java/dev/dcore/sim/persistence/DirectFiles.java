@@ -46,7 +46,8 @@ public final class DirectFiles {
 
   /// Draws whether an operation fails.
   ///
-  /// @param kind [DiskFault#READ_FAILED], [DiskFault#WRITE_FAILED], or else a directory's sync
+  /// @param kind [DiskFault#READ_FAILED], [DiskFault#WRITE_FAILED], [DiskFault#SYNC_FAILED], or
+  ///   else a directory's sync
   public boolean fails(DiskFault kind) {
     return switch (kind) {
       case READ_FAILED -> disk.injector().readFails("");
