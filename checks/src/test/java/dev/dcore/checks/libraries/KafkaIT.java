@@ -102,6 +102,7 @@ class KafkaIT {
     jvm.outputWriter().append(setup + " " + seed + "\n").flush();
     String result = jvm.inputReader().readLine();
     assertNotNull(result, "the JVM has ended");
+    IO.println(result);
     return result;
   }
 
@@ -109,7 +110,8 @@ class KafkaIT {
     return tool(
         "java",
         "-ea",
-        "-Xmx3g",
+        "-Xms1500m",
+        "-Xmx4g",
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
         "-XX:ReservedCodeCacheSize=1g",
