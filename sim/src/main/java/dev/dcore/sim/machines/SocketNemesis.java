@@ -72,6 +72,8 @@ final class SocketNemesis {
   /// The number of commits, by slot.
   private final Map<Long, Integer> commits = new TreeMap<>();
 
+  private long allCommits;
+
   /// @param label of its draws; it differs from that of the run's other instances
   /// @param lastNanos no fault begins after it
   SocketNemesis(
@@ -189,7 +191,10 @@ final class SocketNemesis {
       return false;
     }
     int nth = commits.merge(slot(), 1, Integer::sum);
-    if (!draws("commit-" + nth).choice("happens").chance(COMMIT_SHARE / nth)) {
+    // The label has no slot: shrinking removes delays, which moves a commit to an earlier one.
+    allCommits++;
+    Choices draws = simulation.choices("chaos").of(label + "commit-" + allCommits);
+    if (!draws.choice("happens").chance(COMMIT_SHARE / nth)) {
       return false;
     }
     count(
