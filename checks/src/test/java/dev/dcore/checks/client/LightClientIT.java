@@ -115,11 +115,19 @@ class LightClientIT {
   @Tag("soak-only")
   void anotherModuleKeepsItsLibrariesInEitherOrder() throws Exception {
     List<String> modules =
-        List.of("node", "sim", "etcd", "adapters", "spring-boot-starter", "vertx", "jackson");
+        List.of(
+            "node",
+            "sim",
+            "etcd",
+            "adapters",
+            "spring-boot-starter",
+            "vertx",
+            "jackson",
+            "postgres");
     OutsideProject project = OutsideProject.in(scratch);
     List<String> names = new ArrayList<>();
     for (String module : modules) {
-      String scope = module.equals("sim") ? "<scope>test</scope>" : "";
+      String scope = module.matches("sim|postgres") ? "<scope>test</scope>" : "";
       String other = client().replace("client</artifactId>", module + "</artifactId>" + scope);
       names.add(lay(project, module + "-alone", other));
       names.add(lay(project, module + "-first", other + client()));

@@ -146,15 +146,16 @@ final class ProgramRun {
       return known;
     }
     Carrier.Failure failure = carrier.failure();
-    evidence = failure == null ? "" : failure.stacks();
+    String stacks = failure == null ? "" : failure.stacks();
+    evidence = stacks.isEmpty() ? null : stacks;
     World world = begun;
     if (world == null) {
-      return new Simulated.Outcome(why(), evidence, "", 0, 0, Collections.emptyMap(), List.of());
+      return new Simulated.Outcome(why(), stacks, "", 0, 0, Collections.emptyMap(), List.of());
     }
     var queue = world.simulation().queue();
     return new Simulated.Outcome(
         why(),
-        evidence,
+        stacks,
         "",
         queue.nowNanos(),
         queue.executed(),

@@ -26,7 +26,7 @@ public final class SimThread implements Executor {
   final Home home;
 
   /// What `getName` returns for [#virtual], whose own field has the [#nameForDebugger].
-  volatile String plainName;
+  volatile @Nullable String plainName;
 
   /// Threads are numbered from 1 in the order of their starts; 0 until then.
   int number;
@@ -98,7 +98,7 @@ public final class SimThread implements Executor {
         !(platform instanceof ForkJoinWorkerThread)
             && (carrier.isVisiting() || (carrier.home().jvm() == null && !Stacks.isCalledByUser()));
     this.home = ofProduct ? carrier.home() : carrier.owner(pool);
-    this.plainName = name == null ? "" : name;
+    this.plainName = name;
     this.virtual = Internals.newThread(this, nameForDebugger(), characteristics, () -> run(task));
     this.known = platform == null ? virtual : platform;
     if (platform != null) {
@@ -213,7 +213,7 @@ public final class SimThread implements Executor {
 
   /// A debugger shows the threads of all machines in one list.
   String nameForDebugger() {
-    return String.join(": ", home.name(), plainName);
+    return plainName == null ? home.name() : String.join(": ", home.name(), plainName);
   }
 
   public StackTraceElement[] stack() {

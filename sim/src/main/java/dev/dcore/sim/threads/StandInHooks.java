@@ -59,7 +59,7 @@ final class StandInHooks {
   @Patch("java/lang/Thread.getName()")
   static @Nullable String nameWithoutMachine(Thread carrier, Thread thread) {
     SimThread own = Internals.simulated(thread);
-    return own == null ? null : own.plainName;
+    return own == null ? null : Objects.requireNonNullElse(own.plainName, "");
   }
 
   /// Only `sleep` makes this call, and its exception has a message only on a platform thread.
