@@ -30,7 +30,7 @@
   <build>
     <plugins>
       <!-- The examples share the unnamed package here, so their classes need distinct names.
-           `shop` is a Spring project of its own, and `queue` is a script. -->
+           `shop` and `ledger` are Spring projects of their own, and `queue` is a script. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

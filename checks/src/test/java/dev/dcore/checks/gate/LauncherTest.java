@@ -205,7 +205,7 @@ class LauncherTest {
 
   @Test
   void anExampleRefusesWhatItDoesNotUnderstand() throws Exception {
-    for (String example : new String[] {"redis", "queue", "ops", "shop"}) {
+    for (String example : new String[] {"redis", "queue", "ops", "shop", "ledger"}) {
       String said = run("\"$2/dcore\" example " + example + " --port 16399 || echo $?");
 
       assertTrue(said.endsWith("not '--port 16399'\n2"), said);
