@@ -3,6 +3,8 @@ package dev.dcore.sim.threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.Cleaner;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.util.Enumeration;
 import java.util.Map;
@@ -108,7 +110,33 @@ final class JvmHooks {
         handler == usual
             ? jvm.signals.remove(name)
             : jvm.signals.put(name, Map.entry(signal, handler));
-    return before == null ? usual : before.getValue();
+    if (before != null) {
+      return before.getValue();
+    }
+    return switch (name) {
+      case "HUP" -> exitingHandler(jvm, 129);
+      case "INT" -> exitingHandler(jvm, 130);
+      case "TERM" -> exitingHandler(jvm, 143);
+      default -> usual;
+    };
+  }
+
+  /// Stands for the JVM's own handler, to which a program's handler may pass the signal on.
+  @SuppressWarnings("ReferenceEquality") // As `Object.equals`.
+  private static Object exitingHandler(Jvm jvm, int status) {
+    InvocationHandler calls =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "equals" -> proxy == arguments[0];
+              case "hashCode" -> status;
+              case "toString" -> "Terminator";
+              default -> {
+                jvm.exit(status);
+                yield Patch.DONE;
+              }
+            };
+    Class<?>[] type = {Privates.type("jdk.internal.misc.Signal$Handler")};
+    return Carrier.outside(() -> Proxy.newProxyInstance(null, type, calls));
   }
 
   // ---------------------------------------------------------------------------------- its identity
