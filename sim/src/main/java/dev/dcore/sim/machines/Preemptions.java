@@ -162,7 +162,7 @@ final class Preemptions {
     }
     long nanos = Math.max(SPIN_NANOS, lastResumeNanos - now);
     if (site.slices == 1) {
-      tell(line + ", in a long loop,", nanos);
+      simulation.observer().interruptedLoop(process, words(line + ", in a long loop,", nanos));
     }
     return nanos;
   }
@@ -176,15 +176,14 @@ final class Preemptions {
     long nanos = (long) (most.toNanos() / StrictMath.pow(2, HALVINGS * step / (double) STEPS));
     paidNanos = Math.max(paidNanos, now) + SHARE * nanos;
     lastResumeNanos = Math.max(lastResumeNanos, now + nanos);
-    tell(line, nanos);
+    simulation.observer().preempted(process, words(line, nanos));
     return nanos;
   }
 
-  private void tell(String line, long nanos) {
+  private String words(String line, long nanos) {
     String thread = Objects.requireNonNull(world.carrier().running()).name();
     String millis = Decimals.of(nanos, 1_000_000, 2);
-    String words = "preempts \"" + thread + "\" at " + line + " for " + millis + " ms";
-    simulation.observer().preempted(process, ShownText.of(words));
+    return ShownText.of("preempts \"" + thread + "\" at " + line + " for " + millis + " ms");
   }
 
   private int slotOf(int number) {

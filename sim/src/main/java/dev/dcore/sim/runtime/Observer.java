@@ -40,6 +40,11 @@ public interface Observer {
   /// @param words with the process as their subject, such as `preempts "a" at Stock.java:41 for …`
   default void preempted(@Nullable SimProcess process, String words) {}
 
+  /// A thread in a long loop lets the others run. By default, it is reported like a preemption.
+  default void interruptedLoop(@Nullable SimProcess process, String words) {
+    preempted(process, words);
+  }
+
   /// A thread's wait ends spuriously. By default, it is reported like a preemption.
   default void wokeSpuriously(@Nullable SimProcess process, String words) {
     preempted(process, words);
@@ -112,6 +117,12 @@ public interface Observer {
       public void preempted(@Nullable SimProcess process, String words) {
         first.preempted(process, words);
         second.preempted(process, words);
+      }
+
+      @Override
+      public void interruptedLoop(@Nullable SimProcess process, String words) {
+        first.interruptedLoop(process, words);
+        second.interruptedLoop(process, words);
       }
 
       @Override

@@ -110,6 +110,10 @@ public record Attempt(
       tell((process == null ? "main" : process.name()) + " " + words);
     }
 
+    /// This is no surprise: it happens in every seed, and dozens of times while a framework starts.
+    @Override
+    public void interruptedLoop(@Nullable SimProcess process, String words) {}
+
     private void tell(Object what) {
       if (violation == null) {
         story.add(new Happened(simulation.queue().nowNanos(), what));
