@@ -213,7 +213,7 @@ public final class SimThread implements Executor {
 
   /// A debugger shows the threads of all machines in one list.
   String nameForDebugger() {
-    return plainName == null ? home.name() : String.join(": ", home.name(), plainName);
+    return String.join(": ", home.name(), plainName == null ? "" : plainName);
   }
 
   public StackTraceElement[] stack() {
