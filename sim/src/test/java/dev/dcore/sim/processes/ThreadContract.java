@@ -15,6 +15,7 @@ import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -60,7 +61,13 @@ final class ThreadContract extends Contract {
 
   public void poolKeepsItsParallelismAndShutsDown() throws Exception {
     ForkJoinPool pool = new ForkJoinPool(1);
-    pool.execute(this::block);
+    // An interrupted worker would race with shutdownNow for the queued task.
+    Semaphore stopped = new Semaphore(0);
+    pool.execute(
+        () -> {
+          block();
+          stopped.acquireUninterruptibly();
+        });
     begun.await();
     Future<?> queued = pool.submit(() -> {});
     see(() -> queued.get(20, MILLISECONDS));
@@ -68,6 +75,7 @@ final class ThreadContract extends Contract {
     pool.shutdown();
     tries(() -> pool.execute(() -> {}));
     see(pool::shutdownNow);
+    stopped.release();
     see(() -> pool.awaitTermination(1, MINUTES));
     see(queued::isCancelled);
     see(heard::get);
