@@ -443,6 +443,24 @@ final class SimProgramTest {
   }
 
   @Test
+  void theEndOfARunIsNoErrorOfItsProcesses() throws Exception {
+    String program =
+        """
+        static class Server {
+          static void main() {
+            try { Thread.sleep(60_000); } catch (Throwable _) { Runtime.getRuntime().halt(1); }
+          }
+        }
+        void main() throws Exception {
+          dev.dcore.sim.program.Simulated.machine("a").start(Server.class);
+          Thread.sleep(1_000);
+        }
+        """;
+
+    assertPrints(0, "(?!.*exited with).*pass.*", run(program, "--seed=1", "--faults=none"));
+  }
+
+  @Test
   void theSummaryCountsOutsideCallsThatFail() throws Exception {
     String program =
         """
