@@ -86,7 +86,7 @@ public final class Response {
 
   /// Returns whether the response came through a proxy. A `Server` or `Via` header shows that,
   /// because an agent sends neither.
-  public boolean isSigned() {
+  public boolean viaProxy() {
     return viaProxy;
   }
 

@@ -113,7 +113,7 @@ final class CallSocket implements AutoCloseable {
     Response first = beginResponse();
     // Detect a proxy by the response's headers. An agent never "signs" a response with `Server` or
     // `Via`, and always sends `Connection: close` here.
-    proxied = first.isSigned() || !first.announcesClose();
+    proxied = first.viaProxy() || !first.announcesClose();
     if (buffered) {
       reusable = endResponse();
     }
