@@ -12,7 +12,6 @@ import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.Client;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.Companion;
-import dev.dcore.kernel.store.KvSwap;
 import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedEntry;
 import dev.dcore.kernel.store.ReplicatedState;
@@ -312,7 +311,14 @@ final class GroupCallers {
     List<RaftInput.Proposal> allowed = new ArrayList<>(batch.size());
     long bytes = bytesInFlight;
     results.beginBatch(bytes);
+    // A translated swap depends on the state, so it waits until all earlier entries are applied.
+    // The clients' later proposals wait behind it.
+    boolean draining = false;
     for (Proposal each : batch) {
+      Operation translated =
+          leads && !draining ? state.translateSwap(each.operation, commonAbilities) : null;
+      draining |= translated != null && bytes > 0 && blockedReason.isEmpty();
+      Operation operation = translated == null ? each.operation : translated;
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NO_COMMAND));
       } else if (blockedReason.isEmpty() && retries.absorb(each.operation, each.caller)) {
@@ -322,14 +328,14 @@ final class GroupCallers {
         order.onProposed(each.operation);
       } else if (versionRises && waitsForVersion(each, bytes, commonAbilities)) {
         pending.add(each);
-      } else if (!results.admits(each.operation, bytes)
+      } else if ((!results.admits(each.operation, bytes) || draining)
           && !each.internal
           && blockedReason.isEmpty()) {
         postpone(each);
-      } else if (!rejectIfRefused(each, bytes, commonAbilities, blockedReason)
+      } else if (!rejectIfRefused(each, operation, bytes, commonAbilities, blockedReason)
           && !rejectIfOutOfOrder(each)) {
         Caller caller = results.observed(retries.track(each.operation, each.caller));
-        bytes += propose(nowNanos, caller, each.operation, allowed);
+        bytes += propose(nowNanos, caller, operation, allowed);
         Operation trim = results.trimDue();
         if (trim != null) {
           bytes += propose(nowNanos, Caller.NONE, trim, allowed);
@@ -366,8 +372,7 @@ final class GroupCallers {
     } else {
       proposal.caller.answer(
           new ClientReply.Rejected(
-              ErrorCode.OVERLOADED,
-              "too many writes wait behind transactions that read large values; try again later"));
+              ErrorCode.OVERLOADED, "too many writes are waiting at the leader; try again later"));
     }
   }
 
@@ -379,21 +384,20 @@ final class GroupCallers {
     if (!pending.isEmpty()) {
       return true;
     }
-    // The current version would accept a swap, but only as a read. The caller's later writes would
-    // then overtake the second command, which writes.
-    if (proposal.operation instanceof Operation.Execute execute && KvSwap.isIn(execute.command())) {
-      return true;
-    }
     Refusal refusal = state.codedRefusal(proposal.operation, bytesInFlight, commonAbilities);
     return !refusal.isEmpty() && refusal.code() == ErrorCode.UNSUPPORTED;
   }
 
   private boolean rejectIfRefused(
-      Proposal proposal, long bytesInFlight, Abilities commonAbilities, String blockedReason) {
+      Proposal proposal,
+      Operation operation,
+      long bytesInFlight,
+      Abilities commonAbilities,
+      String blockedReason) {
     if (proposal.internal) {
       return false;
     }
-    if (!blockedReason.isEmpty() && proposal.operation instanceof Operation.OpenSession) {
+    if (!blockedReason.isEmpty() && operation instanceof Operation.OpenSession) {
       // Reply with a redirect, which clients retry. After a rejection, a client of release 0.2
       // would never try to open a session again.
       proposal.caller.answer(
@@ -403,10 +407,8 @@ final class GroupCallers {
               : stopped);
       return true;
     }
-    Refusal refusal = state.codedRefusal(proposal.operation, bytesInFlight, commonAbilities);
-    if (refusal.isEmpty()
-        && !blockedReason.isEmpty()
-        && proposal.operation instanceof Operation.Execute) {
+    Refusal refusal = state.codedRefusal(operation, bytesInFlight, commonAbilities);
+    if (refusal.isEmpty() && !blockedReason.isEmpty() && operation instanceof Operation.Execute) {
       refusal = new Refusal(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason);
     }
     if (!refusal.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Invariant;
 import java.util.Arrays;
 import java.util.List;
 
@@ -22,7 +23,8 @@ import java.util.List;
 ///
 /// Older versions and other kinds of store always take the `else` branch. If that branch returns
 /// the expected value, the caller knows that swaps are not supported, and must write the key with a
-/// second command.
+/// second command. The caller's later writes can overtake that command, so a leader whose store has
+/// not reached [#VERSION] yet [translates][#translate] each swap instead.
 @Internal
 public final class KvSwap {
   /// A special lease id, which means that the key keeps its current lease.
@@ -49,8 +51,8 @@ public final class KvSwap {
         List.of(new KvOp.Get(key)));
   }
 
-  /// Returns whether an encoded command is a swap. Returns whether the encoded command is a swap.
-  public static boolean isIn(byte[] command) {
+  /// Returns whether an encoded command is a swap.
+  static boolean isIn(byte[] command) {
     KvMutation.Txn txn = KvResultSize.transactionIn(command);
     return txn != null && !StoreTransaction.isIn(command) && is(txn);
   }
@@ -67,7 +69,23 @@ public final class KvSwap {
     return Arrays.equals(txn.compares().getLast().value(), mark);
   }
 
-  /// Translates a swap into the equivalent plain transaction for this state. Returns any other
+  /// Rewrites an encoded swap as a transaction that every command version executes in one step. The
+  /// value is compared here, and the transaction writes the key only if it is still as in `state`.
+  static byte[] translate(byte[] command, StateReader state) {
+    KvMutation.Txn swap =
+        Invariant.present(KvResultSize.transactionIn(command), "a swap must be a transaction");
+    KvCompare expected = swap.compares().getFirst();
+    KvCompare alwaysFalse = swap.compares().getLast();
+    KvItem current = KvState.item(state, expected.key());
+    KvCompare condition =
+        current != null && expected.holds(current)
+            ? KvCompare.revisionIs(expected.key(), current.revision())
+            : alwaysFalse;
+    return KvMessages.MUTATIONS.encode(
+        new KvMutation.Txn(List.of(condition), resolve(swap, state).then(), swap.otherwise()));
+  }
+
+  /// Converts a swap into the equivalent plain transaction for this state. Returns any other
   /// transaction unchanged.
   static KvMutation.Txn resolve(KvMutation.Txn txn, StateReader state) {
     if (!is(txn)) {

@@ -435,6 +435,26 @@ public final class ReplicatedState {
         : requestBytesMax;
   }
 
+  /// Returns an equivalent of a [KvSwap] that the log's version can execute in one step, or null if
+  /// the operation needs no translation. It is equivalent only if it is the next entry applied.
+  ///
+  /// Nothing is translated while a voter is known to run an older release. That voter would not
+  /// translate as the leader, so callers could not rely on it.
+  ///
+  /// @param all what the voters support; its version is 0 until all of them have reported
+  public @Nullable Operation translateSwap(Operation operation, Abilities all) {
+    boolean hasOldVoter = all.version() > 0 && all.version() < KvSwap.VERSION;
+    if (version >= KvSwap.VERSION
+        || hasOldVoter
+        || !hasKeyValues()
+        || !(operation instanceof Operation.Execute execute && KvSwap.isIn(execute.command()))) {
+      return null;
+    }
+    byte[] command = KvSwap.translate(execute.command(), reader());
+    return new Operation.Execute(
+        execute.session(), execute.sequence(), execute.firstIncomplete(), command);
+  }
+
   /// Returns whether the log's current version allows this command. The command must have passed
   /// the state machine's validation.
   public boolean allows(byte[] command) {

@@ -13,10 +13,15 @@ import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.ClientCall;
 import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvSwap;
 import dev.dcore.kernel.store.Operation;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.SessionId;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.sim.runtime.SimProcess;
@@ -26,7 +31,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The commands of one node take effect in the order of their submission.
@@ -52,14 +56,14 @@ final class CommandOrderTest {
 
   private int calls;
 
-  @BeforeEach
-  void start() {
+  private void start() {
     group.startAll();
     group.runFor(3);
   }
 
   @Test
   void whenTheLeaderIsCutOff() {
+    start();
     SimProcess follower = follower();
     stream(follower, 10);
     BitSet cutOff = new BitSet();
@@ -72,6 +76,7 @@ final class CommandOrderTest {
 
   @Test
   void whenTheLeaderOfAMemberWithoutAReplicaIsCutOff() {
+    start();
     SimProcess member = group.client();
     group.runFor(1);
     stream(member, 10);
@@ -86,6 +91,7 @@ final class CommandOrderTest {
 
   @Test
   void whenAFullLeaderHasRoomOnlyForTheSmallOnes() {
+    start();
     SimProcess follower = follower();
     for (int i = 0; i < 6; i++) {
       submit(follower, new KvOp.Put(KEY, new byte[400 << 10]));
@@ -98,6 +104,7 @@ final class CommandOrderTest {
 
   @Test
   void whenSomeAreRefusedTheOthersDoNotWaitForATimer() {
+    start();
     for (int i = 0; i < 100; i++) {
       submit(group.leader(), i % 2 == 0 ? new KvOp.Put(new byte[2_000], KEY) : PUT);
     }
@@ -108,6 +115,7 @@ final class CommandOrderTest {
 
   @Test
   void aLeaderTakesACommandOnlyAfterItsPredecessor() {
+    start();
     var opened = (ClientReply.Written) call(new ClientCall.Write(new Operation.OpenSession(1)));
     SessionId session = ((Applied.Opened) opened.applied()).session();
     byte[] put = KvMessages.MUTATIONS.encode(PUT);
@@ -116,6 +124,30 @@ final class CommandOrderTest {
     assertInstanceOf(ClientReply.NotLeader.class, call(second));
     var _ = call(new ClientCall.Write(new Operation.Execute(session, 1, 1, put)));
     assertInstanceOf(ClientReply.Written.class, call(second));
+  }
+
+  /// The store stays at command version 1 until the third voter has reported its version.
+  @Test
+  void aSwapIsOneStepInANewStoreWithAVoterMissing() {
+    group.node(1).start();
+    group.node(2).start();
+    group.runFor(5);
+    SimProcess at = group.leader();
+    var granted = (KvAnswer.Granted) group.submit(at, new KvMutation.GrantLease(0, TIMEOUT_NANOS));
+    byte[] first = new byte[500 << 10];
+    byte[] second = new byte[501 << 10];
+
+    submit(at, new KvOp.Put(KEY, first, granted.lease()));
+    submit(at, KvSwap.of(KEY, first, second, KvSwap.KEPT_LEASE));
+    submit(at, KvSwap.of(KEY, second, KEY, KvSwap.KEPT_LEASE));
+    submit(at, KvSwap.of(KEY, second, first, KvSwap.KEPT_LEASE));
+    submit(at, new KvOp.Put(Bytes.utf8("later"), KEY));
+    group.runFor(1);
+
+    assertInOrder(5);
+    var found = (KvAnswer.Found) group.ask(at, new KvQuery.Get(KEY, 0), ReadLevel.LINEARIZABLE);
+    assertEquals(revisions.get(2), found.items().getFirst().revision());
+    assertEquals(granted.lease(), found.items().getFirst().lease());
   }
 
   private ClientReply call(ClientCall call) {
@@ -133,9 +165,9 @@ final class CommandOrderTest {
     }
   }
 
-  private void submit(SimProcess at, KvOp.Put put) {
+  private void submit(SimProcess at, KvMutation mutation) {
     int call = calls++;
-    byte[] command = KvMessages.MUTATIONS.encode(put);
+    byte[] command = KvMessages.MUTATIONS.encode(mutation);
     at.ask(
         ticket -> new Command.Submit(ticket, command, TIMEOUT_NANOS),
         delivery -> {

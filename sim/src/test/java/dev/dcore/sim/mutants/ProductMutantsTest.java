@@ -94,6 +94,12 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               "",
               20),
           new Mutant(
+              "runs-a-swap-in-two-steps-in-a-new-store",
+              KERNEL + "replica/GroupCallers.java",
+              "Operation operation = translated == null ? each.operation : translated;",
+              "Operation operation = each.operation;",
+              20_270_122),
+          new Mutant(
               "disarms-the-interrupt-before-an-acknowledgement-succeeds",
               NODE + "queue/Attempts.java",
               "open.computeIfPresent(receipt, (_, calls) -> calls + 1);",
