@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class AssertionHooks {
   /// Libraries that catch assertion errors on purpose, to retry or to skip a test. An error is
   /// ignored if one of these classes is on the stack.
-  private static final List<String> REPORTERS =
+  private static final List<String> CATCHING_LIBRARIES =
       List.of(
           "org.assertj.core.api.Assumptions$",
           "org.awaitility.core.",
@@ -41,8 +41,8 @@ final class AssertionHooks {
     "java/util/concurrent/CompletableFuture.encodeThrowable(Ljava/lang/Throwable;)"
   })
   static void errorRaised(Carrier carrier, @Nullable Object error) {
-    if (error instanceof AssertionError broken) {
-      failRunIfNeeded(carrier, broken, true);
+    if (error instanceof AssertionError assertion) {
+      failRunIfNeeded(carrier, assertion, true);
     }
   }
 
@@ -54,6 +54,8 @@ final class AssertionHooks {
     errorRaised(carrier, error);
   }
 
+  /// Fails the run with this error, unless the error is to be ignored. `raised` is false if the
+  /// error is only being constructed. In that case `ErrorFlow` predicts whether it will be thrown.
   private static void failRunIfNeeded(Carrier carrier, Throwable error, boolean raised) {
     // `really` runs the check outside the simulation, because it reads real class files.
     if (carrier.hasHome()
@@ -70,7 +72,7 @@ final class AssertionHooks {
     List<StackFrame> stack =
         StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
             .walk(frames -> frames.toList());
-    return stack.stream().noneMatch(frame -> Prefixes.match(REPORTERS, frame.getClassName()))
+    return stack.stream().noneMatch(frame -> Prefixes.match(CATCHING_LIBRARIES, frame.getClassName()))
         && (raised || ErrorFlow.isRaised(error.getClass(), stack));
   }
 }

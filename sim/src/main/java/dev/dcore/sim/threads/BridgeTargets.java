@@ -18,19 +18,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Generates the classes that connect patched JDK code to the simulator's hook methods. The JDK
-/// calls the [Bridge], and a *target* is a generated subclass of it that forwards each call to its
-/// hook.
+/// calls the [Bridge], and a *target* is a generated subclass of the bridge that forwards each call
+/// to its hook.
 ///
-/// Hooks in this package are called directly. Hooks in other packages, called *further* hooks, may
-/// be loaded once per class loader. They therefore get their own target, which is looked up on each
-/// call in the [Carrier], the thread that executes the current run.
+/// The main target calls the hooks in this package directly. It cannot do that for hooks in other
+/// packages, called *external* hooks, because different runs may load them through different class
+/// loaders. External hooks therefore get a second target. That target is stored in the [Carrier],
+/// the thread that executes the current run, where the main target looks it up on each call.
 final class BridgeTargets {
   private static final ClassDesc CARRIER = ClassFiles.describe(Carrier.class);
   private static final ClassDesc TARGET =
       ClassDesc.of(BridgeTargets.class.getPackageName(), "BridgeTarget");
 
-  /// Caches the target for a list of further hook classes, keyed by the first class.
-  private static final ClassValue<AtomicReference<@Nullable Object>> FURTHER =
+  /// Caches the target for a list of external hook classes, keyed by the first class.
+  private static final ClassValue<AtomicReference<@Nullable Object>> EXTERNAL_TARGETS =
       new ClassValue<>() {
         @Override
         protected AtomicReference<@Nullable Object> computeValue(Class<?> type) {
@@ -47,9 +48,9 @@ final class BridgeTargets {
   }
 
   /// Returns the target that forwards to the hooks in these classes, and generates it on first use.
-  /// The result is meant for [Carrier#furtherHooks].
-  static Object further(List<Class<?>> types) throws ReflectiveOperationException {
-    AtomicReference<@Nullable Object> cached = FURTHER.get(types.getFirst());
+  /// The result is meant for [Carrier#externalHooks].
+  static Object externalTarget(List<Class<?>> types) throws ReflectiveOperationException {
+    AtomicReference<@Nullable Object> cached = EXTERNAL_TARGETS.get(types.getFirst());
     Object target = cached.get();
     if (target == null) {
       for (Class<?> type : types) {
@@ -81,17 +82,19 @@ final class BridgeTargets {
                     Bridge.FORWARD + hook.getName(),
                     forwarded,
                     ClassFile.ACC_PUBLIC,
-                    code -> forward(code, hook, name.equals(TARGET) && isFurther(hook)));
+                    code -> forward(code, hook, name.equals(TARGET) && isExternal(hook)));
               }
             });
   }
 
-  private static boolean isFurther(Method hook) {
+  private static boolean isExternal(Method hook) {
     return !hook.getDeclaringClass().getPackageName().equals(BridgeTargets.class.getPackageName());
   }
 
   /// Emits the body of one forwarding method. If the hook takes a `Carrier` and the calling thread
   /// is not part of a run, the generated code returns without calling the hook.
+  ///
+  /// @param viaCarrier whether to forward to the carrier's target instead of calling the hook
   private static void forward(CodeBuilder code, Method hook, boolean viaCarrier) {
     TypeKind result = TypeKind.from(hook.getReturnType());
     if (hook.getParameterTypes()[0] == Carrier.class) {
@@ -106,7 +109,7 @@ final class BridgeTargets {
       code.aload(1);
     }
     if (viaCarrier) {
-      code.getfield(CARRIER, "furtherHooks", CD_Object).checkcast(Bridge.TYPE).aload(1);
+      code.getfield(CARRIER, "externalHooks", CD_Object).checkcast(Bridge.TYPE).aload(1);
       ClassFiles.load(code, Bridge.typeOf(hook), 2);
       code.invokevirtual(
           Bridge.TYPE,

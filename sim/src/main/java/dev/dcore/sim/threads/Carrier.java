@@ -51,7 +51,8 @@ public final class Carrier extends Thread {
   private final Set<SimThread> threads = new LinkedHashSet<>();
   private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
 
-  /// Maps each process to its platform threads. The test and its nodes share the null key.
+  /// Maps each process to its platform threads. The key is null for the test and its `LocalCluster`
+  /// nodes, which have no simulated JVM of their own.
   private final Map<@Nullable Jvm, PlatformThreads> platformThreads = new LinkedHashMap<>();
 
   /// The process that created each thread pool, keyed by the pool's `ThreadContainer`.
@@ -61,7 +62,7 @@ public final class Carrier extends Thread {
   final Map<Object, ForkJoinPool> substitutes = new LinkedHashMap<>();
 
   /// The containers of the pools that have started a worker in this run.
-  final Set<Object> staffedPools = new LinkedHashSet<>();
+  final Set<Object> poolsWithWorkers = new LinkedHashSet<>();
 
   final int[] hashCounters = new int[IdentityHashes.COUNTERS];
 
@@ -82,14 +83,18 @@ public final class Carrier extends Thread {
   private final AtomicLong steps = new AtomicLong();
   private volatile boolean over;
   private volatile boolean abandoned;
+  /// The process on whose behalf `visit` is running, or null.
   private @Nullable Home visited;
+  /// The thread that `retryNow` is unblocking, or null.
   private @Nullable SimThread retried;
+  /// Whether the simulation is bypassed, as it is inside `really`.
   private boolean real;
   private int polls;
+  /// An exception thrown by the event loop itself. `runToEnd` rethrows it.
   private @Nullable Throwable crash;
-  private int started;
-  private int unwinds;
-  private boolean unwindsWait;
+  private int startedCount;
+  private int unwindAttempts;
+  private boolean unwindingObjectWait;
   int clockReads;
   boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
@@ -100,7 +105,7 @@ public final class Carrier extends Thread {
 
   /// Forwards calls to hooks in other packages. Read by the generated
   /// [dev.dcore.sim.threads.patching.Bridge].
-  @Nullable Object furtherHooks;
+  @Nullable Object externalHooks;
 
   /// Creates the carrier without starting it.
   ///
@@ -133,7 +138,7 @@ public final class Carrier extends Thread {
   /// @throws IllegalStateException if this JVM cannot simulate threads
   public void runToEnd() {
     try {
-      furtherHooks = Installation.require(hooks);
+      externalHooks = Installation.require(hooks);
       start();
       Standstill standstill = new Standstill();
       while (!join(WATCHDOG_PERIOD)) {
@@ -178,12 +183,12 @@ public final class Carrier extends Thread {
     if (thread != null) {
       thread.virtual.interrupt();
     }
-    awaitEvidence();
+    awaitReport();
   }
 
-  /// Waits for an abandoned run to build its report. The limit is in CPU time, so that a busy
-  /// computer does not cut the report short.
-  private void awaitEvidence() {
+  /// Waits for an abandoned run to build its report. The wait is limited by CPU time rather than
+  /// wall-clock time, so that a busy computer does not cut the report short.
+  private void awaitReport() {
     boolean interrupted = false;
     Standstill spent = new Standstill();
     while (isAlive()
@@ -211,7 +216,7 @@ public final class Carrier extends Thread {
     }
   }
 
-  // ------------------------------------------------------------------------------ for the machines
+  // -------------------------------------------------------------- called by the simulated machines
 
   /// Starts a thread in the given process.
   public SimThread spawn(Home home, String name, Runnable task) {
@@ -282,7 +287,7 @@ public final class Carrier extends Thread {
   public void runEvents(BooleanSupplier step) {
     shifts.run(step);
     if (main != null) {
-      monitors.reportCrossed(main);
+      monitors.warnOfCrossProcessMonitors(main);
     }
   }
 
@@ -295,7 +300,7 @@ public final class Carrier extends Thread {
       return;
     }
     Runnable continuation = thread.continuation;
-    if (continuation == null || (thread.frozen && !over) || loads.holdsBack(thread)) {
+    if (continuation == null || (thread.frozen && !over) || loads.postponeIfLoading(thread)) {
       return;
     }
     thread.continuation = null;
@@ -395,7 +400,8 @@ public final class Carrier extends Thread {
     return visited != null ? visited : Objects.requireNonNull(running, "no thread runs").home;
   }
 
-  /// Whether the caller is a thread of the run, or acts as one of its processes.
+  /// Whether the caller runs in a simulated process: it is a simulated thread or is inside `visit`.
+  /// This is false inside `really`.
   public boolean hasHome() {
     return !real && isInside();
   }
@@ -411,7 +417,8 @@ public final class Carrier extends Thread {
     return home().equals(main);
   }
 
-  /// Whether nodes of a `LocalCluster` run on the classes of `main`.
+  /// Whether any thread belongs to a `LocalCluster` node. Unlike other processes, such a node
+  /// shares its classes with the test.
   boolean hasNodes() {
     return threads.stream().anyMatch(each -> each.home.jvm() == null && !each.home.equals(main));
   }
@@ -470,7 +477,7 @@ public final class Carrier extends Thread {
     return over;
   }
 
-  // --------------------------------------------------------------------------------- for the hooks
+  // ----------------------------------------------------------------------- called by the JDK hooks
 
   public boolean isVisiting() {
     return visited != null;
@@ -578,8 +585,8 @@ public final class Carrier extends Thread {
     }
   }
 
-  /// Suspends the calling thread, which has a native frame, while another real thread does the
-  /// work. No event runs meanwhile.
+  /// Suspends the calling thread, which is pinned, while another real thread runs `work`. No events
+  /// are processed meanwhile.
   void interruptStep(Runnable work) {
     SimThread thread = Objects.requireNonNull(running);
     Relief.Pin pin = new Relief.Pin();
@@ -615,12 +622,13 @@ public final class Carrier extends Thread {
 
   /// Once the run is over, ends the calling thread. Called before and after each wait.
   void unwindIfOver() {
-    if (over && unwinds++ < UNWINDS_MAX) {
+    if (over && unwindAttempts++ < UNWINDS_MAX) {
       // Clear the blocker. Some waits would leave it set, and a thread dump would then report it
       // instead of the awaited monitor.
       LockSupport.setCurrentBlocker(null);
-      // If this exception fails the initializer of a class that runs share, later runs will see its
-      // message too. In that case, use a message that explains the cause.
+      // If the exception aborts the initializer of a class that is shared between runs, the JVM
+      // repeats its message whenever a later run uses the class. In that case, use a message that
+      // explains the cause.
       throw SharedState.initializesSharedClass() ? refusePinned() : new RunOver();
     }
   }
@@ -629,8 +637,8 @@ public final class Carrier extends Thread {
   /// thread could ignore the interrupt and wait again, and the monitor would keep the whole run in
   /// memory.
   void unwindIfWaitIsOver() {
-    if (unwindsWait) {
-      unwindsWait = false;
+    if (unwindingObjectWait) {
+      unwindingObjectWait = false;
       unwindIfOver();
     }
   }
@@ -650,7 +658,7 @@ public final class Carrier extends Thread {
       return;
     }
     if (thread.number == 0) {
-      thread.number = ++started;
+      thread.number = ++startedCount;
       threads.add(thread);
       if (thread.isListed()) {
         platformThreads(thread.home).onStarted(thread);
@@ -662,7 +670,7 @@ public final class Carrier extends Thread {
     }
   }
 
-  /// Runs a blocked thread again, within its step.
+  /// Lets a thread that is blocked on a monitor retry immediately, as part of its current step.
   void retryNow(SimThread thread, Runnable continuation) {
     retried = thread;
     Internals.unblock(thread.virtual);
@@ -713,15 +721,15 @@ public final class Carrier extends Thread {
 
   private void unwind(SimThread thread) {
     int state = Internals.state(thread.virtual);
-    unwindsWait = state == Internals.WAIT || state == Internals.TIMED_WAIT;
-    if (unwindsWait) {
+    unwindingObjectWait = state == Internals.WAIT || state == Internals.TIMED_WAIT;
+    if (unwindingObjectWait) {
       thread.virtual.interrupt();
     } else if (state == Internals.BLOCKED) {
       Internals.unblock(thread.virtual);
     } else {
       LockSupport.unpark(thread.virtual);
     }
-    unwinds = 0;
+    unwindAttempts = 0;
     step(thread);
   }
 }

@@ -14,7 +14,7 @@ public final class Collector {
   private static final long REQUEST_GAP_NANOS = 250_000_000;
 
   /// Whether the process has called `System.gc`.
-  private boolean isRequested;
+  private boolean gcRequested;
 
   private long lastRequestNanos;
 
@@ -31,8 +31,8 @@ public final class Collector {
   /// reference, and keeps making such calls.
   void onRequest(Carrier carrier) {
     long now = carrier.home().nanoTime();
-    boolean isRepeated = isRequested && now - lastRequestNanos <= REQUEST_GAP_NANOS;
-    isRequested = true;
+    boolean isRepeated = gcRequested && now - lastRequestNanos <= REQUEST_GAP_NANOS;
+    gcRequested = true;
     lastRequestNanos = now;
     SimThread thread = carrier.running();
     // The count is negative until the thread has created a weak or soft reference.
@@ -45,15 +45,17 @@ public final class Collector {
   }
 
   /// Called repeatedly while a thread is in a long-running loop. Fails the run if the loop appears
-  /// to fill the heap in order to force a collection. That is assumed if the process has called
-  /// `System.gc` and waited on a `ReferenceQueue`, and the loop has retained more memory than a
-  /// simulated process's whole heap.
+  /// to fill the heap in order to force a collection. This requires all of the following:
+  ///
+  /// - The process has called `System.gc`.
+  /// - The process has waited on a `ReferenceQueue`.
+  /// - The loop has retained more memory than a simulated process's whole heap.
   ///
   /// @param first whether this is the first call for that loop
   public static void onLongLoop(Carrier carrier, boolean first) {
     Jvm jvm = carrier.home().jvm();
     if (jvm != null
-        && jvm.collector.isRequested
+        && jvm.collector.gcRequested
         && jvm.collector.isAwaited
         && carrier.really(() -> jvm.collector.isHeapFilled(first))) {
       throw carrier.refuse("fills the heap" + ADVICE);

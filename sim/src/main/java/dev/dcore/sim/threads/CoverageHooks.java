@@ -43,8 +43,9 @@ public final class CoverageHooks {
 
   private CoverageHooks() {}
 
-  /// Keeps JaCoCo from instrumenting, at load time, the simulator's thread classes and the classes
-  /// that the simulator rewrites. Also remembers JaCoCo's transformer for `instrument`.
+  /// Stops JaCoCo from instrumenting a class at load time if the class is in this package or is
+  /// rewritten by the simulator. Returns `DONE` to skip the transformer, or null to let it run.
+  /// Also saves JaCoCo's transformer for use by `instrument`.
   @Patch(
       value =
           "java/lang/instrument/ClassFileTransformer.transform(Ljava/lang/Module;Ljava/lang/ClassLoader;Ljava/lang/String;Ljava/lang/Class;Ljava/security/ProtectionDomain;[B)",
@@ -59,8 +60,8 @@ public final class CoverageHooks {
       return null;
     }
     agent = transformer;
-    boolean isOwn = name != null && name.startsWith(OWN_PACKAGE); // See ProbeRemoval.
-    return isOwn || RewritingLoader.behind(loader) != null ? Patch.DONE : null;
+    boolean isSimulator = name != null && name.startsWith(OWN_PACKAGE); // See ProbeRemoval.
+    return isSimulator || RewritingLoader.behind(loader) != null ? Patch.DONE : null;
   }
 
   public static boolean hasAgent() {
@@ -73,13 +74,13 @@ public final class CoverageHooks {
     if (!(agent instanceof ClassFileTransformer jacoco)) {
       return null;
     }
-    Class<?> located = jacoco.getClass(); // The agent skips classes without a location.
+    Class<?> withLocation = jacoco.getClass(); // The agent skips classes without a location.
     try {
       return jacoco.transform(
           ClassLoader.getSystemClassLoader(),
           internalName,
           null,
-          located.getProtectionDomain(),
+          withLocation.getProtectionDomain(),
           file);
     } catch (IllegalClassFormatException _) {
       return null;
@@ -91,9 +92,9 @@ public final class CoverageHooks {
   public static synchronized int register(long checksum, boolean[] probes) {
     int index = INDEXES.getOrDefault(checksum, INDEXES.size());
     INDEXES.put(checksum, index);
-    boolean[][] all = index < arrays.length ? arrays : Arrays.copyOf(arrays, 2 * index);
-    all[index] = probes;
-    arrays = all;
+    boolean[][] updated = index < arrays.length ? arrays : Arrays.copyOf(arrays, 2 * index);
+    updated[index] = probes;
+    arrays = updated;
     return index;
   }
 

@@ -113,10 +113,10 @@ final class Deadlocks {
     if (owner == null && READER.getDeclaringClass().isInstance(lock)) {
       owner = Privates.get(READER, lock);
     }
-    if (owner instanceof Thread known) {
-      SimThread own = Internals.simulated(known);
-      own = own != null ? own : carrier.standIn(known);
-      return own != null && own.carrier == carrier ? own : null;
+    if (owner instanceof Thread holder) {
+      SimThread simulated = Internals.simulated(holder);
+      simulated = simulated != null ? simulated : carrier.standIn(holder);
+      return simulated != null && simulated.carrier == carrier ? simulated : null;
     }
     return null;
   }
@@ -159,9 +159,9 @@ final class Deadlocks {
           case 2 -> "deadlock: two threads of %s wait for each other (%s)";
           default -> "deadlock: " + cycle.size() + " threads of %s wait for each other (%s)";
         };
-    String homes = sorted(cycle.stream().map(each -> each.home.name()).distinct(), " and ");
+    String processes = sorted(cycle.stream().map(each -> each.home.name()).distinct(), " and ");
     String lines = sorted(cycle.stream().map(each -> Stacks.line(each.stack())), ", ");
-    cycle.getFirst().carrier.fail(why.formatted(homes, lines), details.toString().strip());
+    cycle.getFirst().carrier.fail(why.formatted(processes, lines), details.toString().strip());
   }
 
   private static String sorted(Stream<String> words, String separator) {
@@ -176,12 +176,12 @@ final class Deadlocks {
     Object monitor = wait != null ? wait.monitor : monitorOf(thread);
     if ((wait != null || thread.blocked != null) && monitor != null) {
       Object object = ProcessMonitors.objectOf(monitor);
-      String of = object instanceof Class<?> type ? type.toString() : "a " + name(object);
-      return "waits for the monitor of " + of + holds;
+      String description = object instanceof Class<?> type ? type.toString() : "a " + name(object);
+      return "waits for the monitor of " + description + holds;
     }
     Object lock = lockOf(thread);
-    if (lock instanceof Initialization it) {
-      return "waits for " + it.type + ", which \"" + other.name() + "\" is initializing";
+    if (lock instanceof Initialization initialization) {
+      return "waits for " + initialization.type + ", which \"" + other.name() + "\" is initializing";
     } else if (isIn(thread, ".joinNanos")) {
       // A thread may join itself deliberately, to sleep forever.
       return thread == other ? "" : "waits for the end of \"" + other.name() + "\"";

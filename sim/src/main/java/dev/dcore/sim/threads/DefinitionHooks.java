@@ -23,13 +23,13 @@ final class DefinitionHooks {
   /// The JVM's flag for a hidden class.
   private static final int HIDDEN = 2;
 
-  private static final Method DEFINE = ofLoader("defineClass1", 7);
-  private static final Method DEFINE_BESIDE = ofLoader("defineClass0", 10);
-  private static final Method FIND = ofLoader("findLoadedClass0", 1);
+  private static final Method DEFINE = loaderMethod("defineClass1", 7);
+  private static final Method DEFINE_BY_LOOKUP = loaderMethod("defineClass0", 10);
+  private static final Method FIND = loaderMethod("findLoadedClass0", 1);
 
   private DefinitionHooks() {}
 
-  private static Method ofLoader(String name, int parameters) {
+  private static Method loaderMethod(String name, int parameters) {
     return Privates.method(ClassLoader.class.getName(), name, parameters);
   }
 
@@ -67,14 +67,14 @@ final class DefinitionHooks {
         });
   }
 
-  /// Redirects the class's calls, such as `System.nanoTime`, to hooks. The transformer in
-  /// [Installation] normally does this, but it misses hidden classes and classes defined without a
-  /// name.
+  /// Rewrites the class so that calls to methods such as `System.nanoTime` go to the simulator's
+  /// hooks. The transformer in [Installation] normally does this, but it misses hidden classes and
+  /// classes defined without a name.
   private static byte[] redirected(byte[] file, ClassLoader loader) {
     try {
       return Redirected.apply(file, Installation.redirectsOf("", loader));
     } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
-      return file; // The JVM says what is wrong with it.
+      return file; // The class file is malformed. Let the JVM report the error.
     }
   }
 
@@ -98,8 +98,9 @@ final class DefinitionHooks {
     return defineFromArray(carrier, loader, name, bytes, 0, length, domain);
   }
 
-  /// Rewrites a class that is defined through a `Lookup`. Lambda classes are skipped: they only
-  /// call methods and constructors, which have their own initialization checks.
+  /// Rewrites a class that is defined through a `Lookup`. Lambda classes need no rewriting, because
+  /// they only forward to a method or constructor, which itself checks that its class is
+  /// initialized.
   @Patch(
       value =
           LOADER
@@ -130,12 +131,12 @@ final class DefinitionHooks {
         hidden,
         file -> {
           byte[] code = redirected(file, loader);
-          String given = hidden ? name : null;
+          String definedName = hidden ? name : null;
           return call(
-              DEFINE_BESIDE,
+              DEFINE_BY_LOOKUP,
               loader,
               host,
-              given,
+              definedName,
               code,
               0,
               code.length,
@@ -146,8 +147,9 @@ final class DefinitionHooks {
         });
   }
 
-  /// Makes `Class.forName` run simulated initializers, and hides classes that only earlier runs
-  /// generated. The JVM would otherwise still find those classes.
+  /// Adapts `Class.forName` to class loaders that are reused between runs. The JVM initializes a
+  /// class only once, so this hook triggers the current run's initialization of the class. It also
+  /// hides classes that were generated only by earlier runs, which the JVM would still find.
   @Patch(
       value =
           "java/lang/Class.forName0(Ljava/lang/String;ZLjava/lang/ClassLoader;Ljava/lang/Class;)",
@@ -171,6 +173,8 @@ final class DefinitionHooks {
         : null;
   }
 
+  /// Returns the current run's version of a loaded class. If only earlier runs generated the class,
+  /// returns `DONE`, which makes the JDK method return null.
   @Patch(LOADER + ".findLoadedClass(Ljava/lang/String;)")
   static @Nullable Object findLoadedClass(Thread carrier, ClassLoader loader, String name) {
     if (loader instanceof RewritingLoader

@@ -78,7 +78,7 @@ final class ErrorFlow {
           }
         }
       } catch (UncheckedIOException | IllegalArgumentException _) {
-        return true; // In doubt, an assertion counts.
+        return true; // The bytecode is unavailable, so assume that the error is thrown.
       }
       if (!frame.getDescriptor().endsWith(";")) {
         return false; // The method cannot return the error.
@@ -98,7 +98,7 @@ final class ErrorFlow {
   private static List<CodeModel> codeOf(StackFrame frame) {
     byte[] file = ClassFiles.read(frame.getDeclaringClass());
     if (file == null) {
-      throw new IllegalArgumentException(frame.getClassName() + " is generated");
+      throw new IllegalArgumentException(frame.getClassName() + " has no class file");
     }
     List<MethodModel> all = ClassFile.of().parse(file).methods();
     List<MethodModel> named =
@@ -116,7 +116,7 @@ final class ErrorFlow {
           atHandler = handlers.contains(target.label());
         }
         case Instruction instruction -> {
-          if (errorOnTop && (instruction.opcode() == Opcode.ATHROW || passesOn(instruction))) {
+          if (errorOnTop && (instruction.opcode() == Opcode.ATHROW || passesToRaiser(instruction))) {
             return true;
           }
           errorOnTop = leavesOnTop(instruction);
@@ -131,7 +131,7 @@ final class ErrorFlow {
 
   /// Returns whether the instruction passes the error to a method that raises it, such as
   /// `promise.setFailure(error)` or `sneakyThrow(error)`.
-  private boolean passesOn(Instruction instruction) {
+  private boolean passesToRaiser(Instruction instruction) {
     return instruction instanceof InvokeInstruction call
         && call.typeSymbol().parameterList().stream().anyMatch(this::isThrowable)
         && (call.owner().asInternalName().matches(".*(Future|Promise|Task|Mono|Flux|Sink)")
@@ -146,12 +146,11 @@ final class ErrorFlow {
   /// the operand stack.
   private boolean leavesOnTop(Instruction instruction) {
     return switch (instruction) {
-      case InvokeInstruction call -> yields(call);
+      case InvokeInstruction call -> returnsError(call);
       case LoadInstruction load -> slotsHoldingError.get(load.slot());
       case StoreInstruction store -> {
-        // Overwriting a variable normally does not stop it from being tracked, because the store
-        // may be on a branch that is not taken. The exception is the store at the start of a catch
-        // block.
+        // Keep tracking a variable that is overwritten, because the store may be on a branch that
+        // is not taken. Only the store at the start of a catch block ends the tracking.
         if (errorOnTop || atHandler) {
           slotsHoldingError.set(store.slot(), errorOnTop);
         }
@@ -172,7 +171,7 @@ final class ErrorFlow {
   }
 
   /// Whether the call's result is the error. That includes chained calls such as `initCause`.
-  private boolean yields(InvokeInstruction call) {
+  private boolean returnsError(InvokeInstruction call) {
     boolean onLine = line == callLine || callLine < 0;
     if (call.name().equalsString(INIT_NAME)) {
       // Track an exception that wraps the error as if it were the error.

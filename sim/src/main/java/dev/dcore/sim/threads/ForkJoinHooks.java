@@ -81,11 +81,12 @@ final class ForkJoinHooks {
     return pool;
   }
 
-  /// Adds plain threads to the test's pool once it has [#QUEUES_MAX] workers. They count as active
-  /// workers, but have no queues, and exit when they find no task.
+  /// Starts a plain thread instead of a regular worker once the test's pool has more than
+  /// [#QUEUES_MAX] workers. Such a thread counts as an active worker, but has no queue, and exits
+  /// when it finds no task.
   @Patch(POOL + ".createWorker()")
   static @Nullable Boolean startExtraWorker(Carrier carrier, ForkJoinPool pool) {
-    if (pool.getPoolSize() <= QUEUES_MAX || !isOfTest(pool) || !SharedState.isSimulated(carrier)) {
+    if (pool.getPoolSize() <= QUEUES_MAX || !isTestPool(pool) || !SharedState.isSimulated(carrier)) {
       return null;
     }
     String name = "ForkJoinPool.commonPool-worker-" + pool.getPoolSize();
@@ -98,7 +99,7 @@ final class ForkJoinHooks {
   private static void drain(ForkJoinPool pool) {
     Object task = Privates.call(POLL, pool, false);
     if (task != null) {
-      var _ = Privates.call(SIGNAL, pool); // This task may block, with others behind it.
+      var _ = Privates.call(SIGNAL, pool); // Wake another worker, in case this task blocks.
     }
     for (; task != null; task = Privates.call(POLL, pool, false)) {
       var _ = Privates.call(EXECUTE, task);
@@ -107,7 +108,7 @@ final class ForkJoinHooks {
     var _ = Privates.call(DEREGISTER, pool, null, null);
   }
 
-  private static boolean isOfTest(ForkJoinPool pool) {
+  private static boolean isTestPool(ForkJoinPool pool) {
     return isCommon(pool) && Objects.equals(Privates.get(PARALLELISM, pool), UNLIMITED);
   }
 
@@ -165,6 +166,7 @@ final class ForkJoinHooks {
     return (thread == null ? 1 : thread.number) * PROBE_INCREMENT;
   }
 
+  /// Replaces the thread id from which a terminating pool picks the first queue to cancel.
   @Patch(value = "java/lang/Thread.threadId()", callsIn = POOL)
   static Long firstQueueToCancel(Carrier carrier) {
     return queueProbe(carrier).longValue();
@@ -219,9 +221,9 @@ final class ForkJoinHooks {
       return Privates.call(SCHEDULE, substitute, task);
     }
     // Convert the deadline to the clock of the process that owns the pool.
-    long ahead = carrier.owner(containerOf(pool)).nanoTime() - carrier.home().nanoTime();
-    if (ahead != 0 && Privates.get(DEADLINE, task) instanceof Long deadline) {
-      Privates.set(DEADLINE, task, deadline + ahead);
+    long clockOffset = carrier.owner(containerOf(pool)).nanoTime() - carrier.home().nanoTime();
+    if (clockOffset != 0 && Privates.get(DEADLINE, task) instanceof Long deadline) {
+      Privates.set(DEADLINE, task, deadline + clockOffset);
     }
     return null;
   }
@@ -274,7 +276,7 @@ final class ForkJoinHooks {
     if (substitute != null) {
       return substitute.getParallelism();
     }
-    return isOfTest(pool) ? HostHooks.PROCESSORS - 1 : null;
+    return isTestPool(pool) ? HostHooks.PROCESSORS - 1 : null;
   }
 
   @Patch(POOL + ".isQuiescent()")
@@ -321,14 +323,14 @@ final class ForkJoinHooks {
   }
 
   /// Returns the pool to use instead of the given one, creating it if necessary, or null if no
-  /// substitute is needed. The substitute for any other common pool is the calling process's common
-  /// pool.
+  /// substitute is needed. A common pool that does not belong to the calling process is replaced by
+  /// that process's common pool.
   private static @Nullable ForkJoinPool substituteOf(Carrier carrier, ForkJoinPool pool) {
     if (pool == Internals.DEFAULT_SCHEDULER || !SharedState.isSimulated(carrier)) {
       return null;
     } else if (isCommon(pool)) {
-      ForkJoinPool own = ForkJoinPool.commonPool();
-      return own == pool ? null : own;
+      ForkJoinPool processPool = ForkJoinPool.commonPool();
+      return processPool == pool ? null : processPool;
     }
     Object container = containerOf(pool);
     ForkJoinPool substitute = carrier.substitutes.get(container);

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("UnusedVariable") // A hook must declare leading parameters that it ignores.
 final class HandleHooks {
   private static final String LOOKUP = "java/lang/invoke/MethodHandles$Lookup.";
-  private static final String NAMED = "Ljava/lang/String;Ljava/lang/invoke/MethodType;)";
+  private static final String NAME_AND_TYPE = "Ljava/lang/String;Ljava/lang/invoke/MethodType;)";
 
   private HandleHooks() {}
 
-  @Patch(LOOKUP + "findStatic(Ljava/lang/Class;" + NAMED)
+  @Patch(LOOKUP + "findStatic(Ljava/lang/Class;" + NAME_AND_TYPE)
   static @Nullable MethodHandle findStaticMethod(
       Thread carrier, Object lookup, Class<?> owner, String name, MethodType type)
       throws ReflectiveOperationException {
@@ -32,7 +32,7 @@ final class HandleHooks {
     return hook == null ? null : handle(hook, type);
   }
 
-  @Patch(LOOKUP + "findVirtual(Ljava/lang/Class;" + NAMED)
+  @Patch(LOOKUP + "findVirtual(Ljava/lang/Class;" + NAME_AND_TYPE)
   static @Nullable MethodHandle findVirtualMethod(
       Thread carrier, Object lookup, Class<?> owner, String name, MethodType type)
       throws ReflectiveOperationException {
@@ -40,7 +40,7 @@ final class HandleHooks {
     return hook == null ? null : handle(hook, type.insertParameterTypes(0, owner));
   }
 
-  @Patch(LOOKUP + "bind(Ljava/lang/Object;" + NAMED)
+  @Patch(LOOKUP + "bind(Ljava/lang/Object;" + NAME_AND_TYPE)
   static @Nullable MethodHandle bindMethod(
       Thread carrier, Object lookup, Object receiver, String name, MethodType type)
       throws ReflectiveOperationException {

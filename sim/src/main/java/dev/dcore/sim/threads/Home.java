@@ -25,8 +25,8 @@ public interface Home {
   /// Called when the thread becomes runnable. The process must later pass the thread to
   /// [Carrier#step].
   ///
-  /// @param yielded whether the thread must be delayed first, because it is polling or has
-  ///   requested a [delay][SimThread#takeDelay]
+  /// @param yielded whether the thread has yielded, because it is polling or has requested a
+  ///   [delay][SimThread#takeDelay]. If so, the process must delay its next step
   void ready(SimThread thread, boolean yielded);
 
   /// Decides whether to preempt the current thread, which has reached a place in the code where
@@ -41,18 +41,20 @@ public interface Home {
   /// Called before the current thread begins a wait that may end spuriously, so that the process
   /// can inject a spurious wake-up.
   ///
+  /// @param site the id of the place in the code where the thread waits
   /// @param line returns the source location of the wait, or an empty string if a wake-up is not
   ///   allowed there
-  /// @param wake takes a source location, and wakes the thread if it is still waiting there. Call
-  ///   it between steps
+  /// @param wake wakes the thread if it is still waiting at the given source location. It must be
+  ///   called between steps
   void beforeWait(int site, Supplier<String> line, Predicate<String> wake);
 
   /// Cancels the scheduled resumption of a preempted thread, because the caller is about to run
   /// that thread itself.
   void withdraw(SimThread thread);
 
-  /// Called when the current thread blocks while pinned to its real thread. The step has ended,
-  /// although [Carrier#step] has not returned. See [Relief].
+  /// Called when the current thread blocks while it is pinned, that is, while a native frame keeps
+  /// it from releasing its real thread. The step counts as ended, although [Carrier#step] has not
+  /// returned. See [Relief].
   void onPinned();
 
   /// Runs the action between two steps, when the delay has passed on this process's clock.
@@ -95,7 +97,7 @@ public interface Home {
   void onOutsideCall(String what, String advice);
 
   /// Warns the user of something that could keep this run from finding a bug.
-  void warn(String sentence);
+  void warn(String message);
 
   /// Whether this run preempts threads within static initializers.
   boolean preemptsInitializers();

@@ -51,7 +51,7 @@ final class HostBeans {
   private static PlatformManagedObject bean(Class<?> type, String name) {
     Class<?>[] interfaces = {type, NotificationEmitter.class};
     return (PlatformManagedObject)
-        Proxy.newProxyInstance(ClassLoader.getPlatformClassLoader(), interfaces, new Figures(name));
+        Proxy.newProxyInstance(ClassLoader.getPlatformClassLoader(), interfaces, new FixedValues(name));
   }
 
   /// Returns the fake beans that implement this interface. An empty list means that the real beans
@@ -60,8 +60,8 @@ final class HostBeans {
     return ALL.stream().filter(type::isInstance).toList();
   }
 
-  /// Called when the JDK is about to register a real platform bean. All fake beans are registered
-  /// together, when the call is for the memory bean.
+  /// Called when the JDK is about to register a real platform bean. The JDK registers the memory
+  /// bean exactly once, so that call is used to register all the fake beans.
   ///
   /// @return true if the real bean with this name is replaced, and must not be registered
   static boolean replace(Object server, String name) {
@@ -97,9 +97,9 @@ final class HostBeans {
         : new MBeanNotificationInfo[0];
   }
 
-  /// Answers all calls on one fake bean with fixed values. Unlisted getters return their type's
-  /// default value, which is read from a new array.
-  private record Figures(String name) implements InvocationHandler {
+  /// Answers all calls on one fake bean with fixed values. Unlisted getters return zero, false or
+  /// null, according to their type.
+  private record FixedValues(String name) implements InvocationHandler {
     @Override
     @SuppressWarnings("ReferenceEquality")
     public @Nullable Object invoke(Object bean, Method method, Object[] arguments)

@@ -33,7 +33,7 @@ final class HostHooks {
   private static final String USER =
       File.separatorChar == '/' ? "root" : System.getProperty("user.name");
 
-  private static final List<String> REGIONAL =
+  private static final List<String> LOCALE_PROPERTIES =
       List.of(
           "user.language",
           "user.country",
@@ -42,7 +42,7 @@ final class HostHooks {
           "user.variant",
           "user.extensions");
 
-  private static final List<String> ENCODED =
+  private static final List<String> ENCODING_PREFIXES =
       List.of("file", "native", "stdin", "stdout", "stderr", "sun.jnu");
 
   private HostHooks() {}
@@ -50,8 +50,8 @@ final class HostHooks {
   /// Whether the caller should see the simulated computer. The initializer of a class that outlives
   /// the run sees the real computer, because the class may cache the values.
   private static boolean isSimulated(Thread carrier) {
-    Carrier own = Carrier.of(carrier);
-    return own != null && SharedState.isSimulated(own);
+    Carrier run = Carrier.of(carrier);
+    return run != null && SharedState.isSimulated(run);
   }
 
   // Hooks without @Patch replace calls to the methods of the same name: see Redirects.
@@ -76,14 +76,14 @@ final class HostHooks {
 
   @Patch(FACTORY + "getPlatformMXBeans(Ljava/lang/Class;)")
   static @Nullable List<?> platformBeans(Carrier carrier, Class<?> type) {
-    List<?> own = isSimulated(carrier) ? HostBeans.of(type) : List.of();
-    return own.isEmpty() ? null : own;
+    List<?> fakes = isSimulated(carrier) ? HostBeans.of(type) : List.of();
+    return fakes.isEmpty() ? null : fakes;
   }
 
   @Patch(FACTORY + "getPlatformMXBean(Ljava/lang/Class;)")
   static @Nullable Object platformBean(Carrier carrier, Class<?> type) {
-    List<?> own = platformBeans(carrier, type);
-    return own == null ? null : own.getFirst();
+    List<?> fakes = platformBeans(carrier, type);
+    return fakes == null ? null : fakes.getFirst();
   }
 
   /// Prevents the registration of the real beans that [HostBeans] replaces. Also skips the
@@ -136,7 +136,7 @@ final class HostHooks {
 
   /// Replaces the real computer's settings in the properties of a new process.
   static void standardize(Properties properties) {
-    properties.keySet().removeIf(name -> Prefixes.match(REGIONAL, name.toString()));
+    properties.keySet().removeIf(name -> Prefixes.match(LOCALE_PROPERTIES, name.toString()));
     if ("Linux".equals(properties.getProperty("os.name"))) {
       // Fake the version only on Linux. On other systems, libraries choose code paths by version.
       properties.setProperty("os.version", "6.1.0");
@@ -145,7 +145,7 @@ final class HostHooks {
     properties.setProperty("user.language", "en");
     properties.setProperty("user.country", "US");
     properties.setProperty("user.timezone", "UTC");
-    ENCODED.forEach(each -> properties.setProperty(each + ".encoding", "UTF-8"));
+    ENCODING_PREFIXES.forEach(each -> properties.setProperty(each + ".encoding", "UTF-8"));
   }
 
   /// Returns the process's default locale for one category.
@@ -177,26 +177,26 @@ final class HostHooks {
     return isSimulated(carrier) ? zone(carrier.home()) : null;
   }
 
-  private static String option(Home home, String name, String usual) {
+  private static String option(Home home, String name, String fallback) {
     Jvm jvm = home.jvm();
-    return jvm == null ? usual : jvm.command.properties().getOrDefault(name, usual);
+    return jvm == null ? fallback : jvm.command.properties().getOrDefault(name, fallback);
   }
 
   // -------------------------------------------------------------------------------------- the user
 
   @Patch({UNIX + "getUsername()", "jdk/internal/util/StaticProperty.userName()"})
   static @Nullable String userName(Carrier carrier) {
-    return ofCommand(carrier, "user.name", USER);
+    return startupProperty(carrier, "user.name", USER);
   }
 
   @Patch("jdk/internal/util/StaticProperty.userHome()")
   static @Nullable String userHome(Carrier carrier) {
-    return ofCommand(carrier, "user.home", null);
+    return startupProperty(carrier, "user.home", null);
   }
 
-  private static @Nullable String ofCommand(Carrier carrier, String key, @Nullable String usual) {
-    String given = JdkProperties.ofCommand(carrier, key);
-    return given == null && Jvm.current(carrier) != null ? usual : given;
+  private static @Nullable String startupProperty(Carrier carrier, String key, @Nullable String fallback) {
+    String value = JdkProperties.ofCommand(carrier, key);
+    return value == null && Jvm.current(carrier) != null ? fallback : value;
   }
 
   @Patch({UNIX + "getUid()", UNIX + "getGid()"})

@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// HotSpot generates an object's hash on first use, with a per-thread xorshift generator whose
 /// state is four words: W, X, Y and Z. Before each call that may generate a hash, this class
-/// overwrites that state so that it yields the desired value.
+/// overwrites that state so that it yields the desired value. The `carrier` parameters are the real
+/// thread whose generator is used.
 ///
 /// Classes and enum constants outlive a run, so their hashes are derived from their names, even on
 /// threads outside a simulation. Other objects get their hashes from a counter, and each run has
-/// one counter per class. Separate counters are needed because the JDK hashes some objects only in
-/// a JVM's first run, which would otherwise shift all later hashes.
+/// one counter per class. A single counter would not work: the JDK hashes some of its own objects
+/// only in a JVM's first run, so all later hashes in that run would differ from those in a repeat.
 @SuppressWarnings("UnusedVariable") // A hook must declare leading parameters that it ignores.
 final class IdentityHashes {
   /// The length of a run's counter table. The table uses open addressing, and each entry takes two
@@ -52,9 +53,9 @@ final class IdentityHashes {
   /// Finds W, which holds the most recently generated hash.
   private static long findGenerator() {
     long thread = NativeThread.address(Internals.carrier());
-    for (int at = 0; at < THREAD_BYTES_MAX; at += Integer.BYTES) {
-      if (followsHashes(thread + at) && controlsNextHash(thread + at)) {
-        return at;
+    for (int offset = 0; offset < THREAD_BYTES_MAX; offset += Integer.BYTES) {
+      if (holdsLatestHash(thread + offset) && controlsNextHash(thread + offset)) {
+        return offset;
       }
     }
     return -1; // Not found.
@@ -62,7 +63,7 @@ final class IdentityHashes {
 
   /// Whether the word at this address holds the latest hash. Checks twice to rule out a
   /// coincidence.
-  private static boolean followsHashes(long address) {
+  private static boolean holdsLatestHash(long address) {
     for (int i = 0; i < 2; i++) {
       if (System.identityHashCode(new Object()) != (MEMORY.getInt(address) & HASH_MASK)) {
         return false;
@@ -106,31 +107,35 @@ final class IdentityHashes {
     int _ = assignHash(carrier, type, true);
   }
 
-  @SuppressWarnings("EnumOrdinal") // A number that is the same in every JVM.
+  /// Primes the generator, and returns the object's hash. Calls `System.identityHashCode` if
+  /// `identity` is true, and otherwise the object's `hashCode`.
+  @SuppressWarnings("EnumOrdinal") // The ordinal is the same in every JVM.
   private static int assignHash(Thread carrier, Object object, boolean identity) {
     int[] counters = null;
-    int name;
-    Carrier own = Carrier.of(carrier);
+    int key;
+    Carrier run = Carrier.of(carrier);
     if (object instanceof Class<?> type) {
-      name = nameOf(type);
+      key = nameHash(type);
       if (!hasStableName(type) && type.isHidden() && OwnLoader.covers(type.getClassLoader())) {
-        return name & HASH_MASK; // The JVM has drawn its own while it defined the class.
+        // The JVM already gave this hidden class a random hash when it defined it. Ignore that
+        // hash.
+        return key & HASH_MASK;
       }
     } else if (object instanceof Enum<?> constant) {
-      name = nameOf(constant.getDeclaringClass()) * 31 + constant.ordinal() + 1;
-    } else if (own != null && object instanceof String text) {
-      name = text.hashCode(); // A literal lives as long as its class.
-    } else if (own != null) {
-      name = ~nameOf(object.getClass());
-      counters = outlivesRun(object) ? null : own.hashCounters;
+      key = nameHash(constant.getDeclaringClass()) * 31 + constant.ordinal() + 1;
+    } else if (run != null && object instanceof String text) {
+      key = text.hashCode(); // A literal may outlive the run, so hash its content.
+    } else if (run != null) {
+      key = ~nameHash(object.getClass());
+      counters = outlivesRun(object) ? null : run.hashCounters;
     } else {
       return callHash(object, identity);
     }
     if (GENERATOR < 0) {
       return callHash(object, identity);
     }
-    int counter = counters == null ? 0 : counterOf(name, counters);
-    int w = mix(name, counters == null ? 0 : counters[counter]);
+    int counter = counters == null ? 0 : counterIndex(key, counters);
+    int w = mix(key, counters == null ? 0 : counters[counter]);
     long generator = NativeThread.address(carrier) + GENERATOR;
     int oldX = MEMORY.getInt(generator + X_OFFSET);
     int oldW = MEMORY.getInt(generator);
@@ -167,15 +172,15 @@ final class IdentityHashes {
         && type.getDeclaredFields().length == 0;
   }
 
-  private static int counterOf(int name, int[] counters) {
-    int at = mix(name, 0) & (COUNTERS - 2);
-    for (int i = 0; i < PROBES_MAX && counters[at] != 0 && counters[at + 1] != name; i++) {
-      at = (at + 2) & (COUNTERS - 1);
+  private static int counterIndex(int key, int[] counters) {
+    int offset = mix(key, 0) & (COUNTERS - 2);
+    for (int i = 0; i < PROBES_MAX && counters[offset] != 0 && counters[offset + 1] != key; i++) {
+      offset = (offset + 2) & (COUNTERS - 1);
     }
-    if (counters[at] == 0) {
-      counters[at + 1] = name;
+    if (counters[offset] == 0) {
+      counters[offset + 1] = key;
     }
-    return at;
+    return offset;
   }
 
   private static int callHash(Object object, boolean identity) {
@@ -184,7 +189,7 @@ final class IdentityHashes {
 
   /// Returns a hash of the class's name. For lambdas and proxies, it omits the numbers that differ
   /// between JVMs.
-  private static int nameOf(Class<?> type) {
+  private static int nameHash(Class<?> type) {
     String name = type.getName();
     if (hasStableName(type)) {
       return name.hashCode();
@@ -205,8 +210,8 @@ final class IdentityHashes {
   }
 
   /// The finalizer of SplitMix64.
-  private static int mix(int name, int number) {
-    long bits = ((long) name << 32 | number) * 0x9e3779b97f4a7c15L;
+  private static int mix(int key, int number) {
+    long bits = ((long) key << 32 | number) * 0x9e3779b97f4a7c15L;
     bits = (bits ^ (bits >>> 30)) * 0xbf58476d1ce4e5b9L;
     bits = (bits ^ (bits >>> 27)) * 0x94d049bb133111ebL;
     return (int) (bits ^ (bits >>> 31));

@@ -22,13 +22,14 @@ public final class Initialization extends AbstractOwnableSynchronizer {
   /// The name of the method that has the code of `<clinit>`.
   public static final String METHOD = "$clinit";
 
-  /// The initializer's method handle is replaced after this many calls, because the JDK would
-  /// generate a class for it at the 128th call.
+  /// The initializer's method handle is replaced after this many calls. This avoids the 128th call,
+  /// at which the JDK would generate a specialized class for the handle.
   private static final int HANDLE_CALLS_MAX = 100;
 
   /// What a class file declares about its static state.
   ///
   /// @param fields the names of all static fields
+  /// @param variables the static fields that are cleared when the class is reset
   /// @param hasCode whether the class has an initializer [#METHOD]
   /// @param precedesSubtypes whether initializing a subtype initializes this type first; false for
   ///   an interface without default methods
@@ -160,17 +161,17 @@ public final class Initialization extends AbstractOwnableSynchronizer {
       error.initCause(failure);
       throw error;
     }
-    if (isDone() && isSettled()) {
+    if (isDone() && isHierarchyInitialized()) {
       Mirrors.pending(type, null);
     }
   }
 
   /// Returns whether this type and all its supertypes have nothing left to initialize. Accesses to
   /// its static fields, including inherited ones, then need no further checks.
-  private boolean isSettled() {
+  private boolean isHierarchyInitialized() {
     for (int i = 0; i < supertypes.size(); i++) {
       Initialization each = supertypes.get(i);
-      if (Mirrors.pending(each.type) != null && !each.isSettled()) {
+      if (Mirrors.pending(each.type) != null && !each.isHierarchyInitialized()) {
         return false;
       }
     }
@@ -181,10 +182,10 @@ public final class Initialization extends AbstractOwnableSynchronizer {
   /// thread is about to take a second initialization lock, so a preemption here can expose a
   /// deadlock.
   ///
-  /// Frameworks nest initializers thousands of times, so all classes of a package count as one
-  /// preemption site. A subclass of `outer` gets its own site, because it is especially prone to
-  /// deadlock: a thread that initializes the subclass first always takes the two locks in the
-  /// opposite order.
+  /// The simulator chooses where to preempt by *site*, an id for a place in the code. Frameworks
+  /// nest initializers thousands of times, so all classes of a package share one site. A subclass
+  /// of `outer` gets its own site, because it is especially prone to deadlock: a thread that
+  /// initializes the subclass first always takes the two locks in the opposite order.
   private void offerPreemption(Carrier carrier, Initialization outer) {
     if (plan.isPreemptible && outer.plan.isPreemptible && carrier.home().preemptsInitializers()) {
       String site = outer.type.isAssignableFrom(type) ? type.getName() : type.getPackageName();
@@ -205,7 +206,7 @@ public final class Initialization extends AbstractOwnableSynchronizer {
       interrupted |= Thread.interrupted();
       LockSupport.park(this);
     }
-    LockSupport.unpark(caller); // The wait may have consumed a permit of the program's.
+    LockSupport.unpark(caller); // Restore any park permit that the wait consumed.
     if (interrupted) {
       caller.interrupt();
     }

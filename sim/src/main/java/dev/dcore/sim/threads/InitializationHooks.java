@@ -11,8 +11,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Hooks that run the simulator's own class [Initialization] wherever the JVM would initialize a
-/// class. They are called from the program's rewritten bytecode, and from the JDK's reflection code
+/// Hooks that trigger the simulator's own class [Initialization] wherever the JVM would initialize
+/// a class. The simulator takes over initialization so that it can reuse a loaded class, and run
+/// its static initializer again in each simulated run.
+///
+/// The hooks are called from the program's rewritten bytecode, and from the JDK's reflection code
 /// (see [Patch]). The `carrier` parameter of each hook is the real thread that runs the caller.
 @SuppressWarnings("UnusedVariable") // A hook must declare leading parameters that it ignores.
 public final class InitializationHooks {
@@ -27,8 +30,8 @@ public final class InitializationHooks {
   /// fields.
   public static final String CHECK_FIELDS = CHECK + "Fields";
 
-  /// The name of the hook that initializes an interface, where required, when a lambda implements
-  /// it.
+  /// The name of the hook that is called when a lambda is created. It initializes the lambda's
+  /// interface if that has default methods, as the JVM would.
   public static final String CHECK_SUPERTYPE = CHECK + "Supertype";
 
   /// The name of the hooks through which an initializer writes a final field.
@@ -135,13 +138,13 @@ public final class InitializationHooks {
   ///
   /// @return the remaining methods, or null if there was nothing to hide
   static Method @Nullable [] withoutInitializer(Method[] methods) {
-    List<Method> shown = new ArrayList<>(methods.length);
+    List<Method> visible = new ArrayList<>(methods.length);
     for (Method each : methods) {
       if (!each.isSynthetic() || !each.getName().equals(Initialization.METHOD)) {
-        shown.add(each);
+        visible.add(each);
       }
     }
-    return shown.size() == methods.length ? null : shown.toArray(new Method[0]);
+    return visible.size() == methods.length ? null : visible.toArray(new Method[0]);
   }
 
   /// Matches the enum labels of a pattern switch by name. The JDK would cache the constants of the
@@ -150,9 +153,9 @@ public final class InitializationHooks {
   static Boolean matchesEnumLabel(Carrier carrier, Object labels, Integer index, Object value) {
     long offset = Memory.raw().objectFieldOffset(labels.getClass(), "enumDescs");
     return value instanceof Enum<?> constant
-        && Memory.raw().getReference(labels, offset) instanceof EnumDesc<?>[] all
-        && all[index].constantName().equals(constant.name())
-        && all[index]
+        && Memory.raw().getReference(labels, offset) instanceof EnumDesc<?>[] descriptors
+        && descriptors[index].constantName().equals(constant.name())
+        && descriptors[index]
             .constantType()
             .descriptorString()
             .equals(constant.getDeclaringClass().descriptorString());

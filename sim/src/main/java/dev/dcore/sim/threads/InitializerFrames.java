@@ -23,20 +23,25 @@ final class InitializerFrames {
   private static final Method TRACE = Privates.method(StackTraceElement.class.getName(), "of", 2);
 
   /// The class name of the most recent frame that was not hidden.
-  private String above = InitializerFrames.class.getName();
+  private String lastVisibleClass = InitializerFrames.class.getName();
 
   private boolean isBelowInitializer;
 
-  /// Advances to the next frame, whose class is `type`, and returns whether to hide it. Two kinds
-  /// of frame are hidden directly below an initializer. The first is the simulator's hooks. The
-  /// second is the method of the class being initialized that triggered the initializer, through
-  /// the check that the simulator inserts at method entry.
+  /// Advances to the next frame, whose class is `type`, and returns whether to hide it. For
+  /// example, when `App.main` calls a method of the uninitialized class `Foo`, the stack is:
+  ///
+  /// ```
+  /// Foo.$clinit          shown as <clinit>
+  /// Initialization, ...  hidden: the simulator's frames
+  /// Foo.method           hidden: the JVM would initialize Foo before entering this method
+  /// App.main             shown
+  /// ```
   private boolean hides(String type) {
     boolean isHook = Stacks.isOfHook(type);
-    isBelowInitializer |= type.equals(Initialization.class.getName()) && !Stacks.isOfHook(above);
-    boolean hides = isBelowInitializer && (isHook || type.equals(above));
+    isBelowInitializer |= type.equals(Initialization.class.getName()) && !Stacks.isOfHook(lastVisibleClass);
+    boolean hides = isBelowInitializer && (isHook || type.equals(lastVisibleClass));
     isBelowInitializer &= isHook;
-    above = hides ? above : type;
+    lastVisibleClass = hides ? lastVisibleClass : type;
     return hides;
   }
 
@@ -54,14 +59,14 @@ final class InitializerFrames {
       return null;
     }
     InitializerFrames frames = new InitializerFrames();
-    List<StackTraceElement> shown = new ArrayList<>();
-    Object all = Objects.requireNonNull(Privates.call(TRACE, null, raw, depth));
-    for (StackTraceElement each : (StackTraceElement[]) all) {
+    List<StackTraceElement> visible = new ArrayList<>();
+    Object trace = Objects.requireNonNull(Privates.call(TRACE, null, raw, depth));
+    for (StackTraceElement each : (StackTraceElement[]) trace) {
       if (!frames.hides(each.getClassName())) {
-        shown.add(each);
+        visible.add(each);
       }
     }
-    return shown.toArray(new StackTraceElement[0]);
+    return visible.toArray(new StackTraceElement[0]);
   }
 
   /// Renames the initializer's frame to `<clinit>`, because Netty looks for that name in stack

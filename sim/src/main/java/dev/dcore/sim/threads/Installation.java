@@ -103,7 +103,7 @@ public final class Installation implements ClassFileTransformer {
     System.setOut(patched(System.out));
     System.setErr(patched(System.err));
     try {
-      return BridgeTargets.further(extraHooks);
+      return BridgeTargets.externalTarget(extraHooks);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot link the hooks of " + extraHooks, e);
     }
@@ -205,8 +205,9 @@ public final class Installation implements ClassFileTransformer {
     }
   }
 
-  /// Retransforms the selected classes, repeating until no new class needs it. Classes that a
-  /// transformer itself loads are not transformed, and would otherwise keep using the real clock.
+  /// Retransforms the selected classes. A transformer may itself load classes, and the JVM does not
+  /// transform those, so they would keep using the real clock. This method therefore repeats until
+  /// it finds no new class to transform.
   private static void retransform(Instrumentation jvm, Predicate<Class<?>> selected)
       throws UnmodifiableClassException {
     // Track classes by name. Hashing a `Class` now would assign it a nondeterministic identity
@@ -248,8 +249,8 @@ public final class Installation implements ClassFileTransformer {
   }
 
   static List<Redirects.Call> redirectsOf(String name, @Nullable ClassLoader loader) {
-    boolean ofJdk = loader == null || loader == ClassLoader.getPlatformClassLoader();
-    return !ofJdk && OwnLoader.covers(loader) ? Redirects.OF_PROGRAMS : Redirects.of(name, loader);
+    boolean isJdk = loader == null || loader == ClassLoader.getPlatformClassLoader();
+    return !isJdk && OwnLoader.covers(loader) ? Redirects.OF_PROGRAMS : Redirects.of(name, loader);
   }
 
   private static String nameOf(Class<?> type) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Internals {
   private static final Class<?> VIRTUAL = Privates.type("java.lang.VirtualThread");
 
-  private static final List<String> REFERENCES_OF_THREADS =
+  private static final List<String> THREAD_FIELDS_TO_CLEAR =
       List.of(
           "contextClassLoader",
           "threadLocals",
@@ -81,17 +81,17 @@ final class Internals {
                   "inheritableThreadLocals",
                   Privates.type("java.lang.ThreadLocal$ThreadLocalMap"));
 
-      MethodHandles.Lookup own = MethodHandles.lookup();
+      MethodHandles.Lookup lookup = MethodHandles.lookup();
       Class<?> unsafe = Privates.type("jdk.internal.misc.Unsafe");
       PARK =
-          own.findVirtual(unsafe, "park", methodType(void.class, boolean.class, long.class))
-              .bindTo(own.findStatic(unsafe, "getUnsafe", methodType(unsafe)).invoke());
+          lookup.findVirtual(unsafe, "park", methodType(void.class, boolean.class, long.class))
+              .bindTo(lookup.findStatic(unsafe, "getUnsafe", methodType(unsafe)).invoke());
       UNPARK =
-          own.findVirtual(unsafe, "unpark", methodType(void.class, Object.class))
-              .bindTo(own.findStatic(unsafe, "getUnsafe", methodType(unsafe)).invoke());
+          lookup.findVirtual(unsafe, "unpark", methodType(void.class, Object.class))
+              .bindTo(lookup.findStatic(unsafe, "getUnsafe", methodType(unsafe)).invoke());
       Class<?> container = Privates.type("jdk.internal.vm.ThreadContainer");
       CONTAINER = virtual.findVirtual(Thread.class, "threadContainer", methodType(container));
-      REMOVE = own.findVirtual(container, "remove", methodType(void.class, Thread.class));
+      REMOVE = lookup.findVirtual(container, "remove", methodType(void.class, Thread.class));
 
       WORKERS =
           privateLookup(ThreadPoolExecutor.class)
@@ -109,9 +109,10 @@ final class Internals {
 
   private Internals() {}
 
-  /// Links and compiles, in advance, the method handles that [Monitors] and similar code use while
-  /// simulated threads are suspended. Linking and compiling update the JDK's table of method types.
-  /// During a run, that would deadlock if a suspended thread held a lock in the table.
+  /// Calls this class's method handles often enough that the JDK links and compiles them now,
+  /// before any simulation runs. Both steps lock the JDK's table of method types. During a run, a
+  /// suspended simulated thread might hold that lock, and a caller such as [Monitors] would
+  /// deadlock.
   static void link() {
     Thread unstarted = newThread(DEFAULT_SCHEDULER, null, 0, () -> {});
     Object monitor = new Object();
@@ -140,8 +141,7 @@ final class Internals {
   /// Returns the simulator's state for a thread, or null if the thread belongs to no simulation.
   static @Nullable SimThread simulated(Thread thread) {
     try {
-      return thread.isVirtual() && (Executor) SCHEDULER.invokeExact(thread) instanceof SimThread own
-          ? own
+      return thread.isVirtual() && (Executor) SCHEDULER.invokeExact(thread) instanceof SimThread simulated ? simulated
           : null;
     } catch (Throwable e) {
       throw Privates.unchecked(e);
@@ -225,7 +225,7 @@ final class Internals {
     for (String name : List.of("tail", "target")) {
       Privates.set(Privates.field("jdk.internal.vm.Continuation", name), continuation, null);
     }
-    for (String name : REFERENCES_OF_THREADS) {
+    for (String name : THREAD_FIELDS_TO_CLEAR) {
       Privates.set(Privates.field("java.lang.Thread", name), virtual, null);
     }
   }

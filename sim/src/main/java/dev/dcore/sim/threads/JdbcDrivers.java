@@ -18,10 +18,13 @@ final class JdbcDrivers {
   /// uses the real registry.
   private final Map<String, @Nullable Object> values = new TreeMap<>();
 
-  /// Returns the run's registry if that registry replaces the given static field, or null if the
-  /// real field should be used. Call this only for code that does not run in a simulated [Jvm] of
-  /// its own.
-  static @Nullable JdbcDrivers holding(Thread real, Class<?> owner, String field) {
+  /// Returns the current run's registry if the given static field is part of `DriverManager`'s
+  /// registry and the run has its own copy. Otherwise returns null, and the real field should be
+  /// used. Do not call this for a process with its own simulated [Jvm], which copies the whole
+  /// class instead.
+  ///
+  /// @param real the real thread on which the caller is running
+  static @Nullable JdbcDrivers forField(Thread real, Class<?> owner, String field) {
     Carrier carrier = Carrier.of(real);
     if (carrier == null
         || !owner.getName().equals("java.sql.DriverManager")
@@ -42,6 +45,8 @@ final class JdbcDrivers {
         && of(carrier) != null;
   }
 
+  /// Returns the run's registry, or null if the run uses the real one. The run gets its own
+  /// registry once a caller's context class loader belongs to the simulated program.
   private static @Nullable JdbcDrivers of(Carrier carrier) {
     JdbcDrivers registry = carrier.jdbcDrivers;
     if (registry.values.isEmpty()

@@ -38,8 +38,8 @@ final class JdkClasses {
   static @Nullable Object readCopy(
       Thread carrier, @Nullable Object real, Class<?> owner, String field) {
     Jvm jvm = Jvm.current(carrier);
-    Copy copy = jvm == null ? null : jvm.classes.holding(owner, field);
-    JdbcDrivers drivers = jvm == null ? JdbcDrivers.holding(carrier, owner, field) : null;
+    Copy copy = jvm == null ? null : jvm.classes.forField(owner, field);
+    JdbcDrivers drivers = jvm == null ? JdbcDrivers.forField(carrier, owner, field) : null;
     if (drivers != null) {
       return drivers.read(field, real);
     }
@@ -50,8 +50,8 @@ final class JdkClasses {
   /// there is one, and otherwise to the real field.
   static void writeCopy(Thread carrier, @Nullable Object value, Class<?> owner, String field) {
     Jvm jvm = Jvm.current(carrier);
-    Copy copy = jvm == null ? null : jvm.classes.holding(owner, field);
-    JdbcDrivers drivers = jvm == null ? JdbcDrivers.holding(carrier, owner, field) : null;
+    Copy copy = jvm == null ? null : jvm.classes.forField(owner, field);
+    JdbcDrivers drivers = jvm == null ? JdbcDrivers.forField(carrier, owner, field) : null;
     if (drivers != null) {
       drivers.write(field, value);
     } else if (copy != null) {
@@ -95,7 +95,7 @@ final class JdkClasses {
   /// Returns this process's copy of the class that declares the field, or null if the real field
   /// applies.
   @SuppressWarnings("ReferenceEquality")
-  private @Nullable Copy holding(Class<?> owner, String field) {
+  private @Nullable Copy forField(Class<?> owner, String field) {
     Copy copy = copies.get(owner.getName());
     if (copy == null) {
       copy = copy(owner);
@@ -115,7 +115,7 @@ final class JdkClasses {
   }
 
   private @Nullable Copy inherited(@Nullable Class<?> parent, String field) {
-    return parent == null ? null : holding(parent, field);
+    return parent == null ? null : forField(parent, field);
   }
 
   private Copy copy(Class<?> type) {

@@ -20,23 +20,23 @@ import org.jspecify.annotations.Nullable;
 /// the monitor. See [PreemptedThreads].
 @SuppressWarnings("ReferenceEquality") // A monitor belongs to an object's identity.
 final class JdkMonitors {
-  private static final String WRAPPERS = Collections.class.getName();
-  private static final String TABLES = ConcurrentHashMap.class.getName();
+  private static final String COLLECTIONS = Collections.class.getName();
+  private static final String CONCURRENT_MAP = ConcurrentHashMap.class.getName();
 
   /// The fields that hold the monitor of a `Collections.synchronized…` wrapper or of one of its
   /// views.
   private static final List<Field> MUTEXES =
       List.of(
-          Privates.field(WRAPPERS + "$SynchronizedCollection", "mutex"),
-          Privates.field(WRAPPERS + "$SynchronizedMap", "mutex"));
+          Privates.field(COLLECTIONS + "$SynchronizedCollection", "mutex"),
+          Privates.field(COLLECTIONS + "$SynchronizedMap", "mutex"));
 
   /// The fields that point from a view, such as a key set, to its backing map.
   private static final List<Field> BACKING =
       List.of(
-          Privates.field(WRAPPERS + "$SetFromMap", "m"),
-          Privates.field(TABLES + "$CollectionView", "map"));
+          Privates.field(COLLECTIONS + "$SetFromMap", "m"),
+          Privates.field(CONCURRENT_MAP + "$CollectionView", "map"));
 
-  private static final Field BUCKETS = Privates.field(TABLES, "table");
+  private static final Field BUCKETS = Privates.field(CONCURRENT_MAP, "table");
 
   private JdkMonitors() {}
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// ignores the classes that [JdkClasses] copies for each process. The methods annotated with
 /// [Patch] are hooks that run when the named JDK methods are called.
 final class JdkProperties {
-  private static final List<String> OF_JDK =
+  private static final List<String> JDK_PREFIXES =
       List.of(
           "java.",
           "javax.",
@@ -74,7 +74,7 @@ final class JdkProperties {
   private static final List<String> WITHOUT_EFFECT =
       List.of("java.net.preferIPv4Stack", "jdk.console");
 
-  private static final String TABLE = "java/util/Properties.";
+  private static final String PROPERTIES = "java/util/Properties.";
   private static final String KEY_AND_VALUE = "(Ljava/lang/Object;Ljava/lang/Object;)";
 
   private static final Set<String> READ_ONCE = Collections.synchronizedSet(new TreeSet<>());
@@ -110,7 +110,7 @@ final class JdkProperties {
               search(type, call.name().stringValue(), searched);
             } else if (element instanceof ConstantInstruction constant
                 && constant.constantValue() instanceof String key
-                && matters(key)
+                && isWatched(key)
                 && !CopiedClasses.isCopied(type.thisClass().asInternalName(), key)) {
               READ.add(key);
             }
@@ -125,7 +125,7 @@ final class JdkProperties {
   /// Records which JDK classes are already initialized. Called once, with the classes that the JVM
   /// has loaded so far.
   static void prepare(Class<?>... loaded) {
-    String _ = initializingClass(); // Loads what it needs, which a hook must not do.
+    String _ = initializingClass(); // Preload its classes, because a hook must not load any.
     for (Class<?> type : loaded) {
       if (type.getClassLoader() == null
           && !type.isHidden()
@@ -137,8 +137,8 @@ final class JdkProperties {
     }
   }
 
-  private static boolean matters(String key) {
-    return Prefixes.match(OF_JDK, key)
+  private static boolean isWatched(String key) {
+    return Prefixes.match(JDK_PREFIXES, key)
         && !Prefixes.match(READ_AGAIN, key)
         && !WITHOUT_EFFECT.contains(key);
   }
@@ -149,7 +149,7 @@ final class JdkProperties {
     "java/security/Security.getProperty(Ljava/lang/String;)"
   })
   static void readProperty(Thread carrier, @Nullable String key) {
-    if (key == null || !NativeThread.mayBeInInitializer() || !matters(key)) {
+    if (key == null || !NativeThread.mayBeInInitializer() || !isWatched(key)) {
       return;
     }
     String reader = initializingClass();
@@ -157,9 +157,9 @@ final class JdkProperties {
       return;
     }
     READ_ONCE.add(key);
-    Carrier own = Carrier.of(carrier);
-    if (own != null) {
-      for (SimThread thread : own.threads()) {
+    Carrier run = Carrier.of(carrier);
+    if (run != null) {
+      for (SimThread thread : run.threads()) {
         Jvm jvm = thread.home.jvm();
         if (jvm != null && jvm.changedProperties.contains(key)) {
           warn(thread.home, key);
@@ -174,7 +174,7 @@ final class JdkProperties {
     for (StackTraceElement frame : new Throwable().getStackTrace()) {
       if (frame.getMethodName().equals(CLASS_INIT_NAME)) {
         String module = Objects.requireNonNullElse(frame.getModuleName(), "");
-        return Prefixes.match(OF_JDK, module) ? frame.getClassName().replace('.', '/') : "";
+        return Prefixes.match(JDK_PREFIXES, module) ? frame.getClassName().replace('.', '/') : "";
       }
     }
     return "";
@@ -183,52 +183,52 @@ final class JdkProperties {
   /// Intercepts writes to a process's system properties. `System.setProperty` and `Properties.load`
   /// also end up here.
   @Patch({
-    TABLE + "put" + KEY_AND_VALUE,
-    TABLE + "putIfAbsent" + KEY_AND_VALUE,
-    TABLE + "replace" + KEY_AND_VALUE
+    PROPERTIES + "put" + KEY_AND_VALUE,
+    PROPERTIES + "putIfAbsent" + KEY_AND_VALUE,
+    PROPERTIES + "replace" + KEY_AND_VALUE
   })
   static void putProperty(
       Carrier carrier, Properties table, @Nullable Object key, @Nullable Object value) {
-    if (isOfProcess(carrier, table) && key instanceof String name && value instanceof String text) {
+    if (isSystemProperties(carrier, table) && key instanceof String name && value instanceof String text) {
       replaceProperty(carrier, name, text);
     }
   }
 
-  @Patch(TABLE + "putAll(Ljava/util/Map;)")
-  static void putProperties(Carrier carrier, Properties table, Map<?, ?> all) {
-    if (isOfProcess(carrier, table)) {
-      all.forEach((key, value) -> putProperty(carrier, table, key, value));
+  @Patch(PROPERTIES + "putAll(Ljava/util/Map;)")
+  static void putProperties(Carrier carrier, Properties table, Map<?, ?> entries) {
+    if (isSystemProperties(carrier, table)) {
+      entries.forEach((key, value) -> putProperty(carrier, table, key, value));
     }
   }
 
   /// Intercepts updates whose result is not known in advance, and assumes that they change the
   /// value.
   @Patch({
-    TABLE + "compute(Ljava/lang/Object;Ljava/util/function/BiFunction;)",
-    TABLE + "computeIfAbsent(Ljava/lang/Object;Ljava/util/function/Function;)",
-    TABLE + "computeIfPresent(Ljava/lang/Object;Ljava/util/function/BiFunction;)",
-    TABLE + "merge(Ljava/lang/Object;Ljava/lang/Object;Ljava/util/function/BiFunction;)",
-    TABLE + "replace(Ljava/lang/Object;Ljava/lang/Object;Ljava/lang/Object;)"
+    PROPERTIES + "compute(Ljava/lang/Object;Ljava/util/function/BiFunction;)",
+    PROPERTIES + "computeIfAbsent(Ljava/lang/Object;Ljava/util/function/Function;)",
+    PROPERTIES + "computeIfPresent(Ljava/lang/Object;Ljava/util/function/BiFunction;)",
+    PROPERTIES + "merge(Ljava/lang/Object;Ljava/lang/Object;Ljava/util/function/BiFunction;)",
+    PROPERTIES + "replace(Ljava/lang/Object;Ljava/lang/Object;Ljava/lang/Object;)"
   })
   static void computeProperty(Carrier carrier, Properties table, @Nullable Object key) {
     putProperty(carrier, table, key, "unknown");
   }
 
-  @Patch(TABLE + "remove(Ljava/lang/Object;)")
+  @Patch(PROPERTIES + "remove(Ljava/lang/Object;)")
   static void removeProperty(Carrier carrier, Properties table, @Nullable Object key) {
-    if (isOfProcess(carrier, table) && key instanceof String name) {
+    if (isSystemProperties(carrier, table) && key instanceof String name) {
       replaceProperty(carrier, name, null);
     }
   }
 
   @SuppressWarnings("ReferenceEquality")
-  private static boolean isOfProcess(Carrier carrier, Properties table) {
+  private static boolean isSystemProperties(Carrier carrier, Properties table) {
     return carrier.hasHome()
         && carrier.home().statics().values.get("java/lang/System.props") == table;
   }
 
   private static void replaceProperty(Carrier carrier, String key, @Nullable String value) {
-    if (matters(key) && !Objects.equals(value, System.getProperty(key))) {
+    if (isWatched(key) && !Objects.equals(value, System.getProperty(key))) {
       setProperty(carrier, key, value);
     }
   }
@@ -236,21 +236,21 @@ final class JdkProperties {
   /// Checks a value that a process sets against the real JVM's value. `carrier.really` runs code
   /// outside the simulation.
   static void setProperty(Carrier carrier, @Nullable String key, @Nullable String value) {
-    if (key != null && matters(key) && Jvm.current(carrier) != null) {
+    if (key != null && isWatched(key) && Jvm.current(carrier) != null) {
       change(carrier, key, value, carrier.really(() -> System.getProperty(key)));
     }
   }
 
   @Patch("java/lang/System.setProperties(Ljava/util/Properties;)")
-  static void setProperties(Carrier carrier, @Nullable Properties all) {
-    if (all != null) {
-      all.stringPropertyNames().forEach(key -> replaceProperty(carrier, key, all.getProperty(key)));
+  static void setProperties(Carrier carrier, @Nullable Properties entries) {
+    if (entries != null) {
+      entries.stringPropertyNames().forEach(key -> replaceProperty(carrier, key, entries.getProperty(key)));
     }
   }
 
   @Patch("java/security/Security.setProperty(Ljava/lang/String;Ljava/lang/String;)")
   static void setSecurityProperty(Carrier carrier, @Nullable String key, @Nullable String value) {
-    if (key != null && matters(key) && Jvm.current(carrier) != null) {
+    if (key != null && isWatched(key) && Jvm.current(carrier) != null) {
       change(carrier, key, value, carrier.really(() -> Security.getProperty(key)));
     }
   }

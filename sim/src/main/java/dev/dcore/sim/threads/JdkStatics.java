@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
 public final class JdkStatics {
   /// Computes a field's initial value for a new process, given its value in the real JVM.
   @FunctionalInterface
-  private interface Initial {
+  private interface InitialValue {
     @Nullable Object of(@Nullable Object real, Home home);
   }
 
   /// A static field that has a separate value in each process that simulates a JVM of its own.
   ///
-  /// @param ofAll whether `main` and the nodes of a `LocalCluster` also get separate values. They
-  ///   normally share their static state with the test.
-  private record Field(PatchedField patched, Initial initial, boolean ofAll) {}
+  /// @param allProcesses whether the test and the nodes of a `LocalCluster` also get separate
+  ///   values, although they have no simulated JVM and otherwise share their static state
+  private record Field(PatchedField patched, InitialValue initial, boolean allProcesses) {}
 
-  private static final Initial EMPTY = (_, _) -> null;
-  private static final Initial INHERITED = (real, _) -> real;
+  private static final InitialValue EMPTY = (_, _) -> null;
+  private static final InitialValue INHERITED = (real, _) -> real;
   private static final String LOG_MANAGER = "java/util/logging/LogManager";
   private static final String LOGGER = "java/util/logging/Logger";
   private static final String LEVELS = "java/util/logging/Level$KnownLevel";
@@ -47,74 +47,73 @@ public final class JdkStatics {
           true);
 
   private static final Field BEAN_SERVER =
-      own("platformMBeanServer", EMPTY, "java/lang/management/ManagementFactory");
+      perJvm("platformMBeanServer", EMPTY, "java/lang/management/ManagementFactory");
   private static final Field BEAN_SERVERS =
-      own("mBeanServerList", (_, _) -> new ArrayList<>(), "javax/management/MBeanServerFactory");
+      perJvm("mBeanServerList", (_, _) -> new ArrayList<>(), "javax/management/MBeanServerFactory");
 
   private static final List<Field> FIELDS =
       List.of(
-          own("props", (_, home) -> Jvm.of(home).properties(), "java/lang/System"),
-          own("defaultUncaughtExceptionHandler", EMPTY, "java/lang/Thread"),
-          ofAll("defaultTimeZone", (_, home) -> HostHooks.zone(home), "java/util/TimeZone"),
-          ofAll("defaultLocale", (_, home) -> HostHooks.locale(home, ""), LOCALE),
-          ofAll("defaultDisplayLocale", (_, home) -> HostHooks.locale(home, ".display"), LOCALE),
-          ofAll("defaultFormatLocale", (_, home) -> HostHooks.locale(home, ".format"), LOCALE),
-          ofAll("defaultCharset", (_, home) -> HostHooks.charset(home), "java/nio/charset/Charset"),
-          ofAll("br", EMPTY, "java/lang/IO"),
-          own("props", (real, _) -> copy(real), "java/security/Security"),
-          own("factory", EMPTY, "java/net/Socket"),
-          own("factory", EMPTY, "java/net/ServerSocket"),
-          own("factory", EMPTY, "java/net/DatagramSocket"),
-          ofAll("nextSerialNumber", (_, _) -> new AtomicInteger(), "java/util/Timer"),
-          ofAll(
+          perJvm("props", (_, home) -> Jvm.of(home).properties(), "java/lang/System"),
+          perJvm("defaultUncaughtExceptionHandler", EMPTY, "java/lang/Thread"),
+          perProcess("defaultTimeZone", (_, home) -> HostHooks.zone(home), "java/util/TimeZone"),
+          perProcess("defaultLocale", (_, home) -> HostHooks.locale(home, ""), LOCALE),
+          perProcess("defaultDisplayLocale", (_, home) -> HostHooks.locale(home, ".display"), LOCALE),
+          perProcess("defaultFormatLocale", (_, home) -> HostHooks.locale(home, ".format"), LOCALE),
+          perProcess("defaultCharset", (_, home) -> HostHooks.charset(home), "java/nio/charset/Charset"),
+          perProcess("br", EMPTY, "java/lang/IO"),
+          perJvm("props", (real, _) -> copy(real), "java/security/Security"),
+          perJvm("factory", EMPTY, "java/net/Socket"),
+          perJvm("factory", EMPTY, "java/net/ServerSocket"),
+          perJvm("factory", EMPTY, "java/net/DatagramSocket"),
+          perProcess("nextSerialNumber", (_, _) -> new AtomicInteger(), "java/util/Timer"),
+          perProcess(
               "poolNumber",
               (_, _) -> new AtomicInteger(1),
               "java/util/concurrent/Executors$DefaultThreadFactory"),
-          ofAll(
+          perProcess(
               "common",
               (_, home) -> ForkJoinHooks.newCommonPool(home),
               ForkJoinHooks.POOL,
               ForkJoinHooks.TASK),
-          ofAll(
+          perProcess(
               "ASYNC_POOL",
               (_, _) -> ForkJoinHooks.asyncCommonPool(),
               "java/util/concurrent/CompletableFuture"),
-          ofAll(
+          perProcess(
               "innocuousThreadGroup",
               (_, _) -> ForkJoinHooks.newCommonGroup(),
               ForkJoinHooks.COMMON_WORKER),
-          own("manager", (_, _) -> logManager(), LOG_MANAGER, LOG_MANAGER + "$LoggerContext"),
-          own(
-              "global",
+          perJvm("manager", (_, _) -> logManager(), LOG_MANAGER, LOG_MANAGER + "$LoggerContext"),
+          perJvm("global",
               (_, _) -> create(LOGGER, "global"),
               LOGGER,
               LOG_MANAGER,
               LOG_MANAGER + "$LoggerContext"),
-          ofAll("nameToLevels", (real, _) -> copyOfLists(real), LEVELS),
-          ofAll("intToLevels", (real, _) -> copyOfLists(real), LEVELS),
-          own("locks", (_, _) -> new LinkedHashSet<>(), "java/util/logging/FileHandler"),
+          perProcess("nameToLevels", (real, _) -> copyOfLists(real), LEVELS),
+          perProcess("intToLevels", (real, _) -> copyOfLists(real), LEVELS),
+          perJvm("locks", (_, _) -> new LinkedHashSet<>(), "java/util/logging/FileHandler"),
           // A provider remembers the file systems that are open, such as those of zip files.
-          own("installedProviders", EMPTY, FILE_SYSTEMS),
-          own("loadingProviders", (_, _) -> false, FILE_SYSTEMS),
+          perJvm("installedProviders", EMPTY, FILE_SYSTEMS),
+          perJvm("loadingProviders", (_, _) -> false, FILE_SYSTEMS),
           BEAN_SERVER,
           BEAN_SERVERS,
-          own("factory", EMPTY, "java/net/URL"),
-          own("handlers", (real, _) -> copy(real), "java/net/URL"),
-          own("theProxySelector", INHERITED, "java/net/ProxySelector"),
-          own("theAuthenticator", EMPTY, "java/net/Authenticator"),
-          own("cookieHandler", EMPTY, "java/net/CookieHandler"),
-          own("CLIENT_IDS", (_, _) -> new AtomicLong(), "jdk/internal/net/http/HttpClientImpl"),
-          own("providerList", INHERITED, "sun/security/jca/Providers"),
-          own("configuration", EMPTY, "javax/security/auth/login/Configuration"),
-          own("defaultHostnameVerifier", INHERITED, "javax/net/ssl/HttpsURLConnection"),
-          ofAll("defaultSSLSocketFactory", EMPTY, "javax/net/ssl/HttpsURLConnection"),
-          ofAll(
+          perJvm("factory", EMPTY, "java/net/URL"),
+          perJvm("handlers", (real, _) -> copy(real), "java/net/URL"),
+          perJvm("theProxySelector", INHERITED, "java/net/ProxySelector"),
+          perJvm("theAuthenticator", EMPTY, "java/net/Authenticator"),
+          perJvm("cookieHandler", EMPTY, "java/net/CookieHandler"),
+          perJvm("CLIENT_IDS", (_, _) -> new AtomicLong(), "jdk/internal/net/http/HttpClientImpl"),
+          perJvm("providerList", INHERITED, "sun/security/jca/Providers"),
+          perJvm("configuration", EMPTY, "javax/security/auth/login/Configuration"),
+          perJvm("defaultHostnameVerifier", INHERITED, "javax/net/ssl/HttpsURLConnection"),
+          perProcess("defaultSSLSocketFactory", EMPTY, "javax/net/ssl/HttpsURLConnection"),
+          perProcess(
               "tam",
               (_, _) -> create("sun/security/ssl/TrustStoreManager$TrustAnchorManager"),
               "sun/security/ssl/TrustStoreManager"),
           // This factory remembers the ports that it has used, which affects how many random
           // numbers it consumes.
-          ofAll(
+          perProcess(
               "factory",
               (_, home) ->
                   create(
@@ -122,8 +121,8 @@ public final class JdkStatics {
               "com/sun/jndi/dns/DnsClient"),
           // A hit in this cache consumes no random numbers. If runs shared the cache, a second run
           // with the same seed would diverge from the first.
-          ofAll("blindingCache", (_, _) -> new LinkedHashMap<>(), "sun/security/rsa/RSACore"),
-          ofAll(
+          perProcess("blindingCache", (_, _) -> new LinkedHashMap<>(), "sun/security/rsa/RSACore"),
+          perProcess(
               "kac",
               (_, _) -> create("sun/net/www/http/KeepAliveCache"),
               HTTP,
@@ -139,7 +138,7 @@ public final class JdkStatics {
   /// Maps field keys to this process's values. Other hooks also store per-process state here.
   final Map<String, @Nullable Object> values = new TreeMap<>();
 
-  private int threadNames;
+  private int nextThreadNumber;
   private boolean launched;
 
   /// Called when the simulator launches a test, to give the test its own MBean server. The test's
@@ -157,7 +156,7 @@ public final class JdkStatics {
   }
 
   String nextThreadName() {
-    return "Thread-" + threadNames++;
+    return "Thread-" + nextThreadNumber++;
   }
 
   static List<PatchedField> patched() {
@@ -166,12 +165,12 @@ public final class JdkStatics {
 
   /// Declares a field that is separate only in processes that simulate their own JVM. `users` are
   /// the classes that access it.
-  private static Field own(String name, Initial initial, String... users) {
+  private static Field perJvm(String name, InitialValue initial, String... users) {
     return new Field(new PatchedField(name, List.of(users)), initial, false);
   }
 
   /// Declares a field that is separate in every process.
-  private static Field ofAll(String name, Initial initial, String... users) {
+  private static Field perProcess(String name, InitialValue initial, String... users) {
     return new Field(new PatchedField(name, List.of(users)), initial, true);
   }
 
@@ -204,11 +203,11 @@ public final class JdkStatics {
     if (home == null || field == null) {
       return real;
     }
-    Map<String, @Nullable Object> own = home.statics().values;
-    if (!own.containsKey(key)) {
-      own.put(key, field.initial.of(real, home));
+    Map<String, @Nullable Object> processValues = home.statics().values;
+    if (!processValues.containsKey(key)) {
+      processValues.put(key, field.initial.of(real, home));
     }
-    return own.get(key);
+    return processValues.get(key);
   }
 
   /// Intercepts a write (`putstatic`) to a patched field. Returns true if the value was stored for
@@ -225,15 +224,15 @@ public final class JdkStatics {
   /// value.
   @SuppressWarnings("ReferenceEquality") // A record's equals would link a call site in a hook.
   private static @Nullable Home ownerOf(Thread carrier, String key) {
-    Carrier own = Carrier.of(carrier);
-    if (own == null || !own.hasHome()) {
+    Carrier run = Carrier.of(carrier);
+    if (run == null || !run.hasHome()) {
       return null;
     }
     Field field = BY_KEY.get(key);
     boolean separate =
-        own.home().jvm() != null
-            || (field != null && field.ofAll)
-            || ((field == BEAN_SERVER || field == BEAN_SERVERS) && own.home().statics().launched);
-    return separate && SharedState.isSimulated(own) ? own.home() : null;
+        run.home().jvm() != null
+            || (field != null && field.allProcesses)
+            || ((field == BEAN_SERVER || field == BEAN_SERVERS) && run.home().statics().launched);
+    return separate && SharedState.isSimulated(run) ? run.home() : null;
   }
 }

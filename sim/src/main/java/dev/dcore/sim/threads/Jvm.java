@@ -23,6 +23,7 @@ public final class Jvm {
   /// After this time a process that has not shut down is killed, as Kubernetes does.
   private static final Duration GRACE = Duration.ofSeconds(30);
 
+  // A process that is ended by a signal exits with 128 plus the signal's number.
   private static final int TERMINATED = 128 + 15;
   private static final int KILLED = 128 + 9;
 
@@ -88,9 +89,9 @@ public final class Jvm {
   /// node of a `LocalCluster`, and in the static initializer of a class that is shared between
   /// runs.
   public static @Nullable Jvm current(Thread carrier) {
-    Carrier own = Carrier.of(carrier);
-    Jvm jvm = own != null && own.hasHome() ? own.home().jvm() : null;
-    return own != null && jvm != null && SharedState.isSimulated(own) ? jvm : null;
+    Carrier run = Carrier.of(carrier);
+    Jvm jvm = run != null && run.hasHome() ? run.home().jvm() : null;
+    return run != null && jvm != null && SharedState.isSimulated(run) ? jvm : null;
   }
 
   public String name() {
@@ -152,7 +153,7 @@ public final class Jvm {
     }
   }
 
-  @SuppressWarnings("ThreadJoinLoop") // It is in a loop.
+  @SuppressWarnings("ThreadJoinLoop") // The join is retried until the hook ends.
   private void shutDown(int status) {
     shutdownHooks.forEach(Thread::start);
     for (Thread hook : shutdownHooks) {
@@ -205,17 +206,17 @@ public final class Jvm {
   }
 
   Properties properties() {
-    Properties own = new Properties();
+    Properties result = new Properties();
     Properties real = carrier.really(System::getProperties);
     for (String name : real.stringPropertyNames()) {
       if (INHERITED_PREFIXES.stream().anyMatch(name::startsWith)
           && !name.startsWith("java.util.logging")) {
-        own.setProperty(name, real.getProperty(name));
+        result.setProperty(name, real.getProperty(name));
       }
     }
-    HostHooks.standardize(own);
-    own.putAll(command.properties);
-    return own;
+    HostHooks.standardize(result);
+    result.putAll(command.properties);
+    return result;
   }
 
   Map<String, String> environment() {

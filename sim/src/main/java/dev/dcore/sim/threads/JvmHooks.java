@@ -115,27 +115,27 @@ final class JvmHooks {
     if (jvm == null) {
       return null;
     }
-    Object usual =
+    Object defaultHandler =
         Privates.get(Privates.field("jdk.internal.misc.Signal$Handler", "SIG_DFL"), null);
     String name = signal.toString().replace("SIG", "");
-    Map.Entry<Object, Object> before =
-        handler == usual
+    Map.Entry<Object, Object> previous =
+        handler == defaultHandler
             ? jvm.signals.remove(name)
             : jvm.signals.put(name, Map.entry(signal, handler));
-    if (before != null) {
-      return before.getValue();
+    if (previous != null) {
+      return previous.getValue();
     }
     return switch (name) {
       case "HUP" -> exitingHandler(jvm, 129);
       case "INT" -> exitingHandler(jvm, 130);
       case "TERM" -> exitingHandler(jvm, 143);
-      default -> usual;
+      default -> defaultHandler;
     };
   }
 
   /// Returns a substitute for the JVM's default signal handler, which exits the process with
   /// `status`. A program that installs its own handler may forward the signal to this one.
-  @SuppressWarnings("ReferenceEquality") // As `Object.equals`.
+  @SuppressWarnings("ReferenceEquality") // The proxy compares by identity.
   private static Object exitingHandler(Jvm jvm, int status) {
     InvocationHandler calls =
         (proxy, method, arguments) ->
@@ -304,16 +304,16 @@ final class JvmHooks {
       Carrier carrier, Cleaner cleaner, Object watched, Runnable action) {
     boolean isHttpClient = watched.getClass().getName().endsWith(".HttpClientFacade");
     ClassLoader loader = action.getClass().getClassLoader();
-    boolean ofRun =
+    boolean belongsToRun =
         isHttpClient
             || watched instanceof Timer
             || watched instanceof Executor
             || (loader != null && !loader.equals(ClassLoader.getPlatformClassLoader()));
-    if (!ofRun || !SharedState.isSimulated(carrier)) {
+    if (!belongsToRun || !SharedState.isSimulated(carrier)) {
       return null;
     }
     if (isHttpClient) {
-      carrier.keep(watched); // Its thread ends when it has been collected.
+      carrier.keep(watched); // Collecting the client would stop its selector thread.
     }
     return new FutureTask<>(action, null)::run;
   }
@@ -322,14 +322,14 @@ final class JvmHooks {
   /// sockets.
   @Patch("java/lang/ref/Finalizer.register(Ljava/lang/Object;)")
   static @Nullable Object finalizeLater(Carrier carrier, Object object) {
-    boolean ofProcess =
+    boolean belongsToProcess =
         OwnLoader.covers(object.getClass().getClassLoader()) || Jvm.current(carrier) != null;
-    return ofProcess ? Patch.DONE : null;
+    return belongsToProcess ? Patch.DONE : null;
   }
 
   /// This hook and the next refuse to load native code, so that libraries fall back to pure Java.
-  /// The exception is a class loader that does not descend from the simulated program's own loader.
-  /// It may load a library, which causes only a warning.
+  /// However, if the caller's class loader does not descend from the simulated program's loader,
+  /// the library is loaded, with a warning.
   @Patch({
     "java/lang/Runtime.load0(Ljava/lang/Class;Ljava/lang/String;)",
     "java/lang/Runtime.loadLibrary0(Ljava/lang/Class;Ljava/lang/String;)"

@@ -9,13 +9,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks which threads of a simulated run are inside one of the program's own class loaders.
+/// Keeps a simulated run from hanging when a thread blocks inside one of the program's own class
+/// loaders. To do so, it tracks the class loads in progress.
 ///
-/// All threads of a run are virtual, and share one real thread. When the JVM calls a loader, the
-/// virtual thread is *pinned*: it cannot leave the real thread. If it blocked on a monitor, the
-/// whole run would stop. So it parks until the monitor is free instead. While it is parked, the
-/// simulator can continue the run on another real thread ([Relief]). If the monitor's owner was
-/// [preempted][PreemptedThreads], the simulator can also resume that owner early.
+/// All threads of a run are virtual, and share one real thread, the *carrier*. When the JVM calls a
+/// loader, the virtual thread is *pinned*: it cannot leave the real thread. If it blocked on a
+/// monitor, the whole run would stop. Instead, this class parks the thread until the monitor is
+/// free. While it is parked, the simulator can continue the run on another real thread ([Relief]).
+/// If the monitor's owner was [preempted][PreemptedThreads], the simulator can also resume that
+/// owner early.
+///
+/// `carrier.delay` returns false for a pinned thread, so this class calls it to detect pinning.
 @SuppressWarnings("ReferenceEquality") // Monitors and threads have identity.
 final class Loads {
   private static final long PAUSE_NANOS_MIN = 50_000;
@@ -36,7 +40,10 @@ final class Loads {
 
   private static final long SPIN_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-  /// @param receiver the receiver of `loadClass`, which need not be a class loader
+  /// A call to `loadClass` that is in progress.
+  ///
+  /// @param receiver the object on which it was called. This need not be a class loader, because
+  ///   any class may have a method of that name
   record Load(SimThread thread, Object receiver, long startNanos) {}
 
   /// The blocker of a thread that is parked until a monitor is free.
@@ -100,7 +107,7 @@ final class Loads {
 
   /// Handles a preemption point if the thread is inside a class loader, and returns whether it did.
   /// Normal preemption is disabled there, and the thread is paused only if it seems to be spinning.
-  boolean takesPoint(SimThread thread) {
+  boolean handlePreemptionPoint(SimThread thread) {
     if (!includes(thread)) {
       return false;
     }
@@ -116,7 +123,7 @@ final class Loads {
   void awaitMonitor(@Nullable Object monitor) {
     SimThread thread = loads.isEmpty() ? null : carrier.running();
     if (thread != null && monitor != null) {
-      boolean isLoaderLocked = lockerOf(monitor, thread) != null;
+      boolean isLoaderLocked = loaderLockOwner(monitor, thread) != null;
       if (isLoaderLocked || includes(thread)) {
         await(thread, monitor, isLoaderLocked);
       }
@@ -166,8 +173,7 @@ final class Loads {
 
   /// Parks until the monitor is free.
   ///
-  /// @param always whether to park even if the thread is not pinned. To find out whether it is
-  ///   pinned, the thread tries to yield, which fails if it is.
+  /// @param always whether to park even if the thread is not pinned
   private void await(SimThread thread, Object monitor, boolean always) {
     if (!carrier.isOnThread()
         || ownerOf(monitor, thread) == null
@@ -186,7 +192,7 @@ final class Loads {
     boolean _ = Internals.takePermit(thread.virtual);
     thread.blocked = null;
     LockSupport.parkNanos(blocker, nanos);
-    LockSupport.unpark(thread.virtual); // The wait may have consumed a permit of the program's.
+    LockSupport.unpark(thread.virtual); // Restore any park permit that the wait consumed.
     if (interrupted) {
       thread.virtual.interrupt();
     }
@@ -207,7 +213,7 @@ final class Loads {
         }
       }
     }
-    return lockerOf(monitor, waiter);
+    return loaderLockOwner(monitor, waiter);
   }
 
   private static boolean waitsOn(SimThread thread, Object monitor) {
@@ -216,7 +222,7 @@ final class Loads {
 
   /// Returns another thread that is pinned inside this loader, if the loader is [not parallel
   /// capable][ProgramLoaders]. In a real JVM, that thread would hold the loader's lock.
-  private @Nullable SimThread lockerOf(Object loader, SimThread waiter) {
+  private @Nullable SimThread loaderLockOwner(Object loader, SimThread waiter) {
     for (int i = 0; i < loads.size(); i++) {
       Load load = loads.get(i);
       if (load.receiver == loader
@@ -233,7 +239,7 @@ final class Loads {
   /// whether it did so. The JVM may be verifying a class on the pinned thread, and then holds an
   /// internal lock. If this thread blocked on that lock, the simulator could not intercept the
   /// wait, and the run would hang. The thread is not postponed if the loader may be waiting for it.
-  boolean holdsBack(SimThread thread) {
+  boolean postponeIfLoading(SimThread thread) {
     long waitedNanos = -1;
     for (int i = 0; i < loads.size() && !thread.boosted && !carrier.isOver(); i++) {
       Load load = loads.get(i);
@@ -261,13 +267,14 @@ final class Loads {
       Object blocker = LockSupport.getBlocker(next.virtual);
       next = wait != null ? wait.owner() : Deadlocks.ownerOf(blocker, carrier);
     }
+    // If the chain ends in a wait that has no known owner, any thread may be needed to end it.
     SimThread last = path.getLast();
     Object blocker = LockSupport.getBlocker(last.virtual);
     boolean isWoken = last.pin != null ? last.pin.woken : last.continuation != null;
-    boolean needsThread =
+    boolean waitsForUnknownThread =
         blocker == this
             || (blocker != null && blocker.getClass().getName().startsWith("java.util.concurrent."))
             || (last.pin == null && (last.blocked != null || last.locking().isInWait()));
-    return path.contains(other) || (needsThread && !isWoken);
+    return path.contains(other) || (waitsForUnknownThread && !isWoken);
   }
 }

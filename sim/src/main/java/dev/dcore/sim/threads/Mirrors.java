@@ -62,7 +62,7 @@ public final class Mirrors {
   /// Returns the class's pending initialization, or null if the class and all its supertypes are
   /// initialized.
   static @Nullable Initialization pending(@Nullable Class<?> type) {
-    return type != null && MEMORY.getReference(type, DATA) instanceof Initialization it ? it : null;
+    return type != null && MEMORY.getReference(type, DATA) instanceof Initialization pending ? pending : null;
   }
 
   static void pending(Class<?> type, @Nullable Initialization initialization) {
@@ -76,7 +76,7 @@ public final class Mirrors {
 
   /// Returns the JDK's internal map for attaching data to a class loader. The map lives as long as
   /// the loader.
-  @SuppressWarnings("unchecked") // Its users have keys of their own types.
+  @SuppressWarnings("unchecked") // The map holds keys and values of any type.
   public static Map<Object, Object> table(ClassLoader loader) {
     return (Map<Object, Object>) Objects.requireNonNull(Privates.call(TABLE, loader));
   }

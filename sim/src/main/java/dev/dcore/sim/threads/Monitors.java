@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// simulator drops that wake-up ([ThreadHooks#unblock]). Instead, this class lets each blocked
 /// thread retry after another thread has run.
 ///
-/// This code must never need a lock inside the JDK. If a dropped wake-up was for that lock, all its
-/// other waiters stay blocked until this class triggers the retry. If this class were one of them,
-/// it would deadlock. `LinksNothingTest` checks this.
+/// This code must never take a lock inside the JDK. The JVM wakes only one waiter per lock, so
+/// after a dropped wake-up, the other waiters stay blocked until this class triggers the retry. If
+/// this code were itself waiting for the lock, the retry would never happen. `LinksNothingTest`
+/// enforces this rule.
 @SuppressWarnings("ReferenceEquality")
 final class Monitors {
   /// Maximum number of attempts to take a lock that a thread outside the run holds. They span at
@@ -24,11 +25,11 @@ final class Monitors {
 
   static final String HELD_OUTSIDE = "waits for a lock that a thread outside the run holds";
 
-  private static final int CROSSED_MAX = 32;
+  private static final int CROSS_PROCESS_MAX = 32;
 
-  /// The monitors on which one simulated process has blocked another, which real processes cannot
-  /// do. [ProcessMonitors] normally prevents this. But JDK code bypasses it and locks the real
-  /// object, which stays locked even if its holder has crashed.
+  /// The monitors on which one simulated process has blocked another. Real processes cannot share a
+  /// monitor, so [ProcessMonitors] normally gives each process its own. JDK code bypasses that
+  /// mechanism and locks the real object, which stays locked even if its holder crashes.
   private final List<Object> crossProcessMonitors = new ArrayList<>();
 
   private final List<SimThread> waiting = new ArrayList<>();
@@ -54,7 +55,7 @@ final class Monitors {
     }
     thread.blocked = blocked;
     thread.locking = blocked;
-    if (previouslyBlocked == null || blocked == null || !previouslyBlocked.waitsAs(blocked)) {
+    if (previouslyBlocked == null || blocked == null || !previouslyBlocked.isSameWait(blocked)) {
       retryBlocked();
     }
     int state = Internals.state(thread.virtual);
@@ -78,12 +79,12 @@ final class Monitors {
     }
     Object monitor = blocked.wanted();
     if (monitor == null) {
-      return true; // It has been notified, and needs its monitor back.
+      return true; // The thread was notified, and must reacquire its monitor.
     }
     for (SimThread other : thread.carrier.threads()) {
       if (!other.equals(thread) && other.locking().holds(monitor)) {
         if (thread.home.jvm() != other.home.jvm()) {
-          noteCrossed(monitor);
+          noteCrossProcess(monitor);
         }
         return true;
       }
@@ -100,19 +101,20 @@ final class Monitors {
     }
   }
 
-  private void noteCrossed(Object monitor) {
+  private void noteCrossProcess(Object monitor) {
     for (int i = 0; i < crossProcessMonitors.size(); i++) {
       if (crossProcessMonitors.get(i) == monitor) {
         return;
       }
     }
-    if (crossProcessMonitors.size() < CROSSED_MAX) {
+    if (crossProcessMonitors.size() < CROSS_PROCESS_MAX) {
       crossProcessMonitors.add(monitor);
     }
   }
 
-  /// Warns of the [#crossProcessMonitors] monitors that the test has not shared on purpose.
-  void reportCrossed(Home test) {
+  /// Warns about each JDK object in [#crossProcessMonitors] that the test has not shared on
+  /// purpose.
+  void warnOfCrossProcessMonitors(Home test) {
     for (Object monitor : crossProcessMonitors) {
       Class<?> type = monitor instanceof Class<?> locked ? locked : monitor.getClass();
       if (ProcessMonitors.isOfJdk(type)
@@ -120,7 +122,7 @@ final class Monitors {
         test.warn(
             "a process has blocked another at a monitor of "
                 + type.getName()
-                + ", which they share and no crash releases: lock an object of your own");
+                + ", which they share and which a crash does not release: lock a private object");
       }
     }
   }

@@ -33,8 +33,8 @@ final class NativeThread {
     return MEMORY.getLong(real, ADDRESS);
   }
 
-  /// Returns whether the caller may be in a static initializer. False is certain, but true is also
-  /// returned if the offset could not be found.
+  /// Returns false if the caller is certainly not in a static initializer. If the word's offset
+  /// could not be found, this always returns true.
   static boolean mayBeInInitializer() {
     return INITIALIZING < 0 || MEMORY.getLong(address(Internals.carrier()) + INITIALIZING) != 0;
   }
@@ -45,11 +45,11 @@ final class NativeThread {
 
   private static int offsetOf(Class<?> initializing) {
     long thread = address(Internals.carrier());
-    for (int at = 0; at < THREAD_BYTES_MAX; at += Long.BYTES) {
-      long word = MEMORY.getLong(thread + at);
+    for (int offset = 0; offset < THREAD_BYTES_MAX; offset += Long.BYTES) {
+      long word = MEMORY.getLong(thread + offset);
       for (int field = Long.BYTES; word != 0 && field < CLASS_BYTES_MAX; field += Long.BYTES) {
         if (word == MEMORY.getLong(initializing, field)) {
-          return at;
+          return offset;
         }
       }
     }

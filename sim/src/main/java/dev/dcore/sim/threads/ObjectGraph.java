@@ -42,7 +42,7 @@ final class ObjectGraph {
     }
     List<Object> visited = new ArrayList<>(roots);
     for (int i = 0; i < visited.size(); i++) {
-      for (Object referent : partsOf(visited.get(i))) {
+      for (Object referent : referentsOf(visited.get(i))) {
         if (referent == wanted) {
           return Result.FOUND;
         } else if (visited.size() < OBJECTS_MAX
@@ -66,18 +66,18 @@ final class ObjectGraph {
         || object instanceof Reference;
   }
 
-  private static List<@Nullable Object> partsOf(Object object) {
-    List<@Nullable Object> parts = new ArrayList<>();
+  private static List<@Nullable Object> referentsOf(Object object) {
+    List<@Nullable Object> referents = new ArrayList<>();
     if (object instanceof Object[] array) {
-      parts.addAll(Arrays.asList(array));
+      referents.addAll(Arrays.asList(array));
     }
     for (Class<?> type = object.getClass(); type != null; type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
         if (!Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive()) {
-          parts.add(RawFields.Slot.of(field).reference(object));
+          referents.add(RawFields.Slot.of(field).reference(object));
         }
       }
     }
-    return parts;
+    return referents;
   }
 }

@@ -6,8 +6,12 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Hooks at the boundary of a run. They capture console output, and refuse subprocesses and
-/// asynchronous channels, which cannot be deterministic. See [Patch].
+/// Hooks into the JDK methods through which a simulated program reaches the outside world. They
+/// capture console output. They also refuse subprocesses and asynchronous channels, which cannot be
+/// made deterministic.
+///
+/// A hook returns null to let the JDK method run, or `DONE` to skip it; see [Patch]. The `Carrier`
+/// is the real thread that runs the simulation, and its *home* is the caller's simulated process.
 // These warnings are suppressed because only generated code calls hooks, and because a hook must
 // declare even the unused parameters that precede a used one.
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"})

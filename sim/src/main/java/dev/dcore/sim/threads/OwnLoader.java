@@ -5,8 +5,11 @@ import org.jspecify.annotations.Nullable;
 /// Marks a class loader that a simulation run has to itself. The static fields of its classes never
 /// carry values over to another run.
 public interface OwnLoader {
-  /// Returns whether the loader belongs to a single run. That is the case if the loader or one of
-  /// its ancestors is an `OwnLoader`, or was created by code that such a loader has loaded.
+  /// Returns whether the loader belongs to a single run. This is true of:
+  ///
+  /// - an `OwnLoader`;
+  /// - a loader whose parent belongs to a single run;
+  /// - a loader that was constructed by code that belongs to a single run.
   static boolean covers(@Nullable ClassLoader loader) {
     for (ClassLoader each = loader; each != null; each = each.getParent()) {
       if (each instanceof OwnLoader || covers(ProgramLoaders.creatorOf(each))) {

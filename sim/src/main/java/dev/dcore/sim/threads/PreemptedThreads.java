@@ -59,8 +59,8 @@ final class PreemptedThreads {
     return null;
   }
 
-  /// Runs the owner until it releases a lock or blocks. No other thread runs meanwhile, because
-  /// that thread could need the class that the caller is initializing.
+  /// Runs the owner until it releases a lock or blocks. No third thread runs meanwhile, because it
+  /// could block on the class that the caller is initializing.
   void boost(SimThread owner) {
     carrier.interruptStep(
         () -> {

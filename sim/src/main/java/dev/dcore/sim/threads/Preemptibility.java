@@ -38,12 +38,12 @@ final class Preemptibility {
           "java.util.ResourceBundle",
           "java.util.logging.");
 
-  private static final String TABLE = ConcurrentHashMap.class.getName();
+  private static final String CONCURRENT_MAP = ConcurrentHashMap.class.getName();
 
   /// The class of a `ConcurrentHashMap` bucket that has become a tree. It calls the program's
   /// `equals` under a read lock. Writers wait for that lock in real time, so the call must not be
   /// preempted.
-  private static final String TREE_BIN = TABLE + "$TreeBin";
+  private static final String TREE_BIN = CONCURRENT_MAP + "$TreeBin";
 
   /// Common classes that are known to hold no JVM-wide monitor when they call the program.
   private static final List<String> SAFE_CALLERS =
@@ -70,35 +70,35 @@ final class Preemptibility {
 
   /// The classification of a stack frame's class.
   ///
-  /// @param isAtomic whether the frame forbids preemption
-  /// @param isTable whether the class is part of `ConcurrentHashMap`
-  /// @param isUsers whether the class belongs to the user's program
+  /// @param forbidsPreemption whether the frame forbids preemption
+  /// @param isConcurrentMap whether the class is part of `ConcurrentHashMap`
+  /// @param isUserCode whether the class belongs to the user's program
   /// @param hidesMonitors whether the class may enter a shared monitor without calling a hook
   private record Caller(
-      boolean isAtomic, boolean isTable, boolean isUsers, boolean hidesMonitors) {}
+      boolean forbidsPreemption, boolean isConcurrentMap, boolean isUserCode, boolean hidesMonitors) {}
 
   private static final ClassValue<Caller> CALLERS =
       new ClassValue<>() {
         @Override
         protected Caller computeValue(Class<?> type) {
           String name = type.getName();
-          boolean isTable = name.startsWith(TABLE);
+          boolean isConcurrentMap = name.startsWith(CONCURRENT_MAP);
           boolean hasHooks =
               type.getClassLoader() instanceof OwnLoader
                   || (type.getClassLoader() != null
                       && ProgramLoaders.creatorOf(type.getClassLoader()) != null);
           return new Caller(
               Prefixes.match(JVM_WIDE, name) || name.equals(TREE_BIN),
-              isTable,
+              isConcurrentMap,
               Stacks.isUsers(name),
-              isTable || !(hasHooks || Prefixes.match(SAFE_CALLERS, name)));
+              isConcurrentMap || !(hasHooks || Prefixes.match(SAFE_CALLERS, name)));
         }
       };
 
   private Preemptibility() {}
 
   /// Returns the source location of the current preemption point, or an empty string if the thread
-  /// must not be preempted.
+  /// must not be preempted. Use this for a point in a class that belongs to the current run alone.
   static String inOwnClass() {
     return describe(false, Walk::lineWithCaller);
   }
@@ -126,7 +126,7 @@ final class Preemptibility {
     }
     Walk walk = new Walk(shared, carrier.home().jvm());
     STACK.forEach(walk);
-    return walk.isAtomic || holdsLastingMonitor(thread, walk.hidesMonitors)
+    return walk.forbidsPreemption || holdsLastingMonitor(thread, walk.hidesMonitors)
         ? ""
         : format.apply(walk);
   }
@@ -145,7 +145,7 @@ final class Preemptibility {
     /// inside a queue or a lock is rarely informative.
     private StackWalker.@Nullable StackFrame outer;
 
-    boolean isAtomic;
+    boolean forbidsPreemption;
     boolean hidesMonitors;
 
     Walk(boolean shared, @Nullable Jvm jvm) {
@@ -172,18 +172,18 @@ final class Preemptibility {
         return;
       }
       point = point == null ? frame : point;
-      isAtomic |= frame.isNativeMethod();
-      if (!isAtomic && type != previous) {
+      forbidsPreemption |= frame.isNativeMethod();
+      if (!forbidsPreemption && type != previous) {
         previous = type;
         Caller caller = CALLERS.get(type);
-        if (outer == null && caller.isUsers && type != point.getDeclaringClass()) {
+        if (outer == null && caller.isUserCode && type != point.getDeclaringClass()) {
           outer = frame;
         }
         hidesMonitors |= caller.hidesMonitors;
-        isAtomic =
-            caller.isAtomic
-                || (shared && caller.isTable)
-                || (jvm != null && caller.isUsers && isOfTest(type, jvm));
+        forbidsPreemption =
+            caller.forbidsPreemption
+                || (shared && caller.isConcurrentMap)
+                || (jvm != null && caller.isUserCode && isTestClass(type, jvm));
       }
     }
   }
@@ -196,7 +196,7 @@ final class Preemptibility {
       return !testObjects.isEmpty() && testObjects.stream().anyMatch(Thread::holdsLock);
     }
     for (Object monitor : Locking.of(thread.virtual).held()) {
-      if (SharedState.isJvmWide(monitor) || isOfTest(monitor, testObjects)) {
+      if (SharedState.isJvmWide(monitor) || isSharedByTest(monitor, testObjects)) {
         return true;
       }
     }
@@ -206,7 +206,7 @@ final class Preemptibility {
 
   /// Returns whether a user's class was loaded by the test rather than by the simulated process. An
   /// example is a checker object that the test shares with the process.
-  static boolean isOfTest(Class<?> type, Jvm jvm) {
+  static boolean isTestClass(Class<?> type, Jvm jvm) {
     ClassLoader loader = type.getClassLoader();
     if (loader == null || loader.equals(ClassLoader.getPlatformClassLoader())) {
       return false;
@@ -217,8 +217,8 @@ final class Preemptibility {
   /// Returns whether the monitor is an object that the test shares with the process, or may be a
   /// bucket of a `ConcurrentHashMap` that it shares.
   @SuppressWarnings("ReferenceEquality")
-  private static boolean isOfTest(@Nullable Object monitor, List<Object> shared) {
-    boolean isBucket = monitor != null && monitor.getClass().getName().startsWith(TABLE + "$");
+  private static boolean isSharedByTest(@Nullable Object monitor, List<Object> shared) {
+    boolean isBucket = monitor != null && monitor.getClass().getName().startsWith(CONCURRENT_MAP + "$");
     return shared.stream()
         .anyMatch(each -> each == monitor || (isBucket && each instanceof ConcurrentHashMap));
   }

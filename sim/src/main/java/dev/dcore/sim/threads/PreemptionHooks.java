@@ -32,8 +32,9 @@ public final class PreemptionHooks {
     /// A plain preemption point.
     POINT("point", CD_int, CD_boolean),
 
-    /// A preemption point that applies only if threads communicate through the accessed member,
-    /// which is determined at run time. The hook receives the class and the member.
+    /// A preemption point at a field access or call that could not be classified when the class was
+    /// rewritten. The hook receives the class and the member, and preempts only if threads can
+    /// communicate through that member.
     LATE("latePoint", CD_Class, CD_String, CD_boolean, CD_int, CD_boolean),
 
     /// A preemption point before a monitor is entered. The hook receives the monitor's object.
@@ -175,7 +176,7 @@ public final class PreemptionHooks {
         || thread.boosted
         || (shared && !carrier.preemptsSharedClasses)
         || !carrier.isOnThread()
-        || carrier.loads.takesPoint(thread)
+        || carrier.loads.handlePreemptionPoint(thread)
         || (thread.mayBeInitializing && SharedState.initializesSharedClass())) {
       return;
     }

@@ -28,8 +28,9 @@ final class ProbeRemoval implements ClassFileTransformer {
     if (Class.forName(Object.class.getModule(), CoverageHooks.RUNTIME) == null) {
       return;
     }
-    // The transformer uses ClassFiles, so load that class first.
-    Class<?> _ = ClassFiles.class; // If the transformer loaded it, it would keep its probes.
+    // Load ClassFiles now. A class that is first loaded inside the transformer is not transformed,
+    // and would keep its probes.
+    Class<?> _ = ClassFiles.class;
     jvm.addTransformer(new ProbeRemoval(), true);
     Agent.retransform(
         jvm,

@@ -65,17 +65,17 @@ final class ProcessHandleHooks {
 
   @Patch(INFO + ".command()")
   static @Nullable Optional<String> processCommand(Carrier carrier) {
-    return ofCommand(carrier, _ -> launcher());
+    return fromCommandLine(carrier, _ -> launcher());
   }
 
   @Patch(INFO + ".commandLine()")
   static @Nullable Optional<String> processCommandLine(Carrier carrier) {
-    return ofCommand(carrier, words -> launcher() + " " + words);
+    return fromCommandLine(carrier, words -> launcher() + " " + words);
   }
 
   @Patch(INFO + ".arguments()")
   static @Nullable Optional<String[]> processArguments(Carrier carrier) {
-    return ofCommand(carrier, words -> words.split(" ", -1));
+    return fromCommandLine(carrier, words -> words.split(" ", -1));
   }
 
   @Patch({INFO + ".user()", INFO + ".toString()"})
@@ -88,7 +88,7 @@ final class ProcessHandleHooks {
   ///
   /// @param part a function that computes the value from a string with the main class and its
   ///   arguments
-  private static <T> @Nullable Optional<T> ofCommand(Carrier carrier, Function<String, T> part) {
+  private static <T> @Nullable Optional<T> fromCommandLine(Carrier carrier, Function<String, T> part) {
     Jvm jvm = Jvm.current(carrier);
     if (jvm == null) {
       readsRealInfo(carrier);

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This class uses lists rather than hash tables, because hashing an object would change the
 /// identity hashes that the program sees.
-@SuppressWarnings({"ReferenceEquality", "WaitNotInLoop"}) // The program has the loop.
+@SuppressWarnings({"ReferenceEquality", "WaitNotInLoop"}) // The caller of wait loops.
 final class ProcessMonitors {
   /// Once a thread has this many claims, it drops those whose monitors it no longer holds. A claim
   /// cannot be dropped when its monitor is released, because the simulator has no hook there.
-  private static final int CLAIMS_KEPT = 8;
+  private static final int CLEANUP_THRESHOLD = 8;
 
   /// The claims of all threads of all runs. Guarded by itself.
   private static final List<Claim> CLAIMS = new ArrayList<>();
@@ -75,11 +75,11 @@ final class ProcessMonitors {
       return object;
     }
     Jvm jvm = thread.home.jvm();
-    boolean inChecker = jvm != null && code != null && Preemptibility.isOfTest(code, jvm);
-    if (inChecker && !SharedState.isJvmWide(object)) {
+    boolean inTestCode = jvm != null && code != null && Preemptibility.isTestClass(code, jvm);
+    if (inTestCode && !SharedState.isJvmWide(object)) {
       return held(thread, object);
     }
-    Object owner = jvm == null || inChecker ? thread.carrier : jvm;
+    Object owner = jvm == null || inTestCode ? thread.carrier : jvm;
     Claim claim = find(thread.claims, object, owner);
     if (claim == null) {
       dropStale(thread);
@@ -147,8 +147,8 @@ final class ProcessMonitors {
   }
 
   private static @Nullable SimThread caller(Thread carrier) {
-    Carrier own = Carrier.of(carrier);
-    SimThread thread = own == null ? null : own.running();
+    Carrier run = Carrier.of(carrier);
+    SimThread thread = run == null ? null : run.running();
     return thread != null && thread.virtual == Thread.currentThread() ? thread : null;
   }
 
@@ -162,7 +162,7 @@ final class ProcessMonitors {
     return object;
   }
 
-  private static Claim claim(Object object, Object owner, List<Object> ofTest) {
+  private static Claim claim(Object object, Object owner, List<Object> sharedByTest) {
     boolean isJvmWide = SharedState.isJvmWide(object);
     synchronized (CLAIMS) {
       Claim sibling = find(CLAIMS, object, owner);
@@ -172,12 +172,13 @@ final class ProcessMonitors {
         return add(new Claim(object, object, owner));
       }
     }
-    // A JVM-wide object, such as a string, counts as shared only if the test shares it directly.
-    // Being reachable from a shared object is not enough.
+    // An object that the test shares on purpose keeps its real monitor. A JVM-wide object, such as
+    // a string, counts as shared only if the test shares it directly. For any other object, it is
+    // enough to be reachable from a shared object.
     boolean isShared =
         isJvmWide
-            ? ObjectGraph.contains(ofTest, object)
-            : ObjectGraph.search(ofTest, object) != ObjectGraph.Result.ABSENT;
+            ? ObjectGraph.contains(sharedByTest, object)
+            : ObjectGraph.search(sharedByTest, object) != ObjectGraph.Result.ABSENT;
     return add(new Claim(object, isShared ? object : new StandIn(object), owner));
   }
 
@@ -208,7 +209,7 @@ final class ProcessMonitors {
   }
 
   private static void dropStale(SimThread caller) {
-    if (caller.claims.size() >= CLAIMS_KEPT) {
+    if (caller.claims.size() >= CLEANUP_THRESHOLD) {
       for (int i = caller.claims.size() - 1; i >= 0; i--) {
         if (!Thread.holdsLock(caller.claims.get(i).monitor)) {
           drop(caller.claims.remove(i));

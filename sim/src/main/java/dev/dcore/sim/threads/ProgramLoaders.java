@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A loader that has not registered as parallel capable is called *serial*. The JVM locks a serial
 /// loader in native code, which the simulator cannot intercept. These hooks therefore make every
 /// loader look parallel capable to the JVM, and [Loads] emulates the lock.
-@SuppressWarnings({"UnusedVariable", "ReferenceEquality"}) // Hooks take leading arguments.
+@SuppressWarnings({"UnusedVariable", "ReferenceEquality"}) // Hook arguments are positional.
 final class ProgramLoaders {
   private static final String LOADER = "java/lang/ClassLoader";
 
@@ -72,8 +72,8 @@ final class ProgramLoaders {
             || stemsFrom(loader.getParent(), root));
   }
 
-  /// Returns whether the object is a serial loader that was made to look parallel capable. The JDK
-  /// uses a serial loader as its own assertion lock, which is how it can still be recognized.
+  /// Returns whether the object is a serial loader that was made to look parallel capable. Such a
+  /// loader can still be recognized, because its `assertionLock` field points to the loader itself.
   static boolean isSerial(Object object) {
     return object instanceof ClassLoader
         && MEMORY.getReference(object, ASSERTION_LOCK) == object
@@ -88,7 +88,7 @@ final class ProgramLoaders {
       return;
     }
     // `really` executes the code outside the simulation.
-    ClassLoader creator = carrier.really(() -> STACK.walk(ProgramLoaders::callerOfJdk));
+    ClassLoader creator = carrier.really(() -> STACK.walk(ProgramLoaders::firstNonJdkLoader));
     RewritingLoader root = RewritingLoader.behind(creator);
     if (creator != null && root != null) {
       var _ =
@@ -117,7 +117,7 @@ final class ProgramLoaders {
                 && frame.getDescriptor().equals("()V"));
   }
 
-  private static @Nullable ClassLoader callerOfJdk(Stream<StackWalker.StackFrame> frames) {
+  private static @Nullable ClassLoader firstNonJdkLoader(Stream<StackWalker.StackFrame> frames) {
     return frames
         .map(StackWalker.StackFrame::getDeclaringClass)
         .filter(type -> !Stacks.isOfHook(type.getName()))

@@ -38,25 +38,25 @@ final class Relief extends Thread {
     private final Carrier carrier;
     private final Deque<Thread> idle = new ArrayDeque<>();
     private final Deque<Pin> pins = new ArrayDeque<>();
-    private volatile Thread working;
+    private volatile Thread active;
     private volatile boolean dismissed;
-    private BooleanSupplier event = () -> false;
-    private Runnable first = () -> {};
+    private BooleanSupplier processEvent = () -> false;
+    private Runnable takeoverAction = () -> {};
     private @Nullable Throwable thrown;
 
     Shifts(Carrier carrier) {
       this.carrier = carrier;
-      this.working = carrier;
+      this.active = carrier;
     }
 
     /// Processes events by calling `next` until it returns false or the run is over, and then waits
     /// until no thread is pinned. Must be called on the carrier.
     void run(BooleanSupplier next) {
-      event = next;
-      takeEvents();
+      processEvent = next;
+      processEvents();
       while (!pins.isEmpty()) {
-        pass(pins.remove().real);
-        await();
+        passControl(pins.remove().real);
+        awaitControl();
       }
       dismissed = true;
       idle.forEach(Internals::unparkCarrier);
@@ -65,10 +65,10 @@ final class Relief extends Thread {
       }
     }
 
-    private void takeEvents() {
+    private void processEvents() {
       try {
         takeOver();
-        while (!carrier.isOver() && event.getAsBoolean()) {
+        while (!carrier.isOver() && processEvent.getAsBoolean()) {
           // The body is empty, because evaluating the loop condition processes one event.
         }
       } catch (Dismissed e) {
@@ -81,22 +81,22 @@ final class Relief extends Thread {
 
     private void relieve() {
       try {
-        takeEvents();
-        pass(pins.isEmpty() ? carrier : pins.remove().real);
+        processEvents();
+        passControl(pins.isEmpty() ? carrier : pins.remove().real);
       } catch (Dismissed _) {
         // The run is over.
       }
     }
 
     private void takeOver() {
-      Runnable due = first;
-      first = () -> {};
-      due.run();
+      Runnable action = takeoverAction;
+      takeoverAction = () -> {};
+      action.run();
     }
 
     /// Returns the CPU time of the active real thread.
     long processorNanos() {
-      return ManagementFactory.getThreadMXBean().getThreadCpuTime(working.threadId());
+      return ManagementFactory.getThreadMXBean().getThreadCpuTime(active.threadId());
     }
 
     boolean hasPins() {
@@ -109,33 +109,33 @@ final class Relief extends Thread {
     /// @param then the action that the other thread runs first
     void handOver(Pin pin, Runnable then) {
       pins.add(pin);
-      first = then;
+      takeoverAction = then;
       if (idle.isEmpty()) {
         Relief relief = new Relief(carrier, this::relieve);
-        working = relief;
+        active = relief;
         relief.start();
       } else {
-        pass(idle.pop());
+        passControl(idle.pop());
       }
-      await();
+      awaitControl();
     }
 
     /// Lets a pinned thread continue. Returns when this real thread is needed again.
     void resume(Pin pin) {
       pins.remove(pin);
       idle.push(Internals.carrier());
-      pass(pin.real);
-      await();
+      passControl(pin.real);
+      awaitControl();
       takeOver();
     }
 
-    private void pass(Thread next) {
-      working = next;
+    private void passControl(Thread next) {
+      active = next;
       Internals.unparkCarrier(next);
     }
 
-    private void await() {
-      while (working != Internals.carrier()) {
+    private void awaitControl() {
+      while (active != Internals.carrier()) {
         if (dismissed) {
           throw new Dismissed();
         }

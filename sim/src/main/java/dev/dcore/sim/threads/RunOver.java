@@ -17,12 +17,12 @@ public final class RunOver extends Error {
   /// Returns the message of the `RunOver` that aborted a static initializer, or null if the
   /// initializer failed for another reason.
   ///
-  /// @param kept the error that the JVM saved when the initializer failed. It holds only the text
+  /// @param saved the error that the JVM saved when the initializer failed. It holds only the text
   ///   of the original error, so that text must be parsed.
-  static @Nullable String whyIn(ExceptionInInitializerError kept) {
-    String text = String.valueOf(kept.getMessage());
-    String begin = "Exception " + RunOver.class.getName() + ": ";
+  static @Nullable String whyIn(ExceptionInInitializerError saved) {
+    String text = String.valueOf(saved.getMessage());
+    String prefix = "Exception " + RunOver.class.getName() + ": ";
     int end = text.lastIndexOf(" [in thread ");
-    return text.startsWith(begin) && end > 0 ? text.substring(begin.length(), end) : null;
+    return text.startsWith(prefix) && end > 0 ? text.substring(prefix.length(), end) : null;
   }
 }

@@ -6,12 +6,13 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Isolates a run from *shared* classes, whose static state outlives the run.
+/// Isolates a simulated run from *shared* classes, whose static state outlives the run. The classes
+/// of the simulator's loader and its ancestors are shared. Classes loaded for a simulated process
+/// or by `dcore sim run` are not.
 ///
-/// A class is initialized in whichever run uses it first. If its initializer consumed that run's
-/// random numbers or started a simulated thread, the run would differ from its own replay. So the
-/// initializers of shared classes are not simulated. The classes of the simulator's loader and its
-/// ancestors are shared. Classes loaded for a process or by `dcore sim run` are not.
+/// A shared class is initialized only once, in whichever run uses it first. If its initializer
+/// consumed that run's random numbers or started a simulated thread, the run would differ from its
+/// own replay. The initializers of shared classes therefore execute outside the simulation.
 public final class SharedState {
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -20,8 +21,9 @@ public final class SharedState {
       List.of("java.lang.Module", "sun.misc.Unsafe", "ch.qos.logback.", "org.slf4j.");
 
   static {
-    // Later stack walks happen in hooks, the simulator's code inside patched JDK methods.
-    boolean _ = initializesSharedClass(); // Loads what a walk needs, which a hook must not do.
+    // Walk the stack once now, to preload the classes that a walk needs. Later walks happen inside
+    // patched JDK methods, where no class may be loaded.
+    boolean _ = initializesSharedClass();
   }
 
   private SharedState() {}

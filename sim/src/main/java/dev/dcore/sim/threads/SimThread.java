@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One simulated thread. It wraps a virtual thread, and acts as that thread's scheduler. When a
 /// program starts a platform thread, a virtual *stand-in* runs in its place.
+///
+/// The thread belongs to a simulated process, its `Home`. It executes on the `Carrier`, the real
+/// thread that runs the simulation. In one *step*, it runs until it blocks or is preempted.
 public final class SimThread implements Executor {
   private static final Memory MEMORY = Memory.raw();
 
@@ -61,14 +64,16 @@ public final class SimThread implements Executor {
   /// The target of the last `Thread.join`.
   @Nullable SimThread lastJoin;
 
-  /// Whether a shared class's static initializer has begun since the last preemption point.
+  /// Whether, since its last preemption point, the thread has entered the static initializer of a
+  /// class that is shared between runs.
   boolean mayBeInitializing;
 
   /// The innermost static initializer that the thread is running, counting only those that the
   /// simulator has rewritten.
   @Nullable Initialization initializing;
 
-  /// True while [PreemptedThreads#boost] runs this thread.
+  /// True while this preempted thread is resumed early so that it releases a lock. See
+  /// [PreemptedThreads#boost].
   boolean boosted;
 
   /// Whether the thread is stopped for the rest of the run, as after a crash of its process.
@@ -77,7 +82,7 @@ public final class SimThread implements Executor {
   /// Not null while a native frame pins the waiting thread to its real thread.
   Relief.@Nullable Pin pin;
 
-  /// The duration of the next yield, for a wait on a device or for a preemption.
+  /// How long the thread's next yield lasts. It simulates device latency or a preemption.
   ///
   /// @param exclusive whether the other threads of its process wait too
   public record Delay(long nanos, boolean exclusive) {}
@@ -240,8 +245,9 @@ public final class SimThread implements Executor {
     return virtual.getStackTrace();
   }
 
-  /// Whether the thread belongs to the user's program: either user code is on its stack, or user
-  /// code created it and it is unstarted or idle in a pool.
+  /// Whether the thread belongs to the user's program. It does if user code is on its stack. It
+  /// also does if user code created it and its stack has only library frames, as with an idle pool
+  /// worker.
   public boolean isUsers() {
     StackTraceElement[] stack = stack();
     for (StackTraceElement frame : stack) {

@@ -45,24 +45,24 @@ final class SourceHooks {
 
   /// Replaces calls of `System.nanoTime`.
   static long nanoTime(Thread carrier) {
-    Carrier own = Carrier.of(carrier);
-    return own != null && own.hasHome() ? clockOf(own).nanoTime() : System.nanoTime();
+    Carrier run = Carrier.of(carrier);
+    return run != null && run.hasHome() ? clockOf(run).nanoTime() : System.nanoTime();
   }
 
   /// Replaces `nanoTime` in Netty classes that outlive the run. Netty records the real time when it
   /// is initialized and expects later readings to be greater, so a large offset is added.
   static long lateNanoTime(Thread carrier) {
-    Carrier own = Carrier.of(carrier);
-    return own != null && SharedState.isSimulated(own)
-        ? clockOf(own).nanoTime() + LATE_NANOS
+    Carrier run = Carrier.of(carrier);
+    return run != null && SharedState.isSimulated(run)
+        ? clockOf(run).nanoTime() + LATE_NANOS
         : System.nanoTime();
   }
 
   /// Replaces calls of `System.currentTimeMillis`.
   static long currentTimeMillis(Thread carrier) {
-    Carrier own = Carrier.of(carrier);
-    return own != null && own.hasHome()
-        ? clockOf(own).now().toEpochMilli()
+    Carrier run = Carrier.of(carrier);
+    return run != null && run.hasHome()
+        ? clockOf(run).now().toEpochMilli()
         : System.currentTimeMillis();
   }
 
@@ -117,7 +117,7 @@ final class SourceHooks {
     return random == null ? null : random.nextDouble();
   }
 
-  /// Also called by `UUID.randomUUID`.
+  /// Makes `SecureRandom` deterministic. This also covers `UUID.randomUUID`, which uses it.
   @Patch({
     "java/security/SecureRandom.nextBytes([B)",
     "java/security/SecureRandom.nextBytes([BLjava/security/SecureRandomParameters;)"
@@ -151,11 +151,11 @@ final class SourceHooks {
   }
 
   /// Returns a deterministic seed for a random generator. Outside a simulation it returns
-  /// `counted`, the seed that the generator took from a static counter in its class.
-  static long seed(Thread carrier, long counted) {
-    Carrier own = Carrier.of(carrier);
-    Long value = own == null ? null : nextLong(own);
-    return value == null ? counted : value;
+  /// `original`, the seed that the JDK chose.
+  static long seed(Thread carrier, long original) {
+    Carrier run = Carrier.of(carrier);
+    Long value = run == null ? null : nextLong(run);
+    return value == null ? original : value;
   }
 
   /// Converts a hook's return value into the patched method's result. [Patch#DONE] becomes null,
@@ -188,9 +188,9 @@ final class SourceHooks {
   /// Like [#sortMethods], but for constructors. It skips classes that are shared between runs,
   /// because another run may be reading the same array.
   @Patch("java/lang/Class.copyConstructors([Ljava/lang/reflect/Constructor;)")
-  static void sortConstructors(Carrier carrier, Constructor<?>[] all) {
-    if (all.length > 1 && !SharedState.isShared(all[0].getDeclaringClass())) {
-      Arrays.sort(all, BY_SIGNATURE);
+  static void sortConstructors(Carrier carrier, Constructor<?>[] constructors) {
+    if (constructors.length > 1 && !SharedState.isShared(constructors[0].getDeclaringClass())) {
+      Arrays.sort(constructors, BY_SIGNATURE);
     }
   }
 }

@@ -35,7 +35,7 @@ public final class Stacks {
           "org.mockito.",
           "org.apache.maven.");
 
-  private static final List<String> PRODUCT =
+  private static final List<String> DCORE =
       List.of(
           "dev.dcore.kernel.",
           "dev.dcore.io.",
@@ -64,6 +64,7 @@ public final class Stacks {
           "dev.dcore.sim.machines.",
           "dev.dcore.sim.loading.",
           "dev.dcore.sim.persistence.DirectFiles");
+  /// The simulator's packages in which a thread may block on behalf of a JDK call.
   private static final List<String> WAITS = List.of(THREADS_PACKAGE, "dev.dcore.sim.files.");
   private static final int CAUSES_MAX = 8;
 
@@ -93,7 +94,7 @@ public final class Stacks {
                     .filter(
                         type -> !Prefixes.match(LIBRARIES, type) && !Prefixes.match(skipped, type))
                     .findFirst()
-                    .map(type -> !Prefixes.match(PRODUCT, type))
+                    .map(type -> !Prefixes.match(DCORE, type))
                     .orElse(true));
   }
 
@@ -134,7 +135,7 @@ public final class Stacks {
   }
 
   static boolean isUsers(String type) {
-    return !Prefixes.match(LIBRARIES, type) && !Prefixes.match(PRODUCT, type);
+    return !Prefixes.match(LIBRARIES, type) && !Prefixes.match(DCORE, type);
   }
 
   /// Whether the innermost frame that is not library code belongs to the user's program.
@@ -155,21 +156,21 @@ public final class Stacks {
   /// grouped. All the threads must be suspended during this call.
   public static String withHolders(List<SimThread> threads) {
     ThreadDump dump = new ThreadDump(threads);
-    Map<List<String>, List<SimThread>> alike = new LinkedHashMap<>();
+    Map<List<String>, List<SimThread>> groups = new LinkedHashMap<>();
     for (SimThread thread : threads) {
       SimThread holder = dump.awaitedBy(thread);
       String lock = holder == null ? "" : " for a lock that \"" + holder.name() + "\" holds";
       List<String> place = List.of(thread.home.name(), lock, frames(thread.stack()));
-      alike.computeIfAbsent(place, _ -> new ArrayList<>()).add(thread);
+      groups.computeIfAbsent(place, _ -> new ArrayList<>()).add(thread);
     }
-    return alike.entrySet().stream()
+    return groups.entrySet().stream()
         .map(each -> heading(each.getValue(), each.getKey().get(1)) + each.getKey().getLast())
         .collect(Collectors.joining("\n"));
   }
 
-  private static String heading(List<SimThread> alike, String lock) {
-    SimThread first = alike.getFirst();
-    String others = alike.size() == 1 ? "" : ", with " + (alike.size() - 1) + " more";
+  private static String heading(List<SimThread> group, String lock) {
+    SimThread first = group.getFirst();
+    String others = group.size() == 1 ? "" : ", with " + (group.size() - 1) + " more";
     return first.home.name() + ": \"" + first.name() + "\" waits" + lock + others;
   }
 
@@ -195,8 +196,9 @@ public final class Stacks {
         .collect(Collectors.joining("\nCaused by: "));
   }
 
-  /// Formats the frames from the call into the JDK down to the program's outermost frame. A stack
-  /// with only library frames is shown in full.
+  /// Formats a stack, trimmed at both ends. At the top, only the library method that the program
+  /// called is kept, without its internals. At the bottom, everything below the program's outermost
+  /// frame is dropped. A stack with only library frames is shown in full.
   static String frames(StackTraceElement... fullStack) {
     StackTraceElement[] stack =
         Stream.of(fullStack)

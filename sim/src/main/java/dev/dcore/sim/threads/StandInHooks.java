@@ -55,19 +55,21 @@ final class StandInHooks {
 
   @Patch("java/lang/Thread.setName(Ljava/lang/String;)")
   static @Nullable Object renameStandIn(Thread carrier, Thread thread, @Nullable String name) {
-    SimThread own = Internals.simulated(SimThread.actual(thread));
-    if (own == null || name == null) {
+    SimThread simulated = Internals.simulated(SimThread.actual(thread));
+    if (simulated == null || name == null) {
       return null;
     }
-    own.plainName = name;
-    MEMORY.putReference(own.virtual, NAME, own.nameForDebugger());
-    return thread == own.virtual ? Patch.DONE : null;
+    simulated.plainName = name;
+    MEMORY.putReference(simulated.virtual, NAME, simulated.nameForDebugger());
+    return thread == simulated.virtual ? Patch.DONE : null;
   }
 
+  /// Returns the name that the program gave the thread. The real name has the machine's name as a
+  /// prefix, for the benefit of debuggers.
   @Patch("java/lang/Thread.getName()")
   static @Nullable String nameWithoutMachine(Thread carrier, Thread thread) {
-    SimThread own = Internals.simulated(thread);
-    return own == null ? null : Objects.requireNonNullElse(own.plainName, "");
+    SimThread simulated = Internals.simulated(thread);
+    return simulated == null ? null : Objects.requireNonNullElse(simulated.plainName, "");
   }
 
   /// Makes an interrupted `sleep` throw with the same message as on a platform thread. Nothing else
@@ -78,8 +80,8 @@ final class StandInHooks {
       callsIn = "java/lang/VirtualThread")
   static @Nullable Boolean interruptSleep(Carrier carrier, Thread thread)
       throws InterruptedException {
-    SimThread own = thread.isInterrupted() ? Internals.simulated(thread) : null;
-    if (own != null && own.isStandIn() && Thread.interrupted()) {
+    SimThread simulated = thread.isInterrupted() ? Internals.simulated(thread) : null;
+    if (simulated != null && simulated.isStandIn() && Thread.interrupted()) {
       throw new InterruptedException("sleep interrupted");
     }
     return null;
@@ -110,10 +112,12 @@ final class StandInHooks {
 
   @Patch("java/lang/Thread.getPriority()")
   static @Nullable Integer priorityOfStandIn(Carrier carrier, Thread thread) {
-    SimThread own = carrier.isVisiting() ? null : Internals.simulated(thread);
-    return own != null && own.isStandIn() ? own.known.getPriority() : null;
+    SimThread simulated = carrier.isVisiting() ? null : Internals.simulated(thread);
+    return simulated != null && simulated.isStandIn() ? simulated.known.getPriority() : null;
   }
 
+  /// Returns the thread's group within its simulated process. While the simulator is *visiting* a
+  /// process, that is, running code on its behalf, the caller is in that process's main group.
   @Patch("java/lang/Thread.getThreadGroup()")
   static @Nullable ThreadGroup groupInProcess(Carrier carrier, Thread thread) {
     if (!SharedState.isSimulated(carrier)) {
@@ -121,14 +125,14 @@ final class StandInHooks {
     } else if (carrier.isVisiting() && thread == Thread.currentThread()) {
       return PlatformThreads.of(carrier).main;
     }
-    SimThread own = Internals.simulated(thread);
-    if (own == null || Internals.state(thread) == Internals.TERMINATED) {
+    SimThread simulated = Internals.simulated(thread);
+    if (simulated == null || Internals.state(thread) == Internals.TERMINATED) {
       return null;
-    } else if (own.isStandIn()) {
-      return own.known.getThreadGroup();
+    } else if (simulated.isStandIn()) {
+      return simulated.known.getThreadGroup();
     }
-    PlatformThreads threads = carrier.platformThreads(own.home);
-    return own.isListed() ? threads.main : threads.ofVirtualThreads;
+    PlatformThreads threads = carrier.platformThreads(simulated.home);
+    return simulated.isListed() ? threads.main : threads.ofVirtualThreads;
   }
 
   /// Supplies the context class loader for a thread that does not inherit one. The thread gets the
@@ -149,8 +153,8 @@ final class StandInHooks {
     if (jvm != null) {
       return jvm.command.loader();
     }
-    List<SimThread> ofTest = PlatformThreads.of(carrier).live;
-    return ofTest.isEmpty() ? null : ofTest.getFirst().known.getContextClassLoader();
+    List<SimThread> testThreads = PlatformThreads.of(carrier).live;
+    return testThreads.isEmpty() ? null : testThreads.getFirst().known.getContextClassLoader();
   }
 
   /// Treats an exception that reaches the root thread group as unhandled.

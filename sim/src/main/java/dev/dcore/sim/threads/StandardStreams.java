@@ -36,8 +36,8 @@ public final class StandardStreams {
   /// Returns the caller's `System.in`. For a simulated process it is empty by default, as for a
   /// daemon.
   static @Nullable InputStream standardInput(Thread carrier) {
-    InputStream usual = Jvm.current(carrier) != null ? InputStream.nullInputStream() : System.in;
-    return (InputStream) get(carrier, IN, usual);
+    InputStream fallback = Jvm.current(carrier) != null ? InputStream.nullInputStream() : System.in;
+    return (InputStream) get(carrier, IN, fallback);
   }
 
   static @Nullable PrintStream standardOutput(Thread carrier) {
@@ -82,11 +82,11 @@ public final class StandardStreams {
     return (stream.equals(System.out) || stream.equals(System.err)) && carrier.hasHome();
   }
 
-  private static @Nullable Object get(Thread carrier, String name, Object usual) {
-    Carrier own = Carrier.of(carrier);
-    return own != null && SharedState.isSimulated(own)
-        ? own.home().statics().values.getOrDefault(name, usual)
-        : usual;
+  private static @Nullable Object get(Thread carrier, String name, Object fallback) {
+    Carrier run = Carrier.of(carrier);
+    return run != null && SharedState.isSimulated(run)
+        ? run.home().statics().values.getOrDefault(name, fallback)
+        : fallback;
   }
 
   private static @Nullable Object set(Carrier carrier, String name, @Nullable Object stream) {

@@ -19,6 +19,8 @@ final class ThreadDump {
       Privates.field(AbstractOwnableSynchronizer.class.getName(), "exclusiveOwnerThread");
   private static final Constructor<?> INFO = Privates.constructor(ThreadInfo.class.getName(), 12);
 
+  /// A monitor that a thread holds.
+  ///
   /// @param depth the depth of the frame that entered the monitor
   private record Monitor(Object object, int depth) {}
 

@@ -58,13 +58,13 @@ final class ThreadHooks {
   @Patch("java/lang/VirtualThread.schedule(Ljava/lang/Runnable;JLjava/util/concurrent/TimeUnit;)")
   static @Nullable Future<?> schedule(
       Carrier carrier, Thread thread, Runnable action, long delay, TimeUnit unit) {
-    SimThread own = Internals.simulated(thread);
-    if (own == null) {
+    SimThread simulated = Internals.simulated(thread);
+    if (simulated == null) {
       return null;
     }
     return carrier.isOver()
         ? new CompletableFuture<>()
-        : own.home.schedule(unit.toNanos(delay), action);
+        : simulated.home.schedule(unit.toNanos(delay), action);
   }
 
   @Patch(
@@ -85,6 +85,9 @@ final class ThreadHooks {
     carrier.unwindIfWaitIsOver();
   }
 
+  /// Handles a thread that parks while a native frame pins it to the carrier. If a preempted thread
+  /// holds the awaited lock, that thread is resumed early. Otherwise another real thread takes over
+  /// the simulation, or the run fails if that is not safe.
   @Patch("java/lang/VirtualThread.parkOnCarrierThread(ZJ)")
   static Object blockPinned(Carrier carrier, Thread thread, boolean timed, long nanos) {
     SimThread owner = Deadlocks.ownerOf(LockSupport.getBlocker(thread), carrier);
@@ -101,9 +104,9 @@ final class ThreadHooks {
 
   @Patch("java/lang/VirtualThread.unpark(Z)")
   static void unparkPinned(Carrier carrier, Thread thread) {
-    SimThread own = Internals.simulated(thread);
-    if (own != null && own.carrier == carrier) {
-      carrier.unparkPinned(own);
+    SimThread simulated = Internals.simulated(thread);
+    if (simulated != null && simulated.carrier == carrier) {
+      carrier.unparkPinned(simulated);
     }
   }
 
@@ -112,8 +115,8 @@ final class ThreadHooks {
   @Patch("java/lang/Throwable.initCause(Ljava/lang/Throwable;)")
   static void uninitialized(Carrier carrier, Throwable thrown, @Nullable Throwable cause) {
     if (thrown instanceof NoClassDefFoundError
-        && cause instanceof ExceptionInInitializerError kept) {
-      String why = RunOver.whyIn(kept);
+        && cause instanceof ExceptionInInitializerError saved) {
+      String why = RunOver.whyIn(saved);
       if (why != null) {
         throw carrier.unwindFor(why);
       }
@@ -124,8 +127,8 @@ final class ThreadHooks {
   /// [Monitors].
   @Patch("java/lang/VirtualThread.unblock()")
   static @Nullable Object unblock(Thread carrier, Thread thread) {
-    SimThread own = Internals.simulated(thread);
-    return own != null && own.carrier != Carrier.of(carrier) ? Patch.DONE : null;
+    SimThread simulated = Internals.simulated(thread);
+    return simulated != null && simulated.carrier != Carrier.of(carrier) ? Patch.DONE : null;
   }
 
   /// If a thread outside this run holds the lock, waits for it in real time. This can happen with a
@@ -137,7 +140,7 @@ final class ThreadHooks {
     }
     for (int tries = 0; !lock.tryLock(); tries++) {
       Thread owner = Internals.owner(lock);
-      if (owner != null && isOf(carrier, SimThread.actual(owner))) {
+      if (owner != null && belongsToRun(carrier, SimThread.actual(owner))) {
         return null;
       }
       if (tries == Monitors.TRIES_MAX) {
@@ -148,18 +151,19 @@ final class ThreadHooks {
     return Patch.DONE;
   }
 
+  /// Fails the run if it wakes a thread outside the run, other than by releasing a lock.
   @Patch("java/util/concurrent/locks/LockSupport.unpark(Ljava/lang/Thread;)")
   static @Nullable Object unpark(Carrier carrier, @Nullable Thread thread) {
-    if (thread == null || isOf(carrier, SimThread.actual(thread))) {
+    if (thread == null || belongsToRun(carrier, SimThread.actual(thread))) {
       return null;
     }
     if (SharedState.isSimulated(carrier) && thread.isAlive()) {
       StackTraceElement[] stack = Thread.currentThread().getStackTrace();
-      boolean handsWork =
+      boolean submitsWork =
           LockSupport.getBlocker(thread) instanceof Condition
               || Stream.of(stack).noneMatch(ThreadHooks::releasesLock);
       // Waking an asynchronous log appender is allowed, because it cannot affect the run.
-      if (handsWork && !Stacks.isLogging(stack)) {
+      if (submitsWork && !Stacks.isLogging(stack)) {
         carrier.fail(
             Stacks.line(stack)
                 + " hands work to the thread \""
@@ -170,11 +174,11 @@ final class ThreadHooks {
     return null;
   }
 
-  /// Makes a thread that wants to write to a `ConcurrentHashMap` tree bin poll in real time instead
-  /// of parking, because the readers that it waits for may belong to other runs.
+  /// Makes a writer to a `ConcurrentHashMap` tree bin poll in real time instead of parking. The
+  /// writer waits for readers, which may belong to other runs.
   ///
-  /// Tree bins result from hash collisions. They occur in the JDK's tables of classes, because each
-  /// run loads its own copy of a class, and all copies have the same hash.
+  /// A tree bin is a bucket with many hash collisions. Such buckets occur in the JDK's tables of
+  /// classes, because each run loads its own copy of a class, and all copies have the same hash.
   @Patch(
       value = "java/util/concurrent/locks/LockSupport.park(Ljava/lang/Object;)",
       callsIn = TREE_BIN)
@@ -203,11 +207,8 @@ final class ThreadHooks {
     if (Internals.simulated(writer) != null) {
       return Patch.DONE;
     }
-    Carrier own = Carrier.of(carrier);
-    if (own == null) {
-      return null;
-    }
-    own.unparkOutside(writer);
+    Carrier run = Carrier.of(carrier);
+    if (run == null) { return null; } run.unparkOutside(writer);
     return Patch.DONE;
   }
 
@@ -216,9 +217,9 @@ final class ThreadHooks {
         && frame.getClassName().startsWith(ReentrantLock.class.getPackageName());
   }
 
-  private static boolean isOf(Carrier carrier, Thread thread) {
-    SimThread own = Internals.simulated(thread);
-    return own != null && own.carrier == carrier;
+  private static boolean belongsToRun(Carrier carrier, Thread thread) {
+    SimThread simulated = Internals.simulated(thread);
+    return simulated != null && simulated.carrier == carrier;
   }
 
   // ------------------------------------------------------------------------------ platform threads
@@ -237,13 +238,13 @@ final class ThreadHooks {
 
   @Patch("jdk/internal/vm/SharedThreadContainer.start(Ljava/lang/Thread;)")
   static @Nullable Object startInPool(Carrier carrier, @Nullable Object pool, Thread thread) {
-    if (servesTheJvm(thread) || !(SharedState.isSimulated(carrier) || isOfCallersPool(thread))) {
+    if (servesTheJvm(thread) || !(SharedState.isSimulated(carrier) || isInCallersPool(thread))) {
       return null;
     }
     if (carrier.isOver() && carrier.home().jvm() != null) {
-      return Patch.DONE; // A pool replaces each worker that is unwound.
+      return Patch.DONE; // The run is over, so do not let a pool replace its terminated workers.
     }
-    if (pool != null && carrier.staffedPools.add(pool) && carrier.home().jvm() == null) {
+    if (pool != null && carrier.poolsWithWorkers.add(pool) && carrier.home().jvm() == null) {
       synchronized (USED_POOLS) {
         USED_POOLS.removeIf(each -> each.refersTo(null));
         USED_POOLS.add(new WeakReference<>(pool));
@@ -255,7 +256,7 @@ final class ThreadHooks {
 
   /// Whether the new thread is a worker of the caller's own `ForkJoinPool`. Such a worker is
   /// simulated even if the initializer of a shared class starts it.
-  private static boolean isOfCallersPool(Thread thread) {
+  private static boolean isInCallersPool(Thread thread) {
     return thread instanceof ForkJoinWorkerThread worker
         && worker.getPool() == ForkJoinTask.getPool();
   }
@@ -277,7 +278,7 @@ final class ThreadHooks {
   })
   static void execute(Carrier carrier, ThreadPoolExecutor pool) {
     Object workers = Internals.workers(pool);
-    if (carrier.staffedPools.contains(workers)
+    if (carrier.poolsWithWorkers.contains(workers)
         || pool.getQueue() instanceof SynchronousQueue
         || !SharedState.isSimulated(carrier)
         || pool.getPoolSize() < Math.max(1, pool.getCorePoolSize())) {
@@ -311,8 +312,8 @@ final class ThreadHooks {
   /// Replaces calls of `Thread.currentThread` in simulated programs. On a stand-in, it returns the
   /// platform thread that the program created.
   static Thread currentThread(Thread carrier) {
-    Carrier own = Carrier.of(carrier);
-    SimThread running = own == null ? null : own.running();
+    Carrier run = Carrier.of(carrier);
+    SimThread running = run == null ? null : run.running();
     Thread current = Thread.currentThread();
     return running != null && running.virtual == current ? running.known : current;
   }
@@ -333,7 +334,7 @@ final class ThreadHooks {
       throws InterruptedException {
     SimThread standIn = carrier.standIn(thread);
     if (standIn == null) {
-      if (!isOf(carrier, thread) && thread.isAlive() && carrier.hasHome()) {
+      if (!belongsToRun(carrier, thread) && thread.isAlive() && carrier.hasHome()) {
         throw carrier.refuse(
             "joins the thread \"" + thread.getName() + "\", which is outside the run");
       }
@@ -379,8 +380,8 @@ final class ThreadHooks {
   /// thread is always a daemon, so new threads would otherwise inherit the wrong flag.
   @Patch("java/lang/Thread.isDaemon()")
   static @Nullable Boolean isDaemon(Carrier carrier, Thread thread) {
-    SimThread own = Internals.simulated(thread);
-    return (own == null || own.known == thread) ? null : own.known.isDaemon();
+    SimThread simulated = Internals.simulated(thread);
+    return (simulated == null || simulated.known == thread) ? null : simulated.known.isDaemon();
   }
 
   @Patch("java/lang/Thread.setContextClassLoader(Ljava/lang/ClassLoader;)")

@@ -20,7 +20,7 @@ final class ThreadListHooks {
       value = {THREAD + ".getThreads()", BEAN + ".getThreads()"},
       callsIn = {THREAD, BEAN})
   static Thread @Nullable [] allThreads(Carrier carrier) {
-    return SharedState.isSimulated(carrier) ? known(carrier).toArray(Thread[]::new) : null;
+    return SharedState.isSimulated(carrier) ? visibleThreads(carrier).toArray(Thread[]::new) : null;
   }
 
   @Patch(value = THREAD + ".dumpThreads([Ljava/lang/Thread;)", callsIn = THREAD)
@@ -35,7 +35,7 @@ final class ThreadListHooks {
   }
 
   /// Returns the `Thread` objects that the program sees for its live threads.
-  private static Stream<Thread> known(Carrier carrier) {
+  private static Stream<Thread> visibleThreads(Carrier carrier) {
     return live(carrier).stream().map(each -> each.known);
   }
 
@@ -49,7 +49,7 @@ final class ThreadListHooks {
   @Patch(BEAN + ".getDaemonThreadCount()")
   static @Nullable Integer daemonCount(Carrier carrier) {
     return SharedState.isSimulated(carrier)
-        ? (int) known(carrier).filter(Thread::isDaemon).count()
+        ? (int) visibleThreads(carrier).filter(Thread::isDaemon).count()
         : null;
   }
 
@@ -103,7 +103,7 @@ final class ThreadListHooks {
   /// Returns 0 for a live thread of this process. Otherwise returns -1, as `ThreadMXBean` does for
   /// an unknown thread.
   private static long usage(Carrier carrier, long id) {
-    return known(carrier).anyMatch(each -> each.threadId() == id) ? 0 : -1;
+    return visibleThreads(carrier).anyMatch(each -> each.threadId() == id) ? 0 : -1;
   }
 
   // ----------------------------------------------------------------------------------------- dumps
@@ -117,14 +117,14 @@ final class ThreadListHooks {
     return infos;
   }
 
-  /// @param ids null for all threads
+  /// Describes the threads with these IDs, or all threads of the process if `ids` is null.
   @Patch(value = BEAN + ".dumpThreads0([JZZI)", callsIn = BEAN)
   static Object @Nullable [] dumpThreads(
       Carrier carrier, long @Nullable [] ids, boolean monitors, boolean locks, int depth) {
     if (!SharedState.isSimulated(carrier)) {
       return null;
     }
-    long[] wanted = ids != null ? ids : known(carrier).mapToLong(Thread::threadId).toArray();
+    long[] wanted = ids != null ? ids : visibleThreads(carrier).mapToLong(Thread::threadId).toArray();
     return new ThreadDump(live(carrier)).describe(wanted, monitors, locks, depth);
   }
 

@@ -56,7 +56,7 @@ final class NearEvents {
 
   void remove(Event event) {
     int slot = slotOf(event.atNanos);
-    Event next = Invariant.present(event.next, "a waiting event has a neighbour");
+    Event next = Invariant.present(event.next, "a queued event must be linked into its slot");
     size--;
     if (next == event) {
       slots[slot] = null;
@@ -89,7 +89,7 @@ final class NearEvents {
   }
 
   private static void link(Event predecessor, Event event) {
-    Event next = Invariant.present(predecessor.next, "a waiting event has a neighbour");
+    Event next = Invariant.present(predecessor.next, "a queued event must be linked into its slot");
     event.previous = predecessor;
     event.next = next;
     predecessor.next = event;
@@ -97,7 +97,7 @@ final class NearEvents {
   }
 
   private static Event previous(Event event) {
-    return Invariant.present(event.previous, "a waiting event has a neighbour");
+    return Invariant.present(event.previous, "a queued event must be linked into its slot");
   }
 
   private static int slotOf(long atNanos) {

@@ -21,9 +21,9 @@ final class Datagram extends Event {
   /// they resume.
   @Override
   protected void run() {
-    PausedSockets held = to.held;
-    if (held != null) {
-      held.receive(this::run);
+    PausedSockets paused = to.paused;
+    if (paused != null) {
+      paused.receive(this::run);
       return;
     }
     Endpoint listener = to.listener();

@@ -10,13 +10,13 @@ import dev.dcore.kernel.transport.TransportEvent;
 public interface Endpoint {
   Address address();
 
-  /// Returns the label, in the form `MACHINE:PORT`, that identifies this endpoint's sequences of
-  /// random numbers in the simulator.
+  /// Returns this endpoint's label, in the form `MACHINE:PORT`. The simulator derives the
+  /// endpoint's random number streams from it.
   default String label() {
     return address().toString();
   }
 
-  /// Returns a small number that identifies the process, for fixed link delays and partitions.
+  /// Returns the process's index. The network uses it to look up link delays and partitions.
   int index();
 
   /// Returns whether the process is still running. A paused process is alive.

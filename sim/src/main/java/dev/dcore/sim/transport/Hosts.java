@@ -10,31 +10,31 @@ final class Hosts {
   /// The entry for one address. It survives restarts, and is never removed.
   static final class Host {
     final Address address;
-    private Endpoint last;
-    private int lives;
+    private Endpoint lastListener;
+    private int startCount;
 
     /// The queues for the listener's datagrams while the simulation holds them back, or null at all
     /// other times.
-    @Nullable PausedSockets held;
+    @Nullable PausedSockets paused;
 
     private Host(Address address, Endpoint first) {
       this.address = address;
-      this.last = first;
+      this.lastListener = first;
     }
 
     /// The index of the process that listens or listened here.
     int index() {
-      return last.index();
+      return lastListener.index();
     }
 
     /// The number of times that a process began to listen here.
-    int lives() {
-      return lives;
+    int startCount() {
+      return startCount;
     }
 
     /// The process that listens here now, or null.
     @Nullable Endpoint listener() {
-      return last.alive() ? last : null;
+      return lastListener.alive() ? lastListener : null;
     }
   }
 
@@ -59,8 +59,8 @@ final class Hosts {
         grow();
       }
     }
-    host.last = endpoint;
-    host.lives++;
+    host.lastListener = endpoint;
+    host.startCount++;
     return host;
   }
 

@@ -3,7 +3,8 @@ package dev.dcore.sim.transport;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Queues the inbound and outbound datagrams of a process during [SimNetwork#holdMessages].
+/// Queues a process's inbound and outbound datagrams while its sockets are paused by
+/// [SimNetwork#holdMessages].
 final class PausedSockets {
   /// Maximum number of queued inbound datagrams. Further datagrams are dropped, as by a full socket
   /// buffer.

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A simulated network. Each directed link has its own delay and can be cut, and datagrams can be
 /// lost, duplicated and reordered.
+///
+/// Delays are normally derived from the seed. In a *measured* run, which estimates performance,
+/// they come from a hardware model instead.
 @Internal
 public final class SimNetwork {
   /// Maximum number of datagrams buffered for a process that is not reading. Further datagrams are
@@ -109,8 +112,8 @@ public final class SimNetwork {
   /// address.
   public Transport open(Endpoint endpoint) {
     Host host = hosts.open(endpoint);
-    Choices own = choices.of(endpoint.label()).of("life-" + host.lives());
-    return new SimTransport(this, endpoint, host, own);
+    Choices endpointChoices = choices.of(endpoint.label()).of("life-" + host.startCount());
+    return new SimTransport(this, endpoint, host, endpointChoices);
   }
 
   /// Sets the behaviour of all links from now on.
@@ -172,9 +175,10 @@ public final class SimNetwork {
   /// Delivers a TCP request from a client in a region to a machine, in a measured run. Clients are
   /// not simulated machines, so faults do not affect them.
   public void request(int region, int machine, int bytes, Runnable onArrival) {
-    Hardware measured = Invariant.present(hardware, "the run has costs");
+    Hardware measured = Invariant.present(hardware, "the run must have a hardware model");
     Link link = measured.costs().regions().link(region, measured.regionOf(machine));
-    // A client has no machine index, so a negative number for its region seeds the jitter.
+    // The jitter is derived from the indexes of both ends. A client has no index, so `-2 - region`
+    // is used, which cannot collide with a machine's.
     queue.in(
         measured.latencyNanos(link, -2 - region, machine) + retransmissionsNanos(link),
         () -> {
@@ -185,7 +189,7 @@ public final class SimNetwork {
 
   /// Carries the reply to a [#request].
   public void reply(int machine, int region, int bytes, Runnable onArrival) {
-    Hardware measured = Invariant.present(hardware, "the run has costs");
+    Hardware measured = Invariant.present(hardware, "the run must have a hardware model");
     Link link = measured.costs().regions().link(measured.regionOf(machine), region);
     long nanos =
         measured.transmit(machine, bytes) + measured.latencyNanos(link, machine, -2 - region);
@@ -230,7 +234,7 @@ public final class SimNetwork {
     splits.remove(side);
   }
 
-  /// Ends all cuts, splits and refusals.
+  /// Ends all cuts, partitions and refusals, and removes the per-process loss rates.
   public void healAll() {
     refusals.clear();
     cuts.clear();
@@ -357,32 +361,32 @@ public final class SimNetwork {
   /// simulate slow message handling. Messages in both directions are queued, up to the capacity of
   /// a socket.
   public void holdMessages(Address address) {
-    Host host = Invariant.present(hosts.find(address), "a process listens at " + address);
-    if (host.held == null) {
-      host.held = new PausedSockets();
+    Host host = Invariant.present(hosts.find(address), "a process must have listened at " + address);
+    if (host.paused == null) {
+      host.paused = new PausedSockets();
     }
   }
 
   /// Delivers the messages that [#holdMessages] has queued, and stops holding messages.
   public void releaseMessages(Address address) {
-    Host host = Invariant.present(hosts.find(address), "a process listens at " + address);
-    PausedSockets held = host.held;
-    host.held = null;
-    if (held != null) {
-      held.release();
+    Host host = Invariant.present(hosts.find(address), "a process must have listened at " + address);
+    PausedSockets paused = host.paused;
+    host.paused = null;
+    if (paused != null) {
+      paused.release();
     }
   }
 
   boolean holdsMessages(Address address) {
     Host host = hosts.find(address);
-    return host != null && host.held != null;
+    return host != null && host.paused != null;
   }
 
   /// Sends a datagram, subject to cuts, loss, duplication and reordering.
   void datagram(Endpoint from, Host sender, Address to, byte[] frame, SimTransport.Draws draws) {
-    PausedSockets held = sender.held;
-    if (held != null) {
-      held.send(() -> datagram(from, sender, to, frame, draws));
+    PausedSockets paused = sender.paused;
+    if (paused != null) {
+      paused.send(() -> datagram(from, sender, to, frame, draws));
       return;
     }
     counters.datagrams++;
@@ -458,12 +462,12 @@ public final class SimNetwork {
 
   private long seededDelayNanos(int from, int to, Choice jitter) {
     long distanceNanos = places.delayNanos(from, to);
-    long own =
+    long linkNanos =
         distanceNanos >= 0
             ? distanceNanos
             : Math.unsignedMultiplyHigh(
                 Mix.combine(linkKey, pair(from, to)), profile.delaySpreadNanos() + 1);
-    return profile.delayMinNanos() + own + jitter.exponential(profile.jitterMeanNanos());
+    return profile.delayMinNanos() + linkNanos + jitter.exponential(profile.jitterMeanNanos());
   }
 
   private static long pair(int from, int to) {

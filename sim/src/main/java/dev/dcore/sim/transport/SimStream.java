@@ -109,7 +109,7 @@ final class SimStream {
     outbox.clear();
     Endpoint target = receiver;
     if (target != null) {
-      inFlight.forEach(frame -> passed(target, frame, NetworkTap.LOST));
+      inFlight.forEach(frame -> reportToTap(target, frame, NetworkTap.LOST));
     }
     inFlight.clear();
     network.forget(this);
@@ -123,7 +123,7 @@ final class SimStream {
     }
     Endpoint listener = network.at(to);
     int target = network.indexOf(to);
-    if (target >= 0 && !bothWays(target)) {
+    if (target >= 0 && !isReachableBothWays(target)) {
       if (queue.nowNanos() - openedNanos >= CONNECT_TIMEOUT_NANOS) {
         close("connect timed out");
       } else {
@@ -194,7 +194,7 @@ final class SimStream {
       queue.in(RETRANSMIT_NANOS, this::deliver);
       return;
     }
-    if (!bothWays(target.index())) {
+    if (!isReachableBothWays(target.index())) {
       if (retransmissions == Transport.RETRANSMISSIONS_MAX) {
         giveUp();
       } else {
@@ -208,14 +208,14 @@ final class SimStream {
       return;
     }
     InFlight head = inFlight.removeFirst();
-    passed(target, head, queue.nowNanos());
+    reportToTap(target, head, queue.nowNanos());
     target.receive(new TransportEvent.StreamReceived(id, from.address(), head.frame()));
     if (state == State.OPEN && !inFlight.isEmpty()) {
       queue.at(Math.max(queue.nowNanos(), inFlight.getFirst().arrivesNanos()), this::deliver);
     }
   }
 
-  private void passed(Endpoint target, InFlight message, long arrivedNanos) {
+  private void reportToTap(Endpoint target, InFlight message, long arrivedNanos) {
     network
         .tap()
         .streamFramePassed(
@@ -245,7 +245,7 @@ final class SimStream {
     return waited;
   }
 
-  private boolean bothWays(int target) {
+  private boolean isReachableBothWays(int target) {
     return network.passes(from.index(), target) && network.passes(target, from.index());
   }
 

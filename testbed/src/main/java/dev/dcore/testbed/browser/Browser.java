@@ -28,7 +28,7 @@ public final class Browser implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   /// A script that collects a page's errors in `window.failures`.
-  private static final String WATCH =
+  private static final String ERROR_COLLECTOR =
       """
       window.failures = [];
       const fail = event => failures.push(String(event.message ?? event.reason?.stack
@@ -40,7 +40,7 @@ public final class Browser implements AutoCloseable {
 
   private final Process process;
   private final WebSocket socket;
-  private final AtomicInteger numbers = new AtomicInteger();
+  private final AtomicInteger lastCallId = new AtomicInteger();
   private final Map<Integer, CompletableFuture<JsonObject>> calls = new ConcurrentHashMap<>();
 
   private final List<JsonObject> trace = new ArrayList<>();
@@ -49,9 +49,11 @@ public final class Browser implements AutoCloseable {
   private Browser(Process process, URI address) {
     this.process = process;
     this.socket =
-        HttpClient.newHttpClient().newWebSocketBuilder().buildAsync(address, new Answers()).join();
+        HttpClient.newHttpClient().newWebSocketBuilder().buildAsync(address, new ResponseListener()).join();
   }
 
+  /// Starts Chromium, and connects to it.
+  ///
   /// @param directory where Chromium keeps its profile
   public static Browser start(Path directory) throws IOException, InterruptedException {
     Process process =
@@ -76,7 +78,7 @@ public final class Browser implements AutoCloseable {
     while (!Files.exists(port) || Files.readAllLines(port).size() < 2) {
       if (System.nanoTime() > end || !process.isAlive()) {
         process.destroyForcibly();
-        throw new IOException("chromium does not start: see chromium.log");
+        throw new IOException("chromium did not start: see chromium.log");
       }
       Thread.sleep(PAUSE);
     }
@@ -84,7 +86,7 @@ public final class Browser implements AutoCloseable {
     return new Browser(process, URI.create("ws://127.0.0.1:" + lines.get(0) + lines.get(1)));
   }
 
-  private final class Answers implements WebSocket.Listener {
+  private final class ResponseListener implements WebSocket.Listener {
     private final StringBuilder text = new StringBuilder();
 
     @Override
@@ -115,7 +117,7 @@ public final class Browser implements AutoCloseable {
 
   private JsonObject call(@Nullable String session, String method, JsonObject parameters)
       throws IOException {
-    int number = numbers.incrementAndGet();
+    int number = lastCallId.incrementAndGet();
     CompletableFuture<JsonObject> answer = new CompletableFuture<>();
     calls.put(number, answer);
     JsonObject call =
@@ -172,6 +174,8 @@ public final class Browser implements AutoCloseable {
     return open(address, width, height, 1);
   }
 
+  /// Opens an address in a tab of this size and pixel density.
+  ///
   /// @param scale the device pixel ratio
   public Tab open(String address, int width, int height, int scale) throws IOException {
     String target =
@@ -192,7 +196,7 @@ public final class Browser implements AutoCloseable {
             .with("deviceScaleFactor", scale)
             .with("mobile", width < 500));
     tab.call("Page.enable", new JsonObject());
-    tab.call("Page.addScriptToEvaluateOnNewDocument", new JsonObject().with("source", WATCH));
+    tab.call("Page.addScriptToEvaluateOnNewDocument", new JsonObject().with("source", ERROR_COLLECTOR));
     tab.call("Page.navigate", new JsonObject().with("url", address));
     return tab;
   }
@@ -230,7 +234,7 @@ public final class Browser implements AutoCloseable {
       long end = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
       while (!isTrue(expression)) {
         if (System.nanoTime() > end) {
-          throw new IOException(expression + " is not true; " + value("document.body.innerText"));
+          throw new IOException(expression + " did not become true; the page shows: " + value("document.body.innerText"));
         }
         Thread.sleep(PAUSE);
       }

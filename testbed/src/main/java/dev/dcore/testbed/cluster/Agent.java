@@ -34,8 +34,8 @@ public record Agent(Path root, Place place, String name, Path home, String addre
   private static final String CLUSTER = "dcore";
   private static final String LOOPBACK = "127.0.0.1";
 
-  /// Returns agents named `n1`, `n2`… for a range of numbers. All use one host, and each has a
-  /// subdirectory of `directory`.
+  /// Returns the agents numbered `from` to `to`, inclusive. Agent 1 is named `n1`, and so on. All
+  /// use the same host, and each has its own subdirectory of `directory`.
   public static List<Agent> at(
       Path root, Path directory, Place place, String host, int from, int to) throws TestbedFailed {
     List<Agent> agents = new ArrayList<>();
@@ -70,8 +70,8 @@ public record Agent(Path root, Place place, String name, Path home, String addre
     }
   }
 
-  /// Issues a certificate to the agent, as `./dcore up` does. An agent that is not on loopback
-  /// needs none, because [#command] passes `--insecure`.
+  /// Issues a certificate to the agent, as `./dcore up` does. Only agents on loopback need a
+  /// certificate, because [#command] starts the others with `--insecure`.
   ///
   /// @param authority the directory of the certificate authority, which is created on first use
   public void certify(Path authority) throws TestbedFailed {

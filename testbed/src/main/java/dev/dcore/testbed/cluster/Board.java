@@ -30,7 +30,7 @@ public final class Board {
   private final List<Sighting> history = new ArrayList<>();
   private final Set<String> ignoredObservers = new LinkedHashSet<>();
   private long changedNanos = System.nanoTime();
-  private @Nullable String broken;
+  private @Nullable String observerFailure;
 
   /// Records the state that an observer reports for a member.
   synchronized void saw(String observer, String member, Seen seen) {
@@ -62,7 +62,7 @@ public final class Board {
   /// Records that an observer has stopped reporting unexpectedly, which fails [#await].
   synchronized void fail(String observer, String reason) {
     if (!ignoredObservers.contains(observer)) {
-      broken = observer + ": " + reason;
+      observerFailure = observer + ": " + reason;
       notifyAll();
     }
   }
@@ -75,14 +75,14 @@ public final class Board {
       throws TestbedFailed, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!condition.getAsBoolean()) {
-      String failure = broken;
+      String failure = observerFailure;
       if (failure != null) {
         throw new TestbedFailed("while waiting until " + what + ", " + failure);
       }
       long left = deadline - System.nanoTime();
       if (left <= 0) {
         throw new TestbedFailed(
-            "not within " + limit.toSeconds() + " s: " + what + "; instead " + summary());
+            "timed out after " + limit.toSeconds() + " s waiting until " + what + "; " + summary());
       }
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }
@@ -118,14 +118,14 @@ public final class Board {
   private String summary() {
     Map<String, Integer> counts = new LinkedHashMap<>();
     for (Map<String, Seen> view : views.values()) {
-      counts.merge("see " + view.size(), 1, Integer::sum);
+      counts.merge(view.size() + " members", 1, Integer::sum);
       view.forEach(
           (member, seen) -> {
             if (seen != Seen.ALIVE) {
-              counts.merge("see " + member + " " + seen, 1, Integer::sum);
+              counts.merge(member + " is " + seen, 1, Integer::sum);
             }
           });
     }
-    return "of " + views.size() + " observers " + counts;
+    return "views of the " + views.size() + " observers, with counts: " + counts;
   }
 }

@@ -75,13 +75,13 @@ public final class DcoreCluster extends RealCluster {
     return agents.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 
-  private void startAll(List<Agent> all, List<String> join)
+  private void startAll(List<Agent> toStart, List<String> join)
       throws TestbedFailed, InterruptedException {
-    for (int i = 0; i < all.size(); i++) {
+    for (int i = 0; i < toStart.size(); i++) {
       if (i >= STARTING_MAX) {
-        awaitListening(all.get(i - STARTING_MAX));
+        awaitListening(toStart.get(i - STARTING_MAX));
       }
-      start(all.get(i), join);
+      start(toStart.get(i), join);
     }
   }
 

@@ -53,7 +53,7 @@ final class NamespaceThreads implements AutoCloseable {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new TestbedFailed(String.valueOf(cause.getMessage()), cause);
     } catch (TimeoutException e) {
-      throw new TestbedFailed("nothing answers in the namespace " + name, e);
+      throw new TestbedFailed("a call timed out in the namespace " + name, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new TestbedFailed("interrupted", e);

@@ -10,8 +10,10 @@ public sealed interface Place permits Namespace, ThisHost {
   /// Returns the arguments to prepend to a command line so that the command runs in this network.
   List<String> prefix();
 
-  /// Runs `work` so that the sockets it opens belong to this network. Any thread that `work` starts
-  /// inherits the network. Beware that this includes new carrier threads for virtual threads, which
-  /// the whole JVM shares.
+  /// Runs `work` so that the sockets it opens belong to this network.
+  ///
+  /// Any thread that `work` starts also runs in this network. Take care with virtual threads:
+  /// starting one may create a carrier thread, which stays in this network although the whole JVM
+  /// shares it.
   <T> T inside(Callable<T> work) throws TestbedFailed;
 }

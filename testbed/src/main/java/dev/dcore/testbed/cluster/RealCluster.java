@@ -60,7 +60,7 @@ public abstract sealed class RealCluster implements AutoCloseable
   final Child process(String name) {
     Child process = running.get(name);
     if (process == null) {
-      throw new IllegalArgumentException("there is no " + name);
+      throw new IllegalArgumentException("there is no member named " + name);
     }
     return process;
   }
@@ -86,10 +86,10 @@ public abstract sealed class RealCluster implements AutoCloseable
     return IntStream.rangeClosed(from, to).mapToObj(i -> "n" + i).toList();
   }
 
-  /// Returns the names that are not in `some`.
-  public static List<String> without(List<String> names, List<String> some) {
+  /// Returns a copy of `names` without the elements of `excluded`.
+  public static List<String> without(List<String> names, List<String> excluded) {
     List<String> rest = new ArrayList<>(names);
-    rest.removeAll(some);
+    rest.removeAll(excluded);
     return rest;
   }
 
@@ -105,6 +105,6 @@ public abstract sealed class RealCluster implements AutoCloseable
   /// @return when they converged, by `System.nanoTime()`
   public long awaitAllSeeAll(List<String> names, Duration limit)
       throws TestbedFailed, InterruptedException {
-    return board.await("all see all alive", limit, () -> board.allSee(names, names, Seen.ALIVE));
+    return board.await("all members see each other alive", limit, () -> board.allSee(names, names, Seen.ALIVE));
   }
 }

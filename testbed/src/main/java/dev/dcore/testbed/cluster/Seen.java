@@ -2,7 +2,7 @@ package dev.dcore.testbed.cluster;
 
 import java.util.Locale;
 
-/// The state of a member in the view of another.
+/// A member's state, as observed by another member.
 public enum Seen {
   ALIVE,
   SUSPECT,

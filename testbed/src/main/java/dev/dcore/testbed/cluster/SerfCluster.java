@@ -36,6 +36,8 @@ public final class SerfCluster extends RealCluster {
   private final String command;
   private final List<String> names;
 
+  /// Creates the cluster without starting it.
+  ///
   /// @throws TestbedFailed if Serf is not installed
   public SerfCluster(Place place, Path directory, int members) throws TestbedFailed {
     this.place = place;
@@ -83,7 +85,7 @@ public final class SerfCluster extends RealCluster {
       // Ignore the reply. Callers detect a successful join by watching the agents' member lists.
       var _ = rpc.getInputStream().readAllBytes();
     } catch (IOException e) {
-      throw new TestbedFailed("Serf's " + name + " does not answer a join: " + e.getMessage(), e);
+      throw new TestbedFailed("the join request to Serf agent " + name + " failed: " + e.getMessage(), e);
     }
   }
 
@@ -103,7 +105,7 @@ public final class SerfCluster extends RealCluster {
     Child process =
         Child.start(
             name, commandLine, directory.resolve(name + ".out"), line -> onLogLine(name, line));
-    process.whenEnded(() -> board.fail(name, "it has ended"));
+    process.whenEnded(() -> board.fail(name, "the process has exited"));
     running.put(name, process);
     return process;
   }

@@ -31,7 +31,7 @@ public final class SharedAgent implements AutoCloseable {
     agent = Agent.start(Node.builder().name("n1").expect(1), home, admin);
     owner = AdminClient.of(agent.facts(), home);
     authority = issuer.resolve(Trust.FILE);
-    node().keyValues().put("first", "write"); // Waits for the store.
+    node().keyValues().put("first", "write"); // Blocks until the store is ready.
   }
 
   /// Returns the agent's embedded node. Calls through it have all rights.

@@ -207,8 +207,8 @@ public final class OutsideProject {
 
   /// Returns the user's local Maven repository. In a test, Surefire passes its path as a property.
   private static Path usersRepository() {
-    String usual = Path.of(System.getProperty("user.home"), ".m2", "repository").toString();
-    return Path.of(System.getProperty("localRepository", usual));
+    String defaultPath = Path.of(System.getProperty("user.home"), ".m2", "repository").toString();
+    return Path.of(System.getProperty("localRepository", defaultPath));
   }
 
   private static void link(Path from, Path to, String except) throws IOException {

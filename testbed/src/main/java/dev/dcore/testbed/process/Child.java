@@ -33,7 +33,7 @@ public final class Child implements AutoCloseable {
   /// after a timeout, can accumulate.
   private static final int ANSWERS_MAX = 16;
 
-  private static final Duration END_MAX = Duration.ofSeconds(10);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(10);
   private static final int EXCERPT_CHARS_MAX = 300;
 
@@ -161,21 +161,23 @@ public final class Child implements AutoCloseable {
 
   /// Handles requests in the child process.
   @FunctionalInterface
-  public interface Answering {
+  public interface RequestHandler {
+    /// Handles one request.
+    ///
     /// @return one line, which begins with `error: ` if the request failed
     String answer(String line) throws IOException, InterruptedException;
   }
 
   /// Runs in the child process. Answers each line of standard input, and then halts the JVM,
   /// because a library may have started threads that are not daemons.
-  public static void serve(Answering answering) {
+  public static void serve(RequestHandler handler) {
     int code = 0;
     // Saved now, because a library may replace System.out.
     PrintStream out = System.out;
     try (BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        out.println(ANSWER + answerOrError(answering, line));
+        out.println(ANSWER + answerOrError(handler, line));
         out.flush();
       }
     } catch (IOException e) {
@@ -185,9 +187,9 @@ public final class Child implements AutoCloseable {
     Runtime.getRuntime().halt(code);
   }
 
-  private static String answerOrError(Answering answering, String line) {
+  private static String answerOrError(RequestHandler handler, String line) {
     try {
-      return answering.answer(line);
+      return handler.answer(line);
     } catch (IOException | InterruptedException | RuntimeException e) {
       return ERROR + e;
     }
@@ -207,8 +209,8 @@ public final class Child implements AutoCloseable {
     }
     String answer = answers.poll(limit.toMillis(), TimeUnit.MILLISECONDS);
     if (answer == null) {
-      String late = " does not answer \"" + line + "\" in " + limit.toSeconds() + " s: ";
-      throw new TestbedFailed(name + late + outputTail());
+      String timedOut = " did not answer \"" + line + "\" in " + limit.toSeconds() + " s: ";
+      throw new TestbedFailed(name + timedOut + outputTail());
     }
     if (answer.startsWith(ERROR)) {
       throw new TestbedFailed(name + ": " + answer.substring(ERROR.length()));
@@ -220,15 +222,19 @@ public final class Child implements AutoCloseable {
     return process.pid();
   }
 
+  /// Sends a signal to the process.
+  ///
   /// @param signal the signal's name without `SIG`
   public void signal(String signal) throws TestbedFailed {
-    run(END_MAX, List.of("sh", "-c", "kill -" + signal + " " + pid()));
+    run(EXIT_TIMEOUT, List.of("sh", "-c", "kill -" + signal + " " + pid()));
   }
 
   public void whenEnded(Runnable work) {
     var _ = process.onExit().thenRun(work);
   }
 
+  /// Checks that the process is still running.
+  ///
   /// @throws TestbedFailed if the process has exited
   public void requireRunning() throws TestbedFailed {
     if (!process.isAlive()) {
@@ -279,7 +285,7 @@ public final class Child implements AutoCloseable {
 
   private void kill() {
     try {
-      var _ = process.destroyForcibly().waitFor(END_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = process.destroyForcibly().waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -287,8 +293,8 @@ public final class Child implements AutoCloseable {
 
   private String outputTail() {
     try {
-      String all = Files.readString(log).strip();
-      return all.substring(Math.max(0, all.length() - EXCERPT_CHARS_MAX));
+      String output = Files.readString(log).strip();
+      return output.substring(Math.max(0, output.length() - EXCERPT_CHARS_MAX));
     } catch (IOException e) {
       return "no output";
     }
@@ -310,6 +316,6 @@ public final class Child implements AutoCloseable {
     } catch (IOException _) {
       // The process has exited.
     }
-    var _ = answers.offer(ERROR + "it has ended: " + outputTail());
+    var _ = answers.offer(ERROR + "the process has ended: " + outputTail());
   }
 }

@@ -30,10 +30,10 @@ public final class Machine {
 
   private static final int SECTOR_BYTES = 512;
 
-  private static final Duration COMMAND_MAX = Duration.ofSeconds(20);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
 
   /// The directories of administrative tools, which a user's `PATH` may lack.
-  private static final List<String> MORE_FOLDERS = List.of("/usr/sbin", "/sbin");
+  private static final List<String> ADMIN_FOLDERS = List.of("/usr/sbin", "/sbin");
 
   private Machine() {}
 
@@ -91,7 +91,7 @@ public final class Machine {
     List<String> command = new ArrayList<>(List.of("git"));
     command.addAll(List.of(words));
     try {
-      return Child.run(COMMAND_MAX, command).out().strip();
+      return Child.run(COMMAND_TIMEOUT, command).out().strip();
     } catch (TestbedFailed _) {
       return "";
     }
@@ -167,7 +167,7 @@ public final class Machine {
   /// Returns the path of a command, if it is installed.
   public static Optional<String> find(String name) {
     String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
-    return Stream.concat(Stream.of(path.split(File.pathSeparator, -1)), MORE_FOLDERS.stream())
+    return Stream.concat(Stream.of(path.split(File.pathSeparator, -1)), ADMIN_FOLDERS.stream())
         .filter(folder -> !folder.isEmpty())
         .map(folder -> Path.of(folder, name))
         .filter(Files::isExecutable)

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// with the simulator's.
 public final class OrdinaryPostgres implements AutoCloseable {
   private static final Path RELEASES = Path.of("/usr/lib/postgresql");
-  private static final Duration COMMAND_MAX = Duration.ofMinutes(2);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
 
   /// Whether this JVM runs as root. PostgreSQL refuses to run as root, so it then runs as `nobody`.
   private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
@@ -40,7 +40,7 @@ public final class OrdinaryPostgres implements AutoCloseable {
     OrdinaryPostgres server = new OrdinaryPostgres(port);
     Path secret = Files.writeString(server.directory.resolve("password"), server.password);
     if (ROOT) {
-      Child.run(COMMAND_MAX, List.of("chown", "-R", "nobody", server.directory.toString()));
+      Child.run(COMMAND_TIMEOUT, List.of("chown", "-R", "nobody", server.directory.toString()));
     }
     server.run("initdb", "--no-sync", "--no-locale", "-Utest", "-Apassword", "--pwfile=" + secret);
     String log = server.directory.resolve("log").toString();
@@ -55,7 +55,7 @@ public final class OrdinaryPostgres implements AutoCloseable {
   /// Runs statements with `psql`, and returns their rows, one per line.
   public String sql(String text) throws TestbedFailed {
     String psql = programs.resolve("psql").toString();
-    return Child.run(COMMAND_MAX, List.of(psql, "-XAtq", "-c", text, url())).out().strip();
+    return Child.run(COMMAND_TIMEOUT, List.of(psql, "-XAtq", "-c", text, url())).out().strip();
   }
 
   private String url() {
@@ -73,7 +73,7 @@ public final class OrdinaryPostgres implements AutoCloseable {
       if (Files.exists(directory.resolve("data/postmaster.pid"))) {
         run("pg_ctl", "stop", "--mode=immediate");
       }
-      Child.run(COMMAND_MAX, List.of("rm", "-r", directory.toString()));
+      Child.run(COMMAND_TIMEOUT, List.of("rm", "-r", directory.toString()));
     } catch (TestbedFailed e) {
       throw new IllegalStateException(e);
     }
@@ -87,6 +87,6 @@ public final class OrdinaryPostgres implements AutoCloseable {
     command.add(programs.resolve(program).toString());
     command.add("--pgdata=" + directory.resolve("data"));
     command.addAll(List.of(arguments));
-    Child.run(COMMAND_MAX, command);
+    Child.run(COMMAND_TIMEOUT, command);
   }
 }

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 public final class TestbedFailed extends Exception {
   private static final long serialVersionUID = 1;
 
-  public TestbedFailed(String sentence) {
-    this(sentence, null);
+  public TestbedFailed(String message) {
+    this(message, null);
   }
 
-  public TestbedFailed(String sentence, @Nullable Throwable cause) {
-    super(sentence, cause);
+  public TestbedFailed(String message, @Nullable Throwable cause) {
+    super(message, cause);
   }
 
   /// Returns the exception's message, which is never null.

@@ -158,7 +158,8 @@ public final class Agent {
   }
 
   /// Retransforms the classes. The JVM rejects the whole batch if one class has failed to link or
-  /// initialize, so this bisects the batch and skips such classes, which can never run anyway.
+  /// initialize. This method then bisects the batch to find and skip that class, which could never
+  /// run anyway.
   public static void retransform(Instrumentation instrumentation, Class<?>... types)
       throws UnmodifiableClassException {
     try {

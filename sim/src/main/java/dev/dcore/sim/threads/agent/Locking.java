@@ -19,7 +19,8 @@ public final class Locking {
 
   private static final Memory MEMORY = Memory.raw();
 
-  /// The lowest bits of an object's header are 01 only if no thread has its monitor.
+  /// The mask for the lock state in an object's header. The value 01 means that the object is
+  /// unlocked.
   private static final long LOCK_BITS = 3;
 
   private static final long UNLOCKED = 1;
@@ -28,7 +29,7 @@ public final class Locking {
   private StackTraceElement[] frames = new StackTraceElement[0];
   private @Nullable Object[] held = new Object[0];
   private @Nullable Object wanted;
-  private @Nullable StackTraceElement at;
+  private @Nullable StackTraceElement topFrame;
 
   private Locking() {}
 
@@ -57,13 +58,13 @@ public final class Locking {
     }
     if (Privates.get(STACK, snapshot) instanceof StackTraceElement[] stack && stack.length > 0) {
       frames = stack;
-      at = stack[0];
+      topFrame = stack[0];
       wanted = isInWait() ? null : Privates.get(BLOCKER, snapshot);
     }
   }
 
   public boolean isInWait() {
-    return at != null && at.getClassName().equals(Object.class.getName());
+    return topFrame != null && topFrame.getClassName().equals(Object.class.getName());
   }
 
   /// Returns the object that the thread is blocked on: the monitor that it is trying to enter, or
@@ -96,7 +97,7 @@ public final class Locking {
   }
 
   /// Whether both snapshots show a wait for the same monitor at the same source line.
-  public boolean waitsAs(Locking other) {
-    return wanted == other.wanted && at != null && at.equals(other.at);
+  public boolean isSameWait(Locking other) {
+    return wanted == other.wanted && topFrame != null && topFrame.equals(other.topFrame);
   }
 }

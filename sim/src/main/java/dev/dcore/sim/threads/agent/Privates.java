@@ -48,9 +48,9 @@ public final class Privates {
   }
 
   private static <E extends Executable> E findByNameAndArity(
-      Stream<E> all, String name, int parameters) {
+      Stream<E> candidates, String name, int parameters) {
     return makeAccessible(
-        all.filter(each -> each.getName().equals(name) && each.getParameterCount() == parameters)
+        candidates.filter(each -> each.getName().equals(name) && each.getParameterCount() == parameters)
             .findFirst()
             .orElseThrow(() -> new NoSuchMethodError(name)));
   }

@@ -32,7 +32,7 @@ public final class StaticFields {
       case INT, FLOAT -> memory.putInt(type, offset, (int) bits);
       case SHORT, CHAR -> memory.putShort(type, offset, (short) bits);
       case BYTE, BOOLEAN -> memory.putByte(type, offset, (byte) bits);
-      case VOID -> throw new IllegalStateException("a field has a type");
+      case VOID -> throw new IllegalStateException("a field cannot have the type void");
     }
   }
 

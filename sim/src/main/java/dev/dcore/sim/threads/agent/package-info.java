@@ -1,7 +1,7 @@
 /// Access to the JVM's internals: instrumentation, private members, raw memory, monitors and class
 /// files. Start with [Agent].
 ///
-/// Invariant: this package never refers to a run or a hook.
+/// Invariant: this package never depends on a simulation's state or on the simulator's JDK patches.
 @NullMarked
 package dev.dcore.sim.threads.agent;
 

@@ -37,7 +37,8 @@ public final class Bridge {
   /// The prefix of the abstract methods.
   public static final String FORWARD = "on_";
 
-  /// The prefix of the hooks that are called only for a class with a pending initialization.
+  /// The name prefix of the hooks that initialize a class. The bridge skips these hooks if the
+  /// class is already initialized.
   public static final String CHECK = "requireInitialized";
 
   /// Each hook's name and descriptor. Written once, before any class is redirected.
@@ -102,8 +103,8 @@ public final class Bridge {
         ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC,
         code -> {
           if (hook.getName().startsWith(CHECK)) {
-            // Fast path for this very frequent check: return at once if no initialization is
-            // pending.
+            // These hooks are called very often, so return at once if no initialization is pending.
+            // The simulator stores a pending initialization in the `classData` field of the class.
             code.aload(0).invokevirtual(CD_Class, "getClassData", MethodTypeDesc.of(CD_Object));
             code.ifThen(Opcode.IFNULL, CodeBuilder::return_);
           }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Rewrites a JDK method so that simulated processes do not share static state. Each process has
 /// its own copy of the static fields of the [CopiedClasses], stored in `JdkClasses`. This transform
 /// redirects the method's field accesses to the calling process's copy. If the method is a static
-/// setter, it also inserts a hook call at the start.
+/// setter, the transform also inserts a check that warns when a call would change the real JVM.
 ///
 /// The transform adds no branches, so the stack maps stay valid. Recomputing them could load other
 /// classes.
@@ -41,15 +41,16 @@ public record JdkAccesses(CodeModel original) implements CodeTransform {
   static final ClassFile FILE = ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS);
 
   /// Classes that are not copied themselves, but may use the fields of those that are.
-  private static final List<String> NEIGHBOURS =
+  private static final List<String> USERS_OF_COPIED_FIELDS =
       List.of("jdk/internal/net/http/", "sun/net/www/", "sun/net/ftp/", "sun/security/ssl/");
 
-  /// The public JDK classes whose static setters are not isolated per process by other hooks.
-  private static final List<String> PUBLIC =
+  /// Name prefixes of the JDK classes whose static setters affect the whole JVM, and so need the
+  /// warning.
+  private static final List<String> JVM_WIDE =
       List.of("javax/", "java/awt/", "java/beans/", "java/time/zone/ZoneRulesProvider");
 
-  /// Exceptions to [#PUBLIC]: other hooks already isolate these packages per process.
-  private static final List<String> SEPARATED =
+  /// Exceptions to [#JVM_WIDE]: other hooks already isolate these packages per process.
+  private static final List<String> ALREADY_ISOLATED =
       List.of("javax/net/ssl/", "javax/security/auth/login/");
 
   private static final List<String> SETTERS = List.of("set", "register", "install", "add");
@@ -66,8 +67,8 @@ public record JdkAccesses(CodeModel original) implements CodeTransform {
   public static boolean concerns(String type, @Nullable ClassLoader loader) {
     return (loader == null || loader == ClassLoader.getPlatformClassLoader())
         && (CopiedClasses.isCopied(type)
-            || Prefixes.match(NEIGHBOURS, type)
-            || (Prefixes.match(PUBLIC, type) && !Prefixes.match(SEPARATED, type)));
+            || Prefixes.match(USERS_OF_COPIED_FIELDS, type)
+            || (Prefixes.match(JVM_WIDE, type) && !Prefixes.match(ALREADY_ISOLATED, type)));
   }
 
   /// Rewrites a class file. Returns the same array if the class needs no change.

@@ -31,7 +31,7 @@ public record JdkInitializer(Runnable code, Map<String, @Nullable Object> defaul
   private static final String METHOD = "initialize";
   private static final String LOOKUP = MethodHandles.Lookup.class.getName();
 
-  private static final ClassValue<JdkInitializer> ALL =
+  private static final ClassValue<JdkInitializer> CACHE =
       new ClassValue<>() {
         @Override
         protected JdkInitializer computeValue(Class<?> type) {
@@ -40,7 +40,7 @@ public record JdkInitializer(Runnable code, Map<String, @Nullable Object> defaul
       };
 
   public static JdkInitializer of(Class<?> type) {
-    return ALL.get(type);
+    return CACHE.get(type);
   }
 
   /// Returns the class that declares the field: `owner` or one of its superclasses.

@@ -14,13 +14,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/// Indexes the hooks by the JDK methods that their [Patch] annotations name, and applies them to
-/// JDK classes.
+/// Patches JDK classes so that they call the simulator's *hooks*. A hook is a static method whose
+/// [Patch] annotation names the JDK methods that it intercepts.
 public final class JdkPatches {
-  /// In a [Patch], this name stands for the platform's implementation class.
+  /// A [Patch] that names this abstract class is applied to the platform's implementation of it.
   private static final String SELECTOR_PROVIDER = "java/nio/channels/spi/SelectorProvider";
 
-  /// In a [Patch], this name stands for the platform's class that implements `newWatchService`.
+  /// A [Patch] that names this abstract class is applied to the platform's subclass that implements
+  /// `newWatchService`.
   private static final String FILE_SYSTEM = "java/nio/file/FileSystem";
 
   /// The name prefix of the file system classes that this JDK lacks: the Windows classes on Unix,
@@ -98,18 +99,18 @@ public final class JdkPatches {
   private void add(String method, Method hook, String[] callers) {
     missing.add(method);
     if (callers.length == 0) {
-      entryHooks.merge(method, hook, JdkPatches::refuseSecond);
+      entryHooks.merge(method, hook, JdkPatches::rejectDuplicate);
       classes.add(method.substring(0, method.indexOf('.')));
     }
     for (String caller : callers) {
       calls
           .computeIfAbsent(caller, _ -> new TreeMap<>())
-          .merge(method, hook, JdkPatches::refuseSecond);
+          .merge(method, hook, JdkPatches::rejectDuplicate);
       classes.add(caller);
     }
   }
 
-  private static Method refuseSecond(Method first, Method second) {
+  private static Method rejectDuplicate(Method first, Method second) {
     if (!first.equals(second)) {
       throw new LinkageError(first + " and " + second + " patch the same method");
     }

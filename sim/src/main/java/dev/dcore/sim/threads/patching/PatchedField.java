@@ -7,7 +7,8 @@ import java.util.List;
 ///
 /// @param users the classes whose code uses the field
 public record PatchedField(String name, List<String> users) {
-  /// The field in which Netty stores why a native transport is unavailable.
+  /// The field in which Netty stores why a native transport is unavailable. Several classes declare
+  /// it, so `"Netty"` is only a placeholder for the key. The real classes are listed below.
   public static final PatchedField NATIVE_TRANSPORT =
       new PatchedField("UNAVAILABILITY_CAUSE", List.of("Netty"));
 

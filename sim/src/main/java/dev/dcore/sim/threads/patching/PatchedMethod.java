@@ -35,14 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// @param entry the hook that runs at the start of the method, or null
 /// @param calls the hooks that intercept calls made by the method, keyed by the called method
 /// @param fields the static fields that have a separate value in each simulated process
-/// @param drawn whether the method uses a random salt or seed that differs between JVMs, and that
+/// @param randomized whether the method uses a salt or seed that differs between JVMs, and that
 ///   must therefore be replaced
 record PatchedMethod(
     MethodModel method,
     @Nullable Method entry,
     Map<String, Method> calls,
     List<PatchedField> fields,
-    boolean drawn)
+    boolean randomized)
     implements CodeTransform {
 
   /// Returns a method's identifier in the format that [Patch] uses, such as
@@ -117,7 +117,7 @@ record PatchedMethod(
       patchField(code, (FieldInstruction) element, field.key());
     } else {
       code.with(element);
-      if (drawn) {
+      if (randomized) {
         replaceSaltOrSeed(code, element);
       }
     }

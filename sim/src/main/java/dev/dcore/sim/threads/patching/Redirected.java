@@ -15,6 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// A static call is redirected by changing only its constant pool entry. An instance call, or a
 /// read of a static field, is overwritten with a static call of the same length. All code offsets
 /// and stack maps therefore stay valid, and no other class has to be loaded.
+///
+/// Each constant starts with a one-byte tag, followed by these fields:
+///
+/// ```
+/// constant             at offset 1        at offset 3
+/// Fieldref, Methodref  class              name and type
+/// NameAndType          name               descriptor
+/// InvokeDynamic        bootstrap method   name and type
+/// Utf8                 length             bytes
+/// ```
 public final class Redirected {
   private static final int POOL_COUNT_OFFSET = 8;
   private static final int CONSTANTS_MAX = 0xffff - 64;
@@ -48,17 +58,17 @@ public final class Redirected {
   }
 
   private final byte[] original;
-  private final int[] constants;
+  private final int[] poolOffsets;
   private final int poolEnd;
   private final ByteArrayOutputStream added = new ByteArrayOutputStream();
   private ByteBuffer bytes;
-  private int count;
+  private int poolCount;
 
   /// The constant pool index of the bridge class, or 0 if nothing has been redirected yet.
   private int bridge;
 
   /// A Bloom filter of the names of the redirected methods.
-  private long names;
+  private long nameFilter;
 
   /// Maps the constant pool index of each redirected instance method or field to the index of its
   /// hook.
@@ -67,11 +77,11 @@ public final class Redirected {
   private Redirected(byte[] original) {
     this.original = original;
     this.bytes = ByteBuffer.wrap(original);
-    this.count = readU2(POOL_COUNT_OFFSET);
-    this.constants = new int[count];
+    this.poolCount = readU2(POOL_COUNT_OFFSET);
+    this.poolOffsets = new int[poolCount];
     int at = POOL_COUNT_OFFSET + Short.BYTES;
-    for (int i = 1; i < count; i++) {
-      constants[i] = at;
+    for (int i = 1; i < poolCount; i++) {
+      poolOffsets[i] = at;
       if (original[at] == PoolEntry.TAG_LONG || original[at] == PoolEntry.TAG_DOUBLE) {
         i++;
       }
@@ -89,10 +99,10 @@ public final class Redirected {
 
   private byte[] with(List<Redirects.Call> calls) {
     for (Redirects.Call call : calls) {
-      names |= bloomBit(call.method().length(), call.method().charAt(0));
+      nameFilter |= bloomBit(call.method().length(), call.method().charAt(0));
     }
-    for (int i = 1; i < constants.length && count < CONSTANTS_MAX; i++) {
-      int tag = constants[i] == 0 ? 0 : original[constants[i]];
+    for (int i = 1; i < poolOffsets.length && poolCount < CONSTANTS_MAX; i++) {
+      int tag = poolOffsets[i] == 0 ? 0 : original[poolOffsets[i]];
       if (tag == PoolEntry.TAG_FIELDREF
           || tag == PoolEntry.TAG_METHODREF
           || tag == PoolEntry.TAG_INTERFACE_METHODREF) {
@@ -109,7 +119,7 @@ public final class Redirected {
         .put(bytes.array(), 0, poolEnd)
         .put(added.toByteArray())
         .put(bytes.array(), poolEnd, original.length - poolEnd)
-        .putShort(POOL_COUNT_OFFSET, (short) count)
+        .putShort(POOL_COUNT_OFFSET, (short) poolCount)
         .array();
   }
 
@@ -118,10 +128,10 @@ public final class Redirected {
   }
 
   private void redirect(int method, List<Redirects.Call> calls) {
-    int at = constants[method];
-    int nameAndType = constants[readU2(at + 3)];
-    int nameAt = constants[readU2(nameAndType + 1)];
-    if ((names & bloomBit(readU2(nameAt + 1), original[nameAt + 3])) == 0) {
+    int at = poolOffsets[method];
+    int nameAndType = poolOffsets[readU2(at + 3)];
+    int nameAt = poolOffsets[readU2(nameAndType + 1)];
+    if ((nameFilter & bloomBit(readU2(nameAt + 1), original[nameAt + 3])) == 0) {
       return;
     }
     String name = text(readU2(nameAndType + 1));
@@ -131,7 +141,7 @@ public final class Redirected {
       }
       String owner = ownerOf(method);
       String type = text(readU2(nameAndType + 3));
-      if (owner.equals(call.owner()) || isOfObject(method)) {
+      if (owner.equals(call.owner()) || mayBeObjectMethod(method)) {
         redirect(method, call, type);
         return;
       }
@@ -144,10 +154,10 @@ public final class Redirected {
       bridge = add(PoolEntry.TAG_CLASS, addText(Bridge.NAME));
     }
     if (Bridge.has(call.hook().concat(type))) {
-      bytes.putShort(constants[method] + 1, (short) bridge);
-      bytes.putShort(constants[method] + 3, (short) addName(call.hook(), type));
+      bytes.putShort(poolOffsets[method] + 1, (short) bridge);
+      bytes.putShort(poolOffsets[method] + 3, (short) addName(call.hook(), type));
     } else {
-      hooks = hooks == null ? new int[constants.length] : hooks;
+      hooks = hooks == null ? new int[poolOffsets.length] : hooks;
       String hookDescriptor =
           !type.startsWith("(")
               ? "()".concat(type)
@@ -193,12 +203,12 @@ public final class Redirected {
     for (int i = 0, at = table + 2; i < entries.length; i++, at += 4 + 2 * readU2(at + 2)) {
       entries[i] = at;
     }
-    for (int site : constants) {
-      if (site != 0 && original[site] == PoolEntry.TAG_INVOKE_DYNAMIC && count < CONSTANTS_MAX) {
+    for (int site : poolOffsets) {
+      if (site != 0 && original[site] == PoolEntry.TAG_INVOKE_DYNAMIC && poolCount < CONSTANTS_MAX) {
         int entry = entries[readU2(site + 1)];
         int handle =
             readU2(entry + 2) == 3
-                ? constants[Short.toUnsignedInt(unpatched.getShort(entry + 6))]
+                ? poolOffsets[Short.toUnsignedInt(unpatched.getShort(entry + 6))]
                 : 0;
         if (handle != 0 && original[handle] == PoolEntry.TAG_METHOD_HANDLE) {
           changeReference(site, entry + 6, readU2(handle + 2), targets);
@@ -213,12 +223,12 @@ public final class Redirected {
     }
     added.write(PoolEntry.TAG_METHOD_HANDLE);
     bytes.putShort(argument, (short) add(MethodHandleInfo.REF_invokeStatic, targets[method]));
-    int nameAndType = constants[readU2(site + 3)];
+    int nameAndType = poolOffsets[readU2(site + 3)];
     String type = text(readU2(nameAndType + 3));
     if (!type.startsWith("()")) {
       // The method reference is bound to a receiver, as in `x::hashCode`. That receiver now becomes
       // the hook's first argument, so the call site must declare exactly the hook's parameter type.
-      String owner = isOfObject(method) ? "java/lang/Object" : ownerOf(method);
+      String owner = mayBeObjectMethod(method) ? "java/lang/Object" : ownerOf(method);
       String widened = "(L".concat(owner).concat(";").concat(type.substring(type.indexOf(')')));
       bytes.putShort(site + 3, (short) addName(text(readU2(nameAndType + 1)), widened));
     }
@@ -227,7 +237,7 @@ public final class Redirected {
   /// Returns whether the call may resolve to `hashCode`, `notify` or `notifyAll` of `Object`.
   /// Comparing the class in the method reference (its *owner*) is not enough, because a compiler
   /// may name any subtype there.
-  private boolean isOfObject(int method) {
+  private boolean mayBeObjectMethod(int method) {
     return switch (nameAndTypeOf(method)) {
       case "hashCode()I" -> mayInheritHash(method);
       case "notify()V", "notifyAll()V" -> true;
@@ -239,13 +249,13 @@ public final class Redirected {
   /// if the class overrides the method, but other compilers may name any class.
   private boolean mayInheritHash(int method) {
     return !HASHED_BY_VALUE.contains(ownerOf(method))
-        && (original[constants[method]] == PoolEntry.TAG_INTERFACE_METHODREF
+        && (original[poolOffsets[method]] == PoolEntry.TAG_INTERFACE_METHODREF
             || !isCompiledFromJava());
   }
 
   private boolean isCompiledFromJava() {
-    for (int i = constants.length - 1; i > 0; i--) {
-      if (original[constants[i]] == PoolEntry.TAG_UTF8 && text(i).endsWith(".java")) {
+    for (int i = poolOffsets.length - 1; i > 0; i--) {
+      if (original[poolOffsets[i]] == PoolEntry.TAG_UTF8 && text(i).endsWith(".java")) {
         return true;
       }
     }
@@ -253,12 +263,12 @@ public final class Redirected {
   }
 
   private String nameAndTypeOf(int method) {
-    int at = constants[readU2(constants[method] + 3)];
+    int at = poolOffsets[readU2(poolOffsets[method] + 3)];
     return text(readU2(at + 1)).concat(text(readU2(at + 3)));
   }
 
   private String ownerOf(int method) {
-    return text(readU2(constants[readU2(constants[method] + 1)] + 1));
+    return text(readU2(poolOffsets[readU2(poolOffsets[method] + 1)] + 1));
   }
 
   private void changeCode(int start, int length, int[] targets) {
@@ -267,20 +277,20 @@ public final class Redirected {
       int hook = 0;
       if (opcode == GET_STATIC || opcode == INVOKE_VIRTUAL || opcode == INVOKE_INTERFACE) {
         hook = targets[readU2(at + 1)];
-      } else if (opcode == INVOKE_SPECIAL && isObjectsHash(readU2(at + 1), targets)) {
+      } else if (opcode == INVOKE_SPECIAL && isObjectHashCode(readU2(at + 1), targets)) {
         int name = addName("identityHashCode", "(Ljava/lang/Object;)I");
         hook = add(PoolEntry.TAG_METHODREF, bridge, name);
       }
       if (hook != 0) {
         bytes.put(at, (byte) INVOKE_STATIC).putShort(at + 1, (short) hook);
         if (opcode == INVOKE_INTERFACE) {
-          bytes.putShort(at + 3, (short) 0); // Two instructions that do nothing.
+          bytes.putShort(at + 3, (short) 0); // Fill the two leftover bytes with NOPs.
         }
       }
     }
   }
 
-  private boolean isObjectsHash(int method, int[] targets) {
+  private boolean isObjectHashCode(int method, int[] targets) {
     return targets[method] != 0
         && ownerOf(method).equals("java/lang/Object")
         && nameAndTypeOf(method).equals("hashCode()I");
@@ -305,7 +315,7 @@ public final class Redirected {
   }
 
   private String text(int constant) {
-    int at = constants[constant];
+    int at = poolOffsets[constant];
     return new String(original, at + 3, readU2(at + 1), StandardCharsets.ISO_8859_1);
   }
 
@@ -341,6 +351,6 @@ public final class Redirected {
       added.write(each >> 8);
       added.write(each);
     }
-    return count++;
+    return poolCount++;
   }
 }

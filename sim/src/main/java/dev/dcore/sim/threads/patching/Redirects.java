@@ -32,6 +32,7 @@ public final class Redirects {
   private static final List<Call> TIMES =
       List.of(new Call(SYSTEM, "nanoTime"), new Call(SYSTEM, "currentTimeMillis"));
 
+  // From here to OF_PROGRAMS, each list extends the previous one, and is named for what it adds.
   private static final List<Call> STREAMS =
       concat(
           HASHES,
@@ -57,6 +58,7 @@ public final class Redirects {
           new Call("java/lang/Object", "notify", "notifyOneWaiter"),
           new Call("java/lang/Object", "notifyAll", "notifyAllWaiters"));
 
+  /// All redirects. They apply to the simulated program's own classes.
   public static final List<Call> OF_PROGRAMS =
       concat(
           THREADS,
@@ -67,9 +69,10 @@ public final class Redirects {
           new Call(LOADER, "getSystemResources"),
           new Call(LOADER, "getSystemResourceAsStream"));
 
-  /// The redirects for Netty classes that outlive a run. The first match wins, so this `nanoTime`
-  /// entry overrides the usual one.
-  private static final List<Call> OF_SHARED_NETTY =
+  /// The redirects for Netty classes that outlive a run. Their `nanoTime` hook adds a large offset,
+  /// so that the clock never appears to go backwards. It is listed first, because the first match
+  /// wins.
+  private static final List<Call> FOR_SHARED_NETTY =
       concat(List.of(new Call(SYSTEM, "nanoTime", "lateNanoTime")), THREADS.toArray(new Call[0]));
 
   /// The parts of the JDK that recognise their own threads by comparing `Thread` references.
@@ -166,7 +169,7 @@ public final class Redirects {
       if (Prefixes.match(UNTOUCHED, name)) {
         return List.of();
       }
-      return name.contains("io/netty/") ? OF_SHARED_NETTY : THREADS;
+      return name.contains("io/netty/") ? FOR_SHARED_NETTY : THREADS;
     }
     if (Prefixes.match(JDK_WITH_THREADS, name)) {
       return THREADS;
@@ -184,7 +187,7 @@ public final class Redirects {
       return HASHES;
     }
     if (name.equals("java/io/ObjectInputFilter$Config")) {
-      return OF_PROGRAMS; // It loads a program's filter factory.
+      return OF_PROGRAMS; // This class loads a filter factory from the program's class path.
     }
     return Prefixes.match(JDK_IN_REAL_TIME, name) ? List.of() : TIMES;
   }

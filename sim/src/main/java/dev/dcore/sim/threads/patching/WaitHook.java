@@ -8,10 +8,11 @@ import static java.lang.constant.ConstantDescs.CD_void;
 import java.lang.classfile.CodeBuilder;
 import java.lang.constant.MethodTypeDesc;
 
-/// A hook that rewritten code calls at a monitor or before a wait.
+/// The simulator methods (*hooks*) that a program's rewritten bytecode calls when it uses a monitor
+/// or is about to wait.
 public enum WaitHook {
-  /// Takes an object that the code is about to lock, and returns the simulated process's substitute
-  /// monitor for it. See `ProcessMonitors`.
+  /// Takes an object that the code is about to lock, and returns the object to lock instead. This
+  /// keeps simulated processes from sharing a monitor. See `ProcessMonitors`.
   MONITOR("monitorOf", MethodTypeDesc.of(CD_Object, CD_Object, CD_Class)),
 
   /// Takes an object, and returns the substitute monitor that the thread already holds for it.
@@ -30,7 +31,7 @@ public enum WaitHook {
     this.type = type;
   }
 
-  /// Writes the call, which takes its arguments from the stack.
+  /// Emits a call to this hook. The arguments must already be on the operand stack.
   public void call(CodeBuilder code) {
     code.invokestatic(Bridge.TYPE, method, type);
   }

@@ -1,7 +1,9 @@
-/// Rewrites class files so that they call hooks. Start with [Patch], which says where a hook runs,
-/// and [Bridge], through which the JDK reaches it.
+/// Rewrites class files so that they call *hooks*, the simulator's methods that intercept JDK
+/// behavior. Start with [Patch], which declares where a hook runs, and [Bridge], through which the
+/// JDK calls it.
 ///
-/// Invariant: this package never refers to a run, and knows hooks only by name or by reflection.
+/// Invariant: this package never depends on a simulation's state, and refers to hooks only by name
+/// or by reflection.
 @NullMarked
 package dev.dcore.sim.threads.patching;
 
