@@ -98,8 +98,8 @@ final class SimCampaignTest {
   @CsvSource({
     "one, these are missing: 0 (or 2)",
     "absent, there is no such file",
-    "cut, it is not complete JSON",
-    "both, it is not complete JSON",
+    "cut, the text is not complete JSON",
+    "both, the text is not complete JSON",
     "empty, it is empty",
     "plain, it is not a result of",
     "other, is from another campaign"

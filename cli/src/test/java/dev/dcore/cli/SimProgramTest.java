@@ -451,7 +451,7 @@ final class SimProgramTest {
         """;
     String failed =
         "the application shop failed: java.lang.NumberFormat[^\n]* \\(Shop.java:11\\)\n";
-    String refused = "the application shop does not start: [^\n]*no till \\(Shop.java:10\\)\n";
+    String refused = "the application shop failed to start: [^\n]*no till \\(Shop.java:10\\)\n";
 
     assertPrints(
         0,

@@ -40,7 +40,7 @@ public record Aggregate(
   /// [#relativeError].
   ///
   /// @param percent from 0 to 100, such as 50 for the median
-  /// @throws IllegalArgumentException if it is outside that range
+  /// @throws IllegalArgumentException if `percent` is outside that range
   public double percentile(double percent) {
     if (!(percent >= 0 && percent <= 100)) {
       throw new IllegalArgumentException("a percentile must be from 0 to 100, not " + percent);
@@ -49,10 +49,10 @@ public record Aggregate(
     if (rank <= 1) {
       return min;
     }
-    long seen = 0;
+    long cumulativeCount = 0;
     for (Map.Entry<Double, Long> bucket : buckets.entrySet()) {
-      seen += bucket.getValue();
-      if (seen >= rank && rank < count) {
+      cumulativeCount += bucket.getValue();
+      if (cumulativeCount >= rank && rank < count) {
         return Math.clamp(bucket.getKey(), min, max);
       }
     }

@@ -42,7 +42,7 @@ public abstract class ApplicationContext {
   public abstract void thread(Work work);
 
   /// Fails this run. The node starts another after a backoff.
-  public abstract void fail(Throwable why);
+  public abstract void fail(Throwable cause);
 
   /// Returns an address for this run to listen on. `dcore app list` shows this address. The host is
   /// the one that the node listens on. The port is the one that the application last used on this
@@ -58,7 +58,7 @@ public abstract class ApplicationContext {
   /// [dev.dcore.io.http.RequestRefused] specifies its own status. The status is 400 for an
   /// `IllegalArgumentException`, and 404 for a [java.util.NoSuchElementException]. For a failed
   /// call to the cluster it is 503, and the response includes the failure's `code`.
-  public abstract void serve(int firstPort, Answers answers) throws IOException;
+  public abstract void serve(int firstPort, Answers handler) throws IOException;
 
   /// Returns the application's settings, which `dcore config set NAME VALUE` changes on all nodes
   /// at run time. See [Configuration#setting(String, Class, Object)].
@@ -80,10 +80,10 @@ public abstract class ApplicationContext {
 
   /// Saves state for the next run, which may be on another node.
   ///
-  /// @param next the state, at most 512 KiB
+  /// @param newState the state, at most 512 KiB
   /// @throws KvStoreFailed if another node now owns the share, or the write to the store fails
   /// @throws IllegalStateException if this run has ended
-  public abstract void save(byte[] next) throws KvStoreFailed, InterruptedException;
+  public abstract void save(byte[] newState) throws KvStoreFailed, InterruptedException;
 
   /// Returns the fencing token of this run's share. See [OwnedResource#fencingToken].
   public abstract long fencingToken();

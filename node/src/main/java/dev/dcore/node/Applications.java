@@ -25,5 +25,5 @@ public abstract class Applications {
   /// @throws java.util.NoSuchElementException if this node has no such application
   /// @throws IllegalArgumentException if the application runs on every node
   public abstract <A> CompletableFuture<A> request(
-      String application, String key, Object message, Class<A> answer, Duration timeout);
+      String application, String key, Object message, Class<A> responseType, Duration timeout);
 }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// messages.
 @Api
 public final class Backlog<T> {
-  /// The default limit: about as many messages as a member can send in a few tenths of a second.
+  /// The default limit. It is roughly the number of messages that a member can send in a few tenths
+  /// of a second.
   private static final int MESSAGES_MAX = 10_000;
 
   private final int messagesMax;
@@ -42,7 +43,7 @@ public final class Backlog<T> {
     return new Backlog<>(MESSAGES_MAX, false, key);
   }
 
-  static <T> Backlog<T> usual() {
+  static <T> Backlog<T> defaultPolicy() {
     return dropOldest(MESSAGES_MAX);
   }
 

@@ -16,9 +16,9 @@ public final class ChangeRefused extends KvStoreFailed {
   ///
   /// @param member the member that refused the change
   /// @param reason the reason that it gave
-  /// @param sentence the exception's message
-  public ChangeRefused(String member, String reason, String sentence) {
-    super(ErrorCode.CONFLICT, sentence);
+  /// @param message the exception's message
+  public ChangeRefused(String member, String reason, String message) {
+    super(ErrorCode.CONFLICT, message);
     this.member = member;
     this.reason = reason;
   }

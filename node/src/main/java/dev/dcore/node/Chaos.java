@@ -85,10 +85,10 @@ public abstract class Chaos {
   /// without a majority of its voters. Returns false if there is no replicated store, or if the
   /// store is known to have lost its majority already.
   ///
-  /// @throws IllegalStateException if this node cannot tell
+  /// @throws IllegalStateException if this node cannot determine the answer
   /// @hidden
   @Internal
-  public boolean takesMajority(Fault another) throws InterruptedException {
+  public boolean takesMajority(Fault fault) throws InterruptedException {
     throw Fakes.notOverridden(this);
   }
 }

@@ -46,8 +46,8 @@ public abstract class Cluster {
     throw Fakes.notOverridden(this);
   }
 
-  /// Returns which members can reach each other directly. It queries the members and fails in the
-  /// same way as [#topology].
+  /// Returns which members can reach each other directly. Like [#topology], it queries every
+  /// member, and it fails for the same reasons.
   ///
   /// @hidden
   @Internal
@@ -55,11 +55,11 @@ public abstract class Cluster {
     throw Fakes.notOverridden(this);
   }
 
-  /// Returns the round-trip time between two members, given by name or ID. It queries only those
-  /// two.
+  /// Returns the round-trip time between two members, given by name or ID. Only these two members
+  /// are queried.
   ///
-  /// @return a future that fails like that of [#topology], or with `NoSuchElementException` for an
-  ///   unknown member
+  /// @return a future that fails with `NoSuchElementException` if a member is unknown, and
+  ///   otherwise for the same reasons as [#topology]
   /// @hidden
   @Internal
   public CompletableFuture<RoundTrip> roundTrip(String from, String to) {
@@ -79,11 +79,11 @@ public abstract class Cluster {
   /// ```
   ///
   /// @param name 1 to 64 characters of `a-z A-Z 0-9 . _ -`
-  /// @param statement supplies a number or a short string. It is called on a virtual thread
+  /// @param supplier supplies a number or a short string. It is called on a virtual thread
   ///   whenever a member requests an overview, and may take up to a second
   /// @return a subscription; close it to remove the value
   /// @throws IllegalArgumentException if the name is already in use
-  public abstract Subscription report(String name, Supplier<?> statement);
+  public abstract Subscription report(String name, Supplier<?> supplier);
 
   /// Merges keys that have diverged between nodes in a cluster without a shared store, and sends
   /// the result to all members. The call is idempotent. Each call processes at most 1,000 keys, so
@@ -127,9 +127,9 @@ public abstract class Cluster {
 
   /// Waits until this node's stable view satisfies a condition.
   ///
-  /// @param wanted the condition, which is tested against each view on the calling thread
+  /// @param condition the condition, which is tested against each view on the calling thread
   /// @return whether the condition was met in time
-  public abstract boolean awaitStableView(Predicate<StableView> wanted, Duration timeout)
+  public abstract boolean awaitStableView(Predicate<StableView> condition, Duration timeout)
       throws InterruptedException;
 
   /// Broadcasts a user event to all members, including this one. With high probability, every
@@ -173,8 +173,8 @@ public abstract class Cluster {
 
   /// Waits until this node's member list satisfies a condition.
   ///
-  /// @param wanted the condition, which is tested again on the calling thread after each change
+  /// @param condition the condition, which is tested again on the calling thread after each change
   /// @return whether the condition was met in time
-  public abstract boolean await(Predicate<List<Member>> wanted, Duration timeout)
+  public abstract boolean await(Predicate<List<Member>> condition, Duration timeout)
       throws InterruptedException;
 }

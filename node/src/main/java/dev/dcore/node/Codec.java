@@ -27,19 +27,22 @@ public interface Codec {
   /// Serializes a value for a queue, topic or replicated type whose readers will pass `type` to
   /// [#decode]. By default, this ignores the type.
   ///
-  /// @throws IOException if the value could not be read back as this type; say why in one sentence
+  /// @throws IOException if the value could not be read back as this type. The exception should say
+  ///   why in one sentence
   default byte[] encode(Object value, Class<?> type) throws IOException {
     return encode(value);
   }
 
   /// Deserializes a message.
   ///
-  /// The bytes may have fields that the type lacks, for example if a newer version of the program
-  /// wrote them. A codec for JSON, plain or gzipped, should ignore such fields: they are preserved
-  /// automatically when a program updates a stored value. A codec for any other format must keep
-  /// them in the result, or throw.
+  /// The bytes may contain fields that the type does not declare, for example if a newer version of
+  /// the program wrote them. Such fields must not be lost when this program updates a stored value.
+  /// If the format is JSON, plain or gzipped, the library preserves them, so the codec should
+  /// ignore them. A codec for any other format must either keep them in the decoded object or
+  /// throw.
   ///
-  /// @throws IOException if the bytes are not a value of this type; say why in one sentence
+  /// @throws IOException if the bytes are not a value of this type. The exception should say why in
+  ///   one sentence
   <T> T decode(byte[] bytes, Class<T> type) throws IOException;
 
   /// Returns a codec for a generic type, such as `List<Order>`. When the returned codec is passed

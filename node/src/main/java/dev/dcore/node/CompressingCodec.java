@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 record CompressingCodec(Codec codec, int aboveBytes) implements Codec {
   @Override
   public byte[] encode(@Nullable Object message) throws IOException {
-    return pack(codec.encode(message));
+    return compressIfSmaller(codec.encode(message));
   }
 
   @Override
   public byte[] encode(Object value, Class<?> type) throws IOException {
-    return pack(codec.encode(value, type));
+    return compressIfSmaller(codec.encode(value, type));
   }
 
   @Override
@@ -23,12 +23,12 @@ record CompressingCodec(Codec codec, int aboveBytes) implements Codec {
     return new CompressingCodec(codec.forType(type), aboveBytes);
   }
 
-  private byte[] pack(byte[] plain) throws IOException {
+  private byte[] compressIfSmaller(byte[] plain) throws IOException {
     if (plain.length <= aboveBytes) {
       return plain;
     }
-    byte[] packed = Gzip.pack(plain);
-    return packed.length < plain.length ? packed : plain;
+    byte[] compressed = Gzip.pack(plain);
+    return compressed.length < plain.length ? compressed : plain;
   }
 
   @Override

@@ -61,19 +61,19 @@ public class Configuration implements AutoCloseable {
   ///
   /// @param type a record, `String`, `Integer`, `BigDecimal` or another number, `Boolean`, an enum,
   ///   `Duration`, `Instant`, `UUID` or `byte[]`. A field of a record may also be an `Optional`
-  /// @param initial the default, used while the key has no value
-  public <T> Setting<T> setting(String key, Class<T> type, T initial) {
-    return setting(key, type, initial, _ -> "");
+  /// @param defaultValue the default, used while the key has no value
+  public <T> Setting<T> setting(String key, Class<T> type, T defaultValue) {
+    return setting(key, type, defaultValue, _ -> "");
   }
 
   /// Like [#setting(String, Class, Object)], but also rejects values that fail validation. It waits
-  /// briefly for the current value to become [known][Setting#known].
+  /// briefly for the current value to be [loaded][Setting#known].
   ///
-  /// @param validator returns one sentence that says why a value is invalid, or an empty string to
-  ///   accept it
+  /// @param validator a function that returns one sentence explaining why a value is invalid, or an
+  ///   empty string if it is valid
   public <T> Setting<T> setting(
-      String key, Class<T> type, T initial, Function<T, String> validator) {
-    return delegate().setting(key, type, initial, validator);
+      String key, Class<T> type, T defaultValue, Function<T, String> validator) {
+    return delegate().setting(key, type, defaultValue, validator);
   }
 
   // --------------------------------------------------------------------------------------- reading
@@ -107,30 +107,30 @@ public class Configuration implements AutoCloseable {
 
   /// Like [#set(String, byte\[\])], with an explicit author.
   ///
-  /// @param by the author to record in the history
-  public Change set(String key, byte[] value, String by)
+  /// @param author the author to record in the history
+  public Change set(String key, byte[] value, String author)
       throws KvStoreFailed, InterruptedException {
-    return delegate().set(key, value, by);
+    return delegate().set(key, value, author);
   }
 
-  /// Deletes the value of a key, so that programs fall back to their defaults. If the store or a
-  /// quota is full, this also removes the key's history.
+  /// Deletes the value of a key, so that programs fall back to their defaults. If the store is full
+  /// or a quota is exhausted, this also removes the key's history.
   ///
-  /// @param by as for [#set(String, byte\[\], String)]
+  /// @param author the author to record in the history
   /// @return the change, or empty if the key had no value
   /// @throws ChangeRefused if a concurrent change wins
-  public Optional<Change> delete(String key, String by) throws KvStoreFailed, InterruptedException {
-    return delegate().delete(key, by);
+  public Optional<Change> delete(String key, String author) throws KvStoreFailed, InterruptedException {
+    return delegate().delete(key, author);
   }
 
   /// Restores an earlier value. The rollback is validated like any other change.
   ///
-  /// @param to the number of the change that set the value, or 0 for the previous value
-  /// @param by as for [#set(String, byte\[\], String)]
-  /// @throws ChangeRefused as for [#set(String, byte\[\])]
-  public Change rollback(String key, long to, String by)
+  /// @param changeNumber the number of the change that set the value, or 0 for the previous value
+  /// @param author the author to record in the history
+  /// @throws ChangeRefused if a member rejects the value, or a concurrent change wins
+  public Change rollback(String key, long changeNumber, String author)
       throws KvStoreFailed, InterruptedException {
-    return delegate().rollback(key, to, by);
+    return delegate().rollback(key, changeNumber, author);
   }
 
   /// Stops validating changes in this program. Its settings keep their last values.

@@ -129,11 +129,11 @@ public final class Coordinators {
   public static KvStore connect(String system, KvServers servers)
       throws KvStoreFailed, InterruptedException {
     TreeSet<String> names = new TreeSet<>();
-    for (KvConnector each : ServiceLoader.load(KvConnector.class)) {
-      if (each.name().equals(system)) {
-        return each.connect(servers);
+    for (KvConnector connector : ServiceLoader.load(KvConnector.class)) {
+      if (connector.name().equals(system)) {
+        return connector.connect(servers);
       }
-      names.add(each.name());
+      names.add(connector.name());
     }
     throw new KvStoreFailed(
         ErrorCode.UNSUPPORTED,

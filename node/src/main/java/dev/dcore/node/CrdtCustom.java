@@ -32,9 +32,12 @@ public abstract class CrdtCustom<T extends Crdt<T>> {
   /// Computes a delta from the current state, joins it into the state, and returns the new state.
   /// Concurrent updates from this program run one at a time.
   ///
-  /// @param change the function that computes the delta from the state and a writer identity. No
-  ///   other update uses that writer concurrently, and the state includes all of the writer's
-  ///   earlier updates. The function runs once, on another thread, and must not update this object
+  /// The function receives the current state and a `Writer`, which is the replica ID to attribute
+  /// the update to. No other update uses that ID at the same time, and the state includes all
+  /// earlier updates that were made with it.
+  ///
+  /// @param change the function that computes the delta. It runs once, on another thread, and must
+  ///   not update this object
   public T update(BiFunction<T, Writer, T> change) throws DcoreException, InterruptedException {
     return update(change, Consistency.ONE);
   }
@@ -60,7 +63,8 @@ public abstract class CrdtCustom<T extends Crdt<T>> {
   /// Like [#clear()], at the given consistency level.
   public abstract void clear(Consistency level) throws DcoreException, InterruptedException;
 
-  /// Calls the listener with the current state, and then after each change, one call at a time on
-  /// its own virtual thread. A slow listener skips to the latest state. Exceptions are logged.
+  /// Calls the listener with the current state, and again after each change. The calls are made one
+  /// at a time on a dedicated virtual thread. A slow listener skips to the latest state. Exceptions
+  /// from the listener are logged.
   public abstract Subscription onChange(Consumer<T> listener);
 }

@@ -2,9 +2,9 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
 
-/// Receives the entries of a replicated set or map, and then their changes, whichever member made
-/// them. The calls come one at a time, on their own virtual thread, and may block. Exceptions are
-/// logged.
+/// Receives the current entries of a replicated set or map, and then the changes that any member
+/// makes to them. The calls are made one at a time on a dedicated virtual thread, and may block.
+/// Exceptions from the listener are logged.
 ///
 /// A slow listener skips to the latest state of each key. A key can be reported again although it
 /// has not changed.

@@ -54,7 +54,8 @@ public abstract class CrdtMultiRegister<V> {
   /// Like [#clear()], at the given consistency level.
   public abstract void clear(Consistency level) throws DcoreException, InterruptedException;
 
-  /// Calls the listener with the current values, and then after each change, one call at a time on
-  /// its own virtual thread. A slow listener skips to the latest state. Exceptions are logged.
+  /// Calls the listener with the current values, and again after each change. The calls are made
+  /// one at a time on a dedicated virtual thread. A slow listener skips to the latest state.
+  /// Exceptions from the listener are logged.
   public abstract Subscription onChange(Consumer<List<V>> listener);
 }

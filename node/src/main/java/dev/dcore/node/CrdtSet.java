@@ -19,8 +19,9 @@ public abstract class CrdtSet {
   /// Constructor for the implementation and for test fakes.
   protected CrdtSet() {}
 
-  /// Returns a view of this set whose additions expire after `ttl`. Adding an element again renews
-  /// it, and adding it through a handle without a time to live makes it permanent.
+  /// Returns a view of this set whose additions expire after `ttl`. Adding an element again through
+  /// the view restarts its time to live. Adding it through a set that has no time to live makes the
+  /// element permanent.
   ///
   /// @throws IllegalArgumentException unless `ttl` is positive and at most 3,650 days
   public abstract CrdtSet expiringAfter(Duration ttl);

@@ -23,8 +23,9 @@ import java.util.List;
 ///
 /// An object is identified by its type and its name, which has 1 to 128 bytes. It exists from its
 /// first write, and handles cost nothing to create. A key or element has at most 1 KiB. A value has
-/// at most 32 KiB after the [Codec] has encoded it; `byte[]` bypasses the codec. Types that keep
-/// concurrent values divide 384 KiB for each key among the replicas.
+/// at most 32 KiB after the [Codec] has encoded it; `byte[]` bypasses the codec. In a
+/// multi-register or multi-map, the concurrent values of one key may total 384 KiB. This limit is
+/// divided among the replicas.
 @Api
 public abstract class Crdts {
   /// One object in a [#list].
@@ -92,12 +93,13 @@ public abstract class Crdts {
   public abstract List<Replica> replicas() throws DcoreException, InterruptedException;
 
   /// Removes a permanently lost member from the set of replicas, so that quorums no longer wait for
-  /// it. If the member does return, updates that existed only on forgotten members may be
+  /// it. If the member returns after all, updates that were stored only on removed members may be
   /// discarded. The manual's page on guarantees gives the conditions.
   ///
-  /// @param member the name of a member that is not running. You can also name the caller's own
-  ///   replica just before it stops permanently; if that replica is still running a minute later,
-  ///   it rejoins the set
+  /// A member may also remove itself just before it stops permanently. If it is still running a
+  /// minute later, it rejoins the set.
+  ///
+  /// @param member the name of a member that is not running, or of the caller's own replica
   /// @return false if the member was not a replica
   public abstract boolean forget(String member) throws DcoreException, InterruptedException;
 }

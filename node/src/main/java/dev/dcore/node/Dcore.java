@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// | handles | their calls |
 /// |---|---|
 /// | shared state: [#members], [#keyValues], [#locks], [#configuration], [#services], [#crdts], [#aggregates] | block, and throw [DcoreException] |
-/// | messages: [#queue], [#durableTopic], [#requests], [#stateMachine] | return futures, which fail with it |
+/// | messages: [#queue], [#durableTopic], [#requests], [#stateMachine] | return futures, which fail with [DcoreException] |
 ///
 /// [#await] turns a future into a blocking call. Blocking is cheap on a virtual thread. Handlers
 /// and listeners run on their own virtual threads, and may block.
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// program with too many calls in flight gets [TooManyRequests]. After [#close], calls throw or
 /// fail with `IllegalStateException`.
 ///
-/// ## What needs a member
+/// ## Features that only members have
 ///
 /// Only a [Node] handles requests, owns resources, runs applications and holds replicas. A test can
 /// replace this interface and each handle with a mock or a fake.

@@ -10,7 +10,7 @@ public final class EventRefused extends DcoreException {
   private static final long serialVersionUID = 1;
 
   /// Creates the exception, for example to throw it from a fake in a test.
-  public EventRefused(ErrorCode code, String sentence) {
-    super(code, sentence);
+  public EventRefused(ErrorCode code, String message) {
+    super(code, message);
   }
 }

@@ -33,11 +33,11 @@ public record Explanation(
     String note) {
   /// Returns the names of the nodes that confirmed the suspicion, because their probes also failed.
   public List<String> confirmedBy() {
-    List<Step> all = new ArrayList<>(own);
+    List<Step> steps = new ArrayList<>(own);
     if (accuserSteps != null) {
-      all.addAll(accuserSteps);
+      steps.addAll(accuserSteps);
     }
-    return all.stream()
+    return steps.stream()
         .filter(step -> step.kind().equals(Evidence.Kind.CONFIRMED.label()))
         .map(Step::via)
         .filter(via -> !via.isEmpty())

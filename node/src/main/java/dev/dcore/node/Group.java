@@ -129,8 +129,8 @@ public abstract class Group {
   /// new voters have committed the change.
   public abstract CompletableFuture<Void> reconfigure(List<NodeId> voters);
 
-  /// Adds and removes voters. Unlike with [#reconfigure], concurrent changes cannot overwrite each
-  /// other: the later one fails while the first is in progress.
+  /// Adds and removes voters. Concurrent calls cannot overwrite each other's changes, as they can
+  /// with [#reconfigure]. A call fails if another change is still in progress.
   public abstract CompletableFuture<Void> changeVoters(List<NodeId> add, List<NodeId> remove);
 
   /// Returns the voters with their tags, and whether the live voters can commit a write. This is
@@ -181,7 +181,7 @@ public abstract class Group {
   ///
   /// @return the revision of the backed-up state
   /// @throws IOException if writing fails, or the replica has no readable state
-  public abstract long backup(OutputStream to) throws IOException, InterruptedException;
+  public abstract long backup(OutputStream out) throws IOException, InterruptedException;
 
   /// Returns a view of everything in this node's replica, without consulting other replicas. Use it
   /// to recover after the permanent loss of a majority. The caller must close the view.
@@ -222,8 +222,8 @@ public abstract class Group {
       throws IOException, InterruptedException {
     SortedMap<String, StateMachine> named = new TreeMap<>();
     machines.forEach((name, machine) -> named.put(name, new UserMachine(machine)));
-    StateMachine all = GroupConfig.everyStore(new KvMachine(StoreLimits.DEFAULT), named);
-    return ClosedReplica.backup(dataDirectory, file, all);
+    StateMachine combined = GroupConfig.everyStore(new KvMachine(StoreLimits.DEFAULT), named);
+    return ClosedReplica.backup(dataDirectory, file, combined);
   }
 
   /// @deprecated Use [#backupOffline(Path, Path)].
@@ -266,11 +266,11 @@ public abstract class Group {
 
   /// Like [#restore(Path, List, List)], with an explicit storage engine.
   ///
-  /// @param state the storage engine, as for [NodeBuilder#storageEngine]
+  /// @param storageEngine the storage engine, as for [NodeBuilder#storageEngine]
   public static void restore(
-      Path backup, List<Path> dataDirectories, List<NodeId> voters, String state)
+      Path backup, List<Path> dataDirectories, List<NodeId> voters, String storageEngine)
       throws IOException, InterruptedException {
-    restore(backup, dataDirectories, voters, state, 0);
+    restore(backup, dataDirectories, voters, storageEngine, 0);
   }
 
   /// Like [#restore(Path, List, List, String)], but revisions resume at `revisionMin` or higher. A
@@ -279,9 +279,9 @@ public abstract class Group {
   ///
   /// @throws IllegalArgumentException if `revisionMin` is negative or too high
   public static void restore(
-      Path backup, List<Path> dataDirectories, List<NodeId> voters, String state, long revisionMin)
+      Path backup, List<Path> dataDirectories, List<NodeId> voters, String storageEngine, long revisionMin)
       throws IOException, InterruptedException {
     Implementation.of(NodeProvider.class)
-        .restore(backup, dataDirectories, voters, state, revisionMin);
+        .restore(backup, dataDirectories, voters, storageEngine, revisionMin);
   }
 }

@@ -10,10 +10,9 @@ import dev.dcore.kernel.errors.ErrorCode;
 public final class GroupFailed extends DcoreException {
   private static final long serialVersionUID = 1;
 
-  /// Creates the exception, for example to throw it from a fake in a test. `sentence` is the
-  /// message. The error code determines whether the request may have taken effect anyway (see
-  /// [#indeterminate]).
-  public GroupFailed(ErrorCode code, String sentence) {
-    super(code, sentence);
+  /// Creates the exception, for example to throw it from a fake in a test. The error code
+  /// determines whether the request may have taken effect anyway (see [#indeterminate]).
+  public GroupFailed(ErrorCode code, String message) {
+    super(code, message);
   }
 }

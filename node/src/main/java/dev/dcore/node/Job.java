@@ -93,7 +93,7 @@ public abstract class Job<T> {
 
   /// Extends the job's visibility timeout.
   ///
-  /// @param time the new timeout, measured from now
+  /// @param visibilityTimeout the new timeout, measured from now
   /// @return false if this worker no longer holds the job; see [#ack]
-  public abstract CompletableFuture<Boolean> extend(Duration time);
+  public abstract CompletableFuture<Boolean> extend(Duration visibilityTimeout);
 }

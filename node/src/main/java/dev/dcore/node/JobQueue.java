@@ -26,9 +26,9 @@ public abstract class JobQueue<T> {
   /// Constructor for the implementation and for test fakes.
   protected JobQueue() {}
 
-  /// Returns a handle on this queue for jobs of a generic type, such as `List<Order>`.
+  /// Returns a view of this queue for jobs of a generic type, such as `List<Order>`.
   ///
-  /// @param type `U`, from a type token such as Jackson's `TypeReference`
+  /// @param type the type `U`, obtained from a type token such as Jackson's `TypeReference`
   /// @throws IllegalArgumentException if the codec does not implement [Codec#forType]
   public <U> JobQueue<U> as(Type type) {
     throw new UnsupportedOperationException("as");
@@ -69,14 +69,21 @@ public abstract class JobQueue<T> {
   ///
   /// A job is done when the handler returns, however long that takes. If the handler throws, the
   /// failure is logged and the job is retried after a backoff ([Job#delayAfter]). If the job cannot
-  /// be decoded, the backoff grows from 5 to 40 minutes, so that a newer version can take it.
+  /// be decoded, the backoff grows from 5 to 40 minutes, to give a newer version of the program
+  /// time to take the job.
   ///
-  /// Closing the worker lets a running job finish, and [Dcore#close] waits for it. To wait for one
-  /// worker, or to pause it, use a [WorkerGroup]. If the shutdown interrupts a job, the job returns
-  /// to the queue and the attempt is not counted. A handler is also interrupted if its job is
-  /// deleted. If the worker cannot reach the store, the handler is interrupted before another
-  /// worker can take the job. A handler that acknowledges or releases its own job is safe from
-  /// these two interrupts once that call has succeeded.
+  /// Closing the worker lets a running job finish, and [Dcore#close] waits for that job. To wait
+  /// for one worker, or to pause it, use a [WorkerGroup].
+  ///
+  /// A handler is interrupted in these cases:
+  ///
+  /// - The shutdown times out. The job returns to the queue, and the attempt is not counted.
+  /// - The job is deleted.
+  /// - The worker cannot reach the store. The interrupt comes before another worker can take the
+  ///   job.
+  ///
+  /// The last two cases no longer apply once the handler itself has successfully acknowledged or
+  /// released the job.
   ///
   /// @throws IllegalArgumentException if the queue's name is invalid
   /// @throws IllegalStateException if the node or client is stopping or closed
@@ -84,21 +91,21 @@ public abstract class JobQueue<T> {
 
   /// Like [#work(JobHandler)], with an explicit visibility timeout.
   ///
-  /// @param time the visibility timeout, after which other workers can take a dead worker's job. It
+  /// @param visibilityTimeout the time after which other workers can take a dead worker's job. It
   ///   must be at least 1 s, and the default is 30 s. While a job runs, the worker keeps extending
   ///   the timeout, which costs six writes per timeout period. If the store is unavailable for more
   ///   than two thirds of the timeout, the handler may be interrupted
-  public abstract Subscription work(JobHandler<T> handler, Duration time);
+  public abstract Subscription work(JobHandler<T> handler, Duration visibilityTimeout);
 
   /// Takes jobs from the queue, longest-waiting first.
   ///
   /// @param max the maximum number of jobs, up to 100
-  /// @param time the visibility timeout; jobs that are not acknowledged by then go to other workers
+  /// @param visibilityTimeout the time after which unacknowledged jobs go to other workers
   /// @param wait how long to wait if no job is available
   /// @return the jobs, or an empty list if the wait expires or the node or client starts to shut
   ///   down. Cancelling the future, or completing it as `orTimeout` does, ends the wait; jobs that
   ///   still arrive are returned to the queue
-  public abstract CompletableFuture<List<Job<T>>> take(int max, Duration time, Duration wait);
+  public abstract CompletableFuture<List<Job<T>>> take(int max, Duration visibilityTimeout, Duration wait);
 
   /// Acknowledges a job as done, so that no worker receives it again.
   ///
@@ -110,7 +117,7 @@ public abstract class JobQueue<T> {
   /// Returns a job to the queue for its next attempt.
   ///
   /// @param delay how long until a worker may take it
-  /// @return as for [#ack]
+  /// @return false if the receipt is no longer valid; see [#ack]
   public abstract CompletableFuture<Boolean> release(String receipt, Duration delay);
 
   /// Like [#release(String, Duration)], and records why the attempt failed ([#lastFailure]).
@@ -126,14 +133,14 @@ public abstract class JobQueue<T> {
   /// reset. With any other delay, the job is dead-lettered once the delay has passed.
   ///
   /// @param delay how long until a worker may take the job
-  /// @return as for [#ack]
+  /// @return false if the receipt is no longer valid; see [#ack]
   public abstract CompletableFuture<Boolean> giveBack(String receipt, Duration delay);
 
   /// Extends a job's visibility timeout.
   ///
-  /// @param time the new timeout, measured from now
-  /// @return as for [#ack]
-  public abstract CompletableFuture<Boolean> extend(String receipt, Duration time);
+  /// @param visibilityTimeout the new timeout, measured from now
+  /// @return false if the receipt is no longer valid; see [#ack]
+  public abstract CompletableFuture<Boolean> extend(String receipt, Duration visibilityTimeout);
 
   /// Returns a page of jobs in delivery order, with their bodies as bytes.
   ///
@@ -174,8 +181,8 @@ public abstract class JobQueue<T> {
   /// @return the number of jobs deleted
   public abstract CompletableFuture<Long> deleteDead();
 
-  /// Deletes all jobs that were put before this call, whatever their state. It fails while replicas
-  /// of release 0.2 remain.
+  /// Deletes all jobs that were added before this call, whatever their state. The call fails if any
+  /// replica still runs release 0.2.
   ///
   /// @return the number of jobs deleted
   public abstract CompletableFuture<Long> deleteAll();

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// The default codec, [Codec#JSON_RECORDS], which encodes records as JSON. Its superclass rejects
 /// values that would not survive a round trip.
 final class JsonCodec extends CheckedFormat implements Codec {
-  /// The full type that was passed to [#forType], such as `List<Order>`. When a caller passes the
-  /// erased class `raw`, such as `List.class`, the codec uses this type instead.
+  /// The full type that was passed to [#forType], such as `List<Order>`. The codec uses it whenever
+  /// a caller passes the corresponding raw class, such as `List.class`.
   private final Type generic;
 
   private final Class<?> raw;

@@ -15,12 +15,12 @@ public abstract class KeptLease implements AutoCloseable {
   public abstract long id();
 
   /// Returns true if the lease is guaranteed not to have expired. To allow for clock drift, the
-  /// result is false for the last fifth of the TTL. Check it before each step that only the holder
-  /// may take.
+  /// result is false during the last fifth of the time to live (TTL). Call this before each action
+  /// that requires the lease.
   ///
-  /// A lease also ends if another caller revokes it by its ID, or if the store is restored. This
-  /// program notices that only when the store rejects a renewal or a write that uses the lease.
-  /// Renewals are a third of the TTL apart.
+  /// A lease also ends if another caller revokes it, or if the store is restored from a backup. In
+  /// these cases, this method keeps returning true until the store rejects a renewal or a write
+  /// that uses the lease. The lease is renewed three times per TTL.
   public abstract boolean held();
 
   /// Revokes the lease and deletes its keys. This method never fails: a lease that cannot be

@@ -6,9 +6,8 @@ import java.util.List;
 /// A batch of messages that [KeptTopic#read] returns from a durable topic. Only one program at a
 /// time, the *reader*, may read on behalf of a named subscriber.
 ///
-/// @param reader the reader ID to pass to the next [KeptTopic#read], or 0 if the caller is not the
-///   reader. In that case, either another program is the reader, or the caller has lost that role
-///   and must start again
+/// @param reader the reader ID to pass to the next [KeptTopic#read]. It is 0 if another program is
+///   the reader, or if the caller has lost that role. Passing 0 asks to become the reader again
 @Api
 public record KeptPage(long reader, List<KeptMessage> messages) {
   public KeptPage {

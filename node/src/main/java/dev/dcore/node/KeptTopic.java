@@ -91,13 +91,13 @@ public abstract class KeptTopic<T> {
   ///
   /// @param reader the reader id from the previous page ([KeptPage#reader]), or 0 on the first call
   /// @param handled the number of the last message that was handled, or 0 if there is none
-  /// @param time the duration of the reader's lease. If it does not call again within this time,
+  /// @param lease the duration of the reader's lease. If it does not call again within this time,
   ///   another reader may take over.
   /// @param wait how long to wait if there are no messages. Pass zero while you are still handling
   ///   earlier ones.
   /// @return the next page. Cancel the future to stop waiting.
   public abstract CompletableFuture<KeptPage> read(
-      String subscriber, long reader, long handled, Duration time, Duration wait);
+      String subscriber, long reader, long handled, Duration lease, Duration wait);
 
   /// Stops reading for a subscriber, so that another reader can take over immediately.
   ///

@@ -9,9 +9,11 @@ import java.util.TreeMap;
 /// the store; all changes in one transaction have the same revision.
 @Api
 public sealed interface KeyChange {
-  /// All watched keys with their values, as [TextKeyValues#list] reads them. Replace your local
-  /// copy with them. A snapshot is the first event of a watch. If the watcher later misses changes,
-  /// because it was slow or its agent failed, it receives a new snapshot instead of those changes.
+  /// A snapshot of all watched keys and their values, as [TextKeyValues#list] returns them. It
+  /// replaces any copy that the watcher keeps.
+  ///
+  /// Every watch starts with a snapshot. Another snapshot follows whenever the watcher has missed
+  /// changes, because it was too slow or the server that it was connected to failed.
   record Snapshot(SortedMap<String, String> keys) implements KeyChange {
     public Snapshot {
       keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));

@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
 /// delivers every change from the starting revision once and in order, with all changes of one
 /// revision together.
 ///
-/// Gaps are never silent. A watcher that falls behind catches up from the store's history. If the
-/// history no longer has the changes, the watcher receives a [WatchNotice.Resync]. It must then
-/// read the keys, and continue after the revision of that read.
+/// A watcher never misses changes without being notified. If it falls behind, it catches up from
+/// the store's history. If the history no longer has the changes, the watcher receives a
+/// [WatchNotice.Resync]. It must then reread the keys, and continue after the revision of that
+/// read.
 ///
-/// If the watch is cut off, for example because this node stops, you can resume on any other node
-/// from the revision after the last one received.
+/// If the watch is cut off, for example because this node stops, open a new watch on any other
+/// node. Start it at the last revision that you received, plus one.
 @Api
 public abstract class KeyWatch implements Watch<WatchNotice> {
   /// Constructor for the implementation and for test fakes.

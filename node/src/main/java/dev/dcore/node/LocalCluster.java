@@ -78,7 +78,8 @@ public abstract class LocalCluster implements AutoCloseable {
   /// @throws IllegalArgumentException if the fault cannot be parsed
   public abstract void begin(String fault);
 
-  /// Ends all faults, including the simulator's. Nodes that this program killed stay down.
+  /// Ends all injected faults. If the cluster runs in the deterministic simulator, this includes
+  /// the faults that the simulator injected. Nodes that this program killed stay down.
   public abstract void heal();
 
   /// Returns whether a node and its replica of the store are both running. A disk failure stops the
@@ -90,16 +91,19 @@ public abstract class LocalCluster implements AutoCloseable {
     throw Fakes.notOverridden(this);
   }
 
-  /// Waits until the running nodes have converged. Each must see exactly the running nodes as
-  /// alive, and every replica must follow the same running leader and have all acknowledged writes.
-  /// In the simulator, it first waits for the faults to end, unless the cluster has only just
-  /// started.
+  /// Waits until the cluster is healthy, which means that:
   ///
-  /// @throws NodeFailed if they do not converge within 30 seconds; the message says why
+  /// - every running node considers all running nodes alive, and no others, and
+  /// - every replica follows the same running leader and has all acknowledged writes.
+  ///
+  /// In the deterministic simulator, this method first waits for the injected faults to end, unless
+  /// the cluster has only just started.
+  ///
+  /// @throws NodeFailed if the cluster is not healthy within 30 seconds; the message says why
   public abstract LocalCluster awaitHealthy() throws NodeFailed, InterruptedException;
 
-  /// Returns the number of the store's leader, as in `cluster.kill(cluster.leader())`. Waits until
-  /// a majority follows one leader and can reach it.
+  /// Returns the node number of the store's leader, for example for
+  /// `cluster.kill(cluster.leader())`. Waits until a majority follows one leader and can reach it.
   ///
   /// @throws NodeFailed if there is no such leader within 30 seconds
   public abstract int leader() throws NodeFailed, InterruptedException;

@@ -11,7 +11,7 @@ public final class MessageFailed extends DcoreException {
 
   /// Creates the exception, for example to throw it from a fake in a test. The error code
   /// determines whether the outcome counts as unknown ([#indeterminate]).
-  public MessageFailed(ErrorCode code, String sentence) {
-    super(code, sentence);
+  public MessageFailed(ErrorCode code, String message) {
+    super(code, message);
   }
 }

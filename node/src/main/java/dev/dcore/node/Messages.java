@@ -58,9 +58,9 @@ public abstract class Messages {
 
   /// Sends a one-way message to a member.
   ///
-  /// If the receiver is overloaded, the returned future is delayed until the receiver has handled
-  /// some of its backlog. Handlers that send to each other could deadlock this way. In that case
-  /// the future completes as soon as the message is queued locally.
+  /// If the receiver is overloaded, the returned future does not complete until the receiver has
+  /// handled some of its backlog. The exception is when this backpressure would deadlock handlers
+  /// that send to each other. The future then completes as soon as the message is queued locally.
   ///
   /// @param member the receiver's name or ID
   /// @return a future that completes when the message has been sent
@@ -72,16 +72,16 @@ public abstract class Messages {
   /// Sends a request to a member and returns its response.
   ///
   /// @param member a name or an ID
-  /// @param answer the type of the response
+  /// @param responseType the type of the response
   /// @param timeout how long to wait; the receiver does not start handling the request after that
   public <A> CompletableFuture<A> request(
-      String member, Object message, Class<A> answer, Duration timeout) {
-    return request(member, Names.ofMessage(message), message, answer, timeout);
+      String member, Object message, Class<A> responseType, Duration timeout) {
+    return request(member, Names.ofMessage(message), message, responseType, timeout);
   }
 
   /// Like [#request(String, Object, Class, Duration)], with an explicit message name.
   public abstract <A> CompletableFuture<A> request(
-      String member, String name, Object message, Class<A> answer, Duration timeout);
+      String member, String name, Object message, Class<A> responseType, Duration timeout);
 
   /// Sends a request to a member whose handler returns a `Stream`, and returns that stream's
   /// elements. The handler's stream is consumed only as fast as you read, so it need not fit in
@@ -99,13 +99,13 @@ public abstract class Messages {
   /// @return a stream that is not thread-safe, and that you must close. Like the futures of this
   ///   class, it reports failures with [java.util.concurrent.CompletionException].
   /// @throws java.util.concurrent.CompletionException if the member does not start the stream
-  public <A> Stream<A> stream(String member, Object message, Class<A> answer, Duration timeout) {
-    return stream(member, Names.ofMessage(message), message, answer, timeout);
+  public <A> Stream<A> stream(String member, Object message, Class<A> responseType, Duration timeout) {
+    return stream(member, Names.ofMessage(message), message, responseType, timeout);
   }
 
   /// Like [#stream(String, Object, Class, Duration)], with an explicit message name.
   public abstract <A> Stream<A> stream(
-      String member, String name, Object message, Class<A> answer, Duration timeout);
+      String member, String name, Object message, Class<A> responseType, Duration timeout);
 
   /// Returns a sender with retries, a rate limit and a circuit breaker. Create one for each kind of
   /// request, and reuse it.
@@ -115,7 +115,7 @@ public abstract class Messages {
   ///
   /// @return each member's response or failure, by member name
   public abstract <A> Map<String, CompletableFuture<A>> query(
-      Map<String, String> tags, String name, Object message, Class<A> answer, Duration timeout);
+      Map<String, String> tags, String name, Object message, Class<A> responseType, Duration timeout);
 
   /// Returns a durable channel, whose messages are delivered even if both ends crash.
   public abstract ReliableChannel reliable(String name);

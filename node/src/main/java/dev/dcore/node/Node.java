@@ -171,8 +171,8 @@ public abstract class Node implements Dcore {
   /// Connects to a coordinator, and returns its handle for locks, elections and similar primitives.
   /// The handle of [Coordinators#gossip] provides only membership.
   ///
-  /// Repeated calls return the same handle. You can close a handle that was requested only once. A
-  /// handle that was requested several times stays open until this node closes.
+  /// Repeated calls return the same handle. Once a second call has returned it, the handle is
+  /// shared, so closing it has no effect and it stays open until this node closes.
   ///
   /// @throws KvStoreFailed if the coordinator is unreachable
   public abstract <T extends Registry> T coordination(Coordinator<T> coordinator)
@@ -203,9 +203,9 @@ public abstract class Node implements Dcore {
   /// Returns whether other nodes have the same [#keyValues].
   public abstract boolean sharesKeyValues();
 
-  /// Returns whether [#keyValues] is available. It is not if the group replicates a custom state
-  /// machine instead of the key-value store. Resources and the service registry depend on that
-  /// store too.
+  /// Returns whether [#keyValues] is available. It is unavailable if the group replicates a custom
+  /// state machine instead of the key-value store. Resources and the service registry also need the
+  /// key-value store.
   public abstract boolean hasKeyValues();
 
   /// Returns the coordinator's key-value store, or this node's standalone store if the coordinator
@@ -342,7 +342,7 @@ public abstract class Node implements Dcore {
 
   /// Adds a tracer, which receives this node's trace events from now on. The tracer that the node
   /// was built with still receives them too.
-  public abstract Subscription trace(Tracer more);
+  public abstract Subscription trace(Tracer tracer);
 
   /// Calls the listener for each request to [#replica] that completes from now on.
   ///
@@ -475,9 +475,11 @@ public abstract class Node implements Dcore {
   public abstract CompletableFuture<Void> leave();
 
   /// Announces that the program is shutting down, and will [#close] this node once the program's
-  /// own work has drained. The node keeps working as usual. Voters that shut down in the meantime
-  /// wait for this node, for up to twice their stop timeout, so that the store keeps a majority for
-  /// the remaining work.
+  /// own work has drained. The node keeps working as usual.
+  ///
+  /// The remaining work may need the store, and so a majority of its voters. A voter that shuts
+  /// down after the announcement therefore waits for this node, for up to twice the voter's stop
+  /// timeout.
   public abstract void announceShutdown();
 
   /// Registers an action to run at the start of a graceful shutdown, such as closing a server that
@@ -494,12 +496,13 @@ public abstract class Node implements Dcore {
 
   /// Shuts down gracefully. The node stops taking new work, lets running handlers finish, and hands
   /// over its resources and applications. Only then does it release its locks and leases, and leave
-  /// the cluster. Handlers that exceed [NodeBuilder#stopTimeout] are interrupted. A voter keeps
-  /// running until the members that are stopping at the same time have completed these steps.
+  /// the cluster. Handlers that exceed [NodeBuilder#stopTimeout] are interrupted. If other members
+  /// are stopping at the same time, a voter waits for them to complete these steps, because they
+  /// still need the store.
   ///
-  /// If a handler calls this method, it only starts the shutdown, which then waits for that
-  /// handler. An interrupt does not shorten the shutdown, and the caller keeps its interrupt
-  /// status.
+  /// If a handler calls this method, the call only starts the shutdown and returns, because the
+  /// shutdown has to wait for that handler. Interrupting the caller does not shorten the shutdown,
+  /// and the caller keeps its interrupt status.
   @Override
   public abstract void close();
 

@@ -111,9 +111,10 @@ public abstract class NodeBuilder {
   /// If a group already exists, the node becomes a replica of it. To avoid creating a second group,
   /// the nodes do not bootstrap until all seeds and members have responded.
   ///
-  /// The group manages its own voters, up to five. A node that joins later and keeps up is promoted
-  /// to voter after 30 seconds. Once two of these promoted voters have left, both lose their votes
-  /// until they return. A voter that is gone for five minutes is replaced.
+  /// The group manages its own voters, up to five. Nodes that join later are promoted to voters in
+  /// pairs, once they have kept up with the log for 30 seconds. If one promoted voter leaves, it
+  /// keeps its vote. If two leave, both are demoted until they return. A voter that is gone for
+  /// five minutes is replaced.
   ///
   /// @throws IllegalArgumentException if the number is not between 1 and 15
   public abstract NodeBuilder expect(int nodes);
@@ -131,7 +132,7 @@ public abstract class NodeBuilder {
   /// number given to [#expect], or the number of [#voters], or else 1.
   ///
   /// @throws IllegalArgumentException if the number is not positive
-  public abstract NodeBuilder crdtReplicas(int least);
+  public abstract NodeBuilder crdtReplicas(int minReplicas);
 
   /// Makes the node a client of the group with these voters, without a replica of its own. Use it
   /// instead of [#voters].
@@ -169,8 +170,8 @@ public abstract class NodeBuilder {
   /// no server responds.
   public abstract NodeBuilder coordinator(Coordinator<?> value);
 
-  /// Replicates [Node#keyValues] to all members that enable this option. It applies if the
-  /// coordinator is [Coordinators#gossip]. The keys are eventually consistent and stay writable
+  /// Replicates [Node#keyValues] to all members that enable this option. The option applies only if
+  /// the coordinator is [Coordinators#gossip]. The keys are eventually consistent and stay writable
   /// during a partition. Compare-and-set and transactions are refused. The default is a standalone
   /// store on each node.
   public NodeBuilder sharedKeys(boolean value) {
@@ -186,7 +187,8 @@ public abstract class NodeBuilder {
   public abstract NodeBuilder listener(Consumer<MemberChange> value);
 
   /// Sets how long [Node#close] waits for running handlers before it interrupts them. The default
-  /// is 15 s. The handover of resources and applications gets the same amount of time again.
+  /// is 15 s. The same timeout then applies separately to the handover of resources and
+  /// applications.
   ///
   /// @throws IllegalArgumentException if the timeout is negative
   public abstract NodeBuilder stopTimeout(Duration value);
@@ -214,8 +216,8 @@ public abstract class NodeBuilder {
 
   /// Sets the directory with the node's certificate, which enables encryption and mutual
   /// authentication for all its traffic. The default is `credentials` in the data directory, if
-  /// that exists. A node gets its certificate automatically when it joins a secured node of the
-  /// same user on the same machine.
+  /// that exists. A node gets a certificate automatically if it joins through a secured node that
+  /// runs on the same machine as the same user.
   public abstract NodeBuilder credentials(Path value);
 
   /// Sets the certificate authority's directory, which `dcore certs init` created. The directory
@@ -260,10 +262,11 @@ public abstract class NodeBuilder {
   /// @throws IllegalArgumentException if the address is invalid
   /// @hidden
   @Internal
-  public static InetSocketAddress listenAddress(String typed) {
-    String text = TypedText.word(typed);
+  public static InetSocketAddress listenAddress(String input) {
+    String text = TypedText.word(input);
     boolean anyPort = text.endsWith(":0");
     try {
+      // Address.parse rejects port 0, so parse the text with port 1 in its place.
       Address address = Address.parse(anyPort ? text.substring(0, text.length() - 1) + "1" : text);
       return new InetSocketAddress(address.host(), anyPort ? 0 : address.port());
     } catch (IllegalArgumentException e) {

@@ -27,8 +27,8 @@ public final class NodeFailed extends DcoreException {
     super(code, message, cause);
   }
 
-  /// Converts the failure of a node's future to a `NodeFailed`. If the cause is already one, it is
-  /// returned unchanged.
+  /// Converts the failure of a node's future to a `NodeFailed`. A cause that is already a
+  /// `NodeFailed` is returned unchanged.
   ///
   /// @hidden
   @Internal

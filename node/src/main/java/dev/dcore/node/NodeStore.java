@@ -54,8 +54,9 @@ public abstract class NodeStore {
 
   public abstract CompletableFuture<KvResult.Deleted> delete(byte[] key);
 
-  /// Reads a key. The expiry time in the returned entry says only whether the key expires: it is
-  /// [dev.dcore.kernel.persistence.state.StateStore#NEVER] for a permanent key, and 0 otherwise.
+  /// Reads a key. The returned entry does not carry the real expiry time. That field is
+  /// [dev.dcore.kernel.persistence.state.StateStore#NEVER] for a permanent key, and 0 for a key
+  /// that will expire.
   ///
   /// @return the entry, or empty if the key does not exist
   public abstract CompletableFuture<Optional<Entry>> get(byte[] key);
@@ -72,9 +73,8 @@ public abstract class NodeStore {
   /// Writes a checkpoint in the background, without blocking writes.
   public abstract CompletableFuture<StoreAnswer.Checkpointed> checkpoint();
 
-  /// Frees the log's disk space by writing two checkpoints in a row. The store always keeps the log
-  /// back to its second newest checkpoint, so it takes two before the whole current log can be
-  /// deleted.
+  /// Frees the log's disk space by writing two checkpoints in a row. Two are needed because the
+  /// store always keeps the log back to its second newest checkpoint.
   public abstract CompletableFuture<StoreAnswer.Checkpointed> compact();
 
   /// Writes a backup of the current state. It runs on the calling thread, and does not block writes
@@ -100,7 +100,7 @@ public abstract class NodeStore {
   /// Restores a backup into the data directory of a stopped node, replacing its state. Nothing is
   /// modified unless the backup is intact.
   ///
-  /// @param cluster the node's cluster
+  /// @param cluster ignored
   /// @return the number of keys restored
   /// @throws IOException if a node is running in the directory, or the backup is damaged or comes
   ///   from a replicated store

@@ -11,9 +11,8 @@ public final class NotReady extends Exception {
 
   /// Creates the exception.
   ///
-  /// @param sentence an error message that says why the handler is not ready. It is reported to the
-  ///   sender.
-  public NotReady(String sentence) {
-    super(sentence);
+  /// @param message why the handler is not ready. This text is reported to the sender.
+  public NotReady(String message) {
+    super(message);
   }
 }

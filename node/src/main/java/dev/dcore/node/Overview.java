@@ -41,9 +41,9 @@ public record Overview(
   public Map<String, String> addresses(String application) {
     Map<String, String> addresses = new LinkedHashMap<>();
     for (MemberReport member : members) {
-      for (ApplicationReport each : member.applications()) {
-        if (each.name().equals(application) && !each.address().isEmpty()) {
-          addresses.put(member.name(), each.address());
+      for (ApplicationReport report : member.applications()) {
+        if (report.name().equals(application) && !report.address().isEmpty()) {
+          addresses.put(member.name(), report.address());
         }
       }
     }

@@ -4,7 +4,8 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.resources.ResourceSpec;
 
-/// A resource that this node owns, as its [ResourceHandler] sees it. Thread-safe.
+/// A sharded resource, such as a chat room, that this node currently owns. It is passed to the
+/// resource's [ResourceHandler]. Thread-safe.
 @Api
 public abstract class OwnedResource {
   /// Constructor for the implementation and for test fakes.
@@ -35,6 +36,6 @@ public abstract class OwnedResource {
   /// resource properly. If no other node can take over, the resource is assigned to this node again
   /// after 30 seconds.
   ///
-  /// @param why the reason, which `dcore resource explain` shows
-  public abstract void giveUp(String why);
+  /// @param reason an explanation, which `dcore resource explain` shows
+  public abstract void giveUp(String reason);
 }

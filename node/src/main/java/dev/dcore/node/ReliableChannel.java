@@ -57,9 +57,11 @@ public abstract class ReliableChannel {
   /// receiver's handler.
   public abstract CompletableFuture<Long> send(String member, String kind, Object message);
 
-  /// Returns a future that completes when a message has been handled. A dead letter that was
-  /// deleted or retried counts as handled; after a retry, wait for the new number that
-  /// [DeadLetters#retry] returns.
+  /// Waits asynchronously until the receiver has handled a message.
+  ///
+  /// The future also succeeds if the message was a dead letter and has since been deleted or
+  /// retried. A retried message gets a new number from [DeadLetters#retry]; pass that number to
+  /// wait for its delivery.
   ///
   /// @param number the number that [#send] returned
   /// @return a future that fails with [MessageFailed] if the message becomes a dead letter

@@ -11,6 +11,6 @@ public interface RequestListener {
   /// Called when a request completes.
   ///
   /// @param write whether the request could modify the store
-  /// @param tookNanos the latency from the call to the response
-  void answered(boolean write, Outcome outcome, long tookNanos);
+  /// @param latencyNanos the latency from the call to the response
+  void answered(boolean write, Outcome outcome, long latencyNanos);
 }

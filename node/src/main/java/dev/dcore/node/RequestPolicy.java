@@ -31,8 +31,8 @@ public record RequestPolicy(
   }
 
   /// Returns a copy with this maximum number of attempts, including the first.
-  public RequestPolicy withAttempts(int number) {
-    return new RequestPolicy(number, repeatable, perSecond, failuresMax, rest);
+  public RequestPolicy withAttempts(int maxAttempts) {
+    return new RequestPolicy(maxAttempts, repeatable, perSecond, failuresMax, rest);
   }
 
   /// Returns a copy that treats requests as idempotent, which means that they may safely be handled
@@ -46,9 +46,9 @@ public record RequestPolicy(
     return new RequestPolicy(attempts, repeatable, requestsPerSecond, failuresMax, rest);
   }
 
-  /// Returns a copy with other circuit breaker settings. After `failuresInARow` consecutive
-  /// failures of a member, requests to that member fail immediately for `time`.
-  public RequestPolicy withBreaker(int failuresInARow, Duration time) {
-    return new RequestPolicy(attempts, repeatable, perSecond, failuresInARow, time);
+  /// Returns a copy with different circuit breaker settings. After `consecutiveFailures` failures
+  /// in a row, requests to the failing member are rejected immediately for `openDuration`.
+  public RequestPolicy withBreaker(int consecutiveFailures, Duration openDuration) {
+    return new RequestPolicy(attempts, repeatable, perSecond, consecutiveFailures, openDuration);
   }
 }

@@ -29,34 +29,34 @@ public abstract class Requests {
   /// @param member a name or an ID
   /// @param timeout how long to wait; the receiver does not start handling the request after that
   public <A> CompletableFuture<A> toMember(
-      String member, Object message, Class<A> answer, Duration timeout) {
-    return toMember(member, Names.ofMessage(message), message, answer, timeout);
+      String member, Object message, Class<A> responseType, Duration timeout) {
+    return toMember(member, Names.ofMessage(message), message, responseType, timeout);
   }
 
   /// Like [#toMember(String, Object, Class, Duration)], with an explicit message name.
   public abstract <A> CompletableFuture<A> toMember(
-      String member, String name, Object message, Class<A> answer, Duration timeout);
+      String member, String name, Object message, Class<A> responseType, Duration timeout);
 
   /// Sends a request to the current owner of a resource. If the resource is moving, the request
   /// waits.
   public <A> CompletableFuture<A> toResource(
-      String resource, Object message, Class<A> answer, Duration timeout) {
-    return toResource(resource, Names.ofMessage(message), message, answer, timeout);
+      String resource, Object message, Class<A> responseType, Duration timeout) {
+    return toResource(resource, Names.ofMessage(message), message, responseType, timeout);
   }
 
   /// Like [#toResource(String, Object, Class, Duration)], with an explicit message name.
   public abstract <A> CompletableFuture<A> toResource(
-      String resource, String name, Object message, Class<A> answer, Duration timeout);
+      String resource, String name, Object message, Class<A> responseType, Duration timeout);
 
   /// Like [#toResource(String, Object, Class, Duration)], but finds the resource by key. The
   /// request goes to the resource of the given type whose key range contains `key`. If there are
   /// several, it goes to the one whose name sorts first.
   public <A> CompletableFuture<A> toKey(
-      String type, String key, Object message, Class<A> answer, Duration timeout) {
-    return toKey(type, key, Names.ofMessage(message), message, answer, timeout);
+      String type, String key, Object message, Class<A> responseType, Duration timeout) {
+    return toKey(type, key, Names.ofMessage(message), message, responseType, timeout);
   }
 
   /// Like [#toKey(String, String, Object, Class, Duration)], with an explicit message name.
   public abstract <A> CompletableFuture<A> toKey(
-      String type, String key, String name, Object message, Class<A> answer, Duration timeout);
+      String type, String key, String name, Object message, Class<A> responseType, Duration timeout);
 }

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// block. For a given resource, [#prepare], [#start], [#stop] and [#release] never run
 /// concurrently.
 ///
+/// When a resource moves, the calls happen in this order, from left to right:
+///
 /// ```text
 /// the new owner              prepare ................ start   handle, handle...
 /// the old owner              handle, handle...  stop  release
@@ -16,7 +18,7 @@ public interface ResourceHandler {
   /// Called before the resource moves to this node, while it still runs elsewhere. Do slow setup
   /// here.
   ///
-  /// @throws Exception to leave the resource where it is
+  /// @throws Exception to cancel the move, so that the resource stays with its current owner
   default void prepare(OwnedResource resource) throws Exception {}
 
   /// Called when this node becomes the owner.
@@ -27,11 +29,12 @@ public interface ResourceHandler {
   void start(OwnedResource resource, byte[] state) throws Exception;
 
   /// Called when the resource is about to move to another node. The next owner starts after this
-  /// method returns. If this node had lost contact, another node may already own the resource: see
-  /// [OwnedResource#held].
+  /// method returns. However, if this node has lost contact with the cluster, another node may
+  /// already own the resource; see [OwnedResource#held].
   ///
-  /// Requests are drained first. A request that exceeds [NodeBuilder#stopTimeout] is interrupted,
-  /// and abandoned if it is still running after the same time again.
+  /// Requests in flight are drained before this call. A request that exceeds
+  /// [NodeBuilder#stopTimeout] is interrupted. If it is still running after a second such timeout,
+  /// the node stops waiting for it.
   ///
   /// @return the state for the next owner, up to 512 KiB, or null to keep the last saved state
   default byte @Nullable [] stop(OwnedResource resource) throws Exception {

@@ -141,13 +141,13 @@ public abstract class Resources {
   /// @return the response. The future fails with [MessageFailed]; after an indeterminate failure,
   ///   the request may have been handled
   public <A> CompletableFuture<A> request(
-      String resource, Object message, Class<A> answer, Duration timeout) {
-    return request(resource, Names.ofMessage(message), message, answer, timeout);
+      String resource, Object message, Class<A> responseType, Duration timeout) {
+    return request(resource, Names.ofMessage(message), message, responseType, timeout);
   }
 
   /// Like [#request(String, Object, Class, Duration)], with an explicit message name.
   public abstract <A> CompletableFuture<A> request(
-      String resource, String name, Object message, Class<A> answer, Duration timeout);
+      String resource, String name, Object message, Class<A> responseType, Duration timeout);
 
   /// Checks that the store is reachable. If it is not, this node's view of the resources may be
   /// stale.

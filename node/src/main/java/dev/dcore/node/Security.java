@@ -58,22 +58,23 @@ public abstract class Security {
   /// member.
   public abstract List<Certificate> certificates() throws NodeFailed;
 
-  /// Locks a member out immediately, and invalidates all join tokens.
+  /// Locks a member out of the cluster immediately, and invalidates all join tokens.
   ///
-  /// Given a name, this method revokes every certificate for that name, including those issued
-  /// later or for another disk. The name stays revoked until you call [#admit], or until a machine
-  /// uses a new token to join under that name. Given a serial number, this method revokes only that
-  /// certificate.
+  /// Given a serial number, this method revokes only that certificate. Given a name, it revokes
+  /// every certificate for that name. This includes future certificates, and those of a node with
+  /// the same name but a different data directory. The name stays revoked until you call [#admit],
+  /// or until a machine uses a new token to join under that name.
   ///
   /// A revoked member that holds the authority's key can still sign a certificate for another name.
   /// To prevent that, call [#replaceAuthority].
   ///
   /// @param memberOrSerial a member's name, or a certificate's serial number
-  /// @return the serial number of each affected member's latest revoked certificate
-  /// @throws NodeFailed if the member is unknown, or other members share its certificate's name
+  /// @return for each affected member, the serial number of its newest revoked certificate
+  /// @throws NodeFailed if the member is unknown, or if other members use certificates with the
+  ///   same name
   public abstract List<String> revoke(String memberOrSerial) throws NodeFailed;
 
-  /// Like [#revoke], but also accepts a name that no member has had.
+  /// Like [#revoke], but the name does not have to belong to a current or former member.
   public abstract List<String> revokeName(String name) throws NodeFailed;
 
   /// Readmits a revoked name, for certificates that are issued from now on. Earlier certificates
@@ -89,8 +90,8 @@ public abstract class Security {
   ///   serial number
   public abstract void admit(String name, String serial) throws NodeFailed;
 
-  /// Returns why this node is locked out of the cluster. The result is empty unless a member has
-  /// rejected this node's certificate and this node sees no other member alive.
+  /// Returns why this node is locked out of the cluster, or empty if it is not. A node counts as
+  /// locked out if a member has rejected its certificate and it sees no other live member.
   public abstract Optional<String> rejection();
 
   /// Replaces the cluster's certificate authority, and issues a new certificate to every live
@@ -109,7 +110,7 @@ public abstract class Security {
   public abstract void renew() throws NodeFailed;
 
   /// Creates a join token that is valid for the given time.
-  public abstract String createToken(Duration valid) throws NodeFailed;
+  public abstract String createToken(Duration lifetime) throws NodeFailed;
 
   /// Waits until this node's keys, revocations and tokens are durable on its disk. The methods of
   /// this class already do so before they return.

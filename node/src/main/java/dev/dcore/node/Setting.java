@@ -30,7 +30,7 @@ public abstract class Setting<T> {
   /// preserved.
   ///
   /// @throws ChangeRefused if a member rejects the value, or a concurrent change wins
-  public abstract void set(T next) throws KvStoreFailed, InterruptedException;
+  public abstract void set(T value) throws KvStoreFailed, InterruptedException;
 
   /// Calls the listener with the current value and after each change, one call at a time.
   ///

@@ -34,7 +34,7 @@ public final class ShellCommand implements AutoCloseable {
   private static final Duration OUTPUT_DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
   /// Matches ANSI escape sequences, and control characters other than newline and tab.
-  private static final String CONTROLS =
+  private static final String CONTROL_CHARACTERS =
       "\\x1b\\[[\\d;?]*[A-Za-z]|[\\x00-\\x1f\\x7f-\\x9f&&[^\\n\\t]]";
 
   /// The time between SIGTERM and SIGKILL.
@@ -43,7 +43,7 @@ public final class ShellCommand implements AutoCloseable {
   /// A wrapper script that runs the command in its own process group, so that Ctrl-C reaches only
   /// this program. When the command exits, the script kills any processes left in the group. The
   /// wrapper's own job-control messages are discarded.
-  private static final String IN_OWN_GROUP =
+  private static final String WRAPPER_SCRIPT =
       """
       exec 2>/dev/null
       set -m
@@ -85,7 +85,7 @@ public final class ShellCommand implements AutoCloseable {
               + " use ProcessBuilder");
     }
     ProcessBuilder builder =
-        GuardedProcess.builder(List.of("bash", "-c", IN_OWN_GROUP, "bash", command))
+        GuardedProcess.builder(List.of("bash", "-c", WRAPPER_SCRIPT, "bash", command))
             .redirectErrorStream(true);
     builder.environment().putAll(environment);
     return new ShellCommand(GuardedProcess.start(builder));
@@ -128,7 +128,7 @@ public final class ShellCommand implements AutoCloseable {
   /// colours and other control characters.
   public String output() {
     synchronized (output) {
-      return output.toString().replaceAll(CONTROLS, "");
+      return output.toString().replaceAll(CONTROL_CHARACTERS, "");
     }
   }
 

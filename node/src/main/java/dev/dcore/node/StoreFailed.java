@@ -9,7 +9,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 public final class StoreFailed extends DcoreException {
   private static final long serialVersionUID = 1;
 
-  public StoreFailed(ErrorCode code, String sentence) {
-    super(code, sentence);
+  public StoreFailed(ErrorCode code, String message) {
+    super(code, message);
   }
 }

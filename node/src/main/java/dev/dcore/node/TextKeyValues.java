@@ -52,7 +52,7 @@ public abstract class TextKeyValues {
 
   /// Sets a key if it does not exist.
   ///
-  /// @return whether the key was set, and otherwise the value that it has
+  /// @return whether the key was set and, if it was not, its existing value
   public abstract Compared putIfAbsent(String key, String value)
       throws GroupFailed, InterruptedException;
 

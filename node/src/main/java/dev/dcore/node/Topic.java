@@ -28,7 +28,7 @@ public abstract class Topic<T> {
   ///
   /// @throws IllegalStateException if the node is closed
   public Subscription subscribe(Consumer<? super T> listener) {
-    return subscribe(Backlog.usual(), listener);
+    return subscribe(Backlog.defaultPolicy(), listener);
   }
 
   /// Like [#subscribe(Consumer)], with an explicit overflow policy for a slow listener.
@@ -36,7 +36,7 @@ public abstract class Topic<T> {
 
   /// Opens a watch that the caller polls for messages. Close it when done.
   public MessageWatch<T> watch() {
-    return watch(Backlog.usual());
+    return watch(Backlog.defaultPolicy());
   }
 
   /// Like [#watch()], with an explicit overflow policy for a slow watcher.

@@ -5,15 +5,16 @@ import dev.dcore.kernel.store.KvUpdate;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Like a [KeyWatch], but also reports previous values and progress if its
-/// [dev.dcore.kernel.store.WatchOptions] request them.
+/// A watch on replicated keys, like [KeyWatch]. Depending on its
+/// [dev.dcore.kernel.store.WatchOptions], it also delivers the previous value of each changed key,
+/// and progress reports.
 @Api
 public abstract class UpdateWatch implements Watch<KvUpdate> {
   /// Constructor for the implementation and for test fakes.
   protected UpdateWatch() {}
 
-  /// Returns this node's revision at the time the watch started. A watch that was started from 0
-  /// receives the changes after it.
+  /// Returns this node's revision at the time the watch started. If the requested starting revision
+  /// was 0, the watch delivers the changes after the returned revision.
   public abstract long revision();
 
   /// @deprecated Use [#revision].

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// seconds. Its job then returns to the queue, and the attempt does not count.
 @Api
 public final class WorkerGroup implements Subscription {
+  /// The group whose `collect` call is running on this thread, if any.
   private static final ScopedValue<WorkerGroup> COLLECTING = ScopedValue.newInstance();
 
   /// One activation of a worker or subscriber, which lasts from a start of the group to the next
@@ -38,8 +39,7 @@ public final class WorkerGroup implements Subscription {
     /// Returns a future that completes once this run can no longer call its handler.
     CompletableFuture<Void> whenEnded();
 
-    /// Returns whether the calling thread is running a handler of the node or client that this run
-    /// belongs to.
+    /// Returns whether the calling thread is inside any handler of this run's node or client.
     boolean isCallerAHandler();
   }
 
@@ -65,7 +65,7 @@ public final class WorkerGroup implements Subscription {
   /// @throws IllegalStateException if a member's node or client is stopping or closed
   public synchronized void start() {
     started = true;
-    List.copyOf(members).forEach(Member::startIfDue);
+    List.copyOf(members).forEach(Member::startIfNeeded);
   }
 
   /// Drains the members, which stay in the group. Meanwhile, other programs take the queued jobs
@@ -76,22 +76,23 @@ public final class WorkerGroup implements Subscription {
   ///   method, the future does not wait for that handler
   public synchronized CompletableFuture<Void> stop() {
     started = false;
-    return all(Member::drain);
+    return forAllMembers(Member::drain);
   }
 
   /// Returns a future that completes when all current members have been closed and their handlers
   /// have returned. A running worker or subscriber also closes with its node or client.
   public synchronized CompletableFuture<Void> whenClosed() {
-    return all(member -> member.removed);
+    return forAllMembers(member -> member.removed);
   }
 
-  /// Closes the members and waits until they are drained. A handler that calls this does not wait,
-  /// so handlers can close their own worker and each other's.
+  /// Closes the members and waits until they are drained. If the caller is itself a handler, this
+  /// method does not wait. A handler can therefore close any worker, including its own, without a
+  /// deadlock.
   @Override
   public void close() {
     CompletableFuture<Void> drained;
     synchronized (this) {
-      drained = all(Member::beginClose);
+      drained = forAllMembers(Member::beginClose);
     }
     drained.join();
   }
@@ -109,11 +110,11 @@ public final class WorkerGroup implements Subscription {
   private synchronized Subscription add(Supplier<Run> start) {
     Member member = new Member(start);
     members.add(member);
-    member.startIfDue();
+    member.startIfNeeded();
     return member;
   }
 
-  private CompletableFuture<Void> all(Function<Member, CompletableFuture<Void>> action) {
+  private CompletableFuture<Void> forAllMembers(Function<Member, CompletableFuture<Void>> action) {
     return CompletableFuture.allOf(
         List.copyOf(members).stream().map(action).toArray(CompletableFuture<?>[]::new));
   }
@@ -133,7 +134,7 @@ public final class WorkerGroup implements Subscription {
       this.start = start;
     }
 
-    void startIfDue() {
+    void startIfNeeded() {
       if (!started || run != null) {
         return;
       }
@@ -153,7 +154,7 @@ public final class WorkerGroup implements Subscription {
         if (closed || !draining) {
           remove();
         } else {
-          startIfDue();
+          startIfNeeded();
         }
       }
     }
@@ -171,9 +172,9 @@ public final class WorkerGroup implements Subscription {
         remove();
         return removed;
       }
-      boolean waits = !run.isCallerAHandler();
+      boolean mayWait = !run.isCallerAHandler();
       CompletableFuture<Void> drained = drain();
-      return waits ? drained : CompletableFuture.completedFuture(null);
+      return mayWait ? drained : CompletableFuture.completedFuture(null);
     }
 
     private void remove() {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// store. A trace is assembled from these timings after the write has completed, so tracing does
 /// not slow the write down. The timings are fetched from the replicas in batches.
 ///
-/// Three kinds of writes get a trace: the slowest ones, those whose caller is being traced, and a
-/// sample that a listener has requested.
+/// A write is traced if it is among the slowest, if it is part of a distributed trace that its
+/// caller started, or if it is sampled for a listener.
 @Api
 public abstract class WriteTraces {
   /// The trace context that applies to this thread's writes until the context is closed.
@@ -52,11 +52,11 @@ public abstract class WriteTraces {
     return new Caller(parent.traceId(), parent.spanId(), parent.sampled());
   }
 
-  /// Subscribes to the traces of a sample of all writes. The listener also receives every write
-  /// that belongs to a sampled trace of its caller.
+  /// Subscribes to the traces of a sample of all writes. In addition, the listener receives the
+  /// trace of every write whose caller passed a `traceparent` with the sampled flag set.
   ///
-  /// @param share the fraction of writes to sample, from 0 to 1
+  /// @param sampleRate the fraction of writes to sample, from 0 to 1
   /// @param listener the callback, which does not run on the node's event loop. Later traces wait
   ///   until it returns
-  public abstract Subscription subscribe(double share, Consumer<WriteTrace> listener);
+  public abstract Subscription subscribe(double sampleRate, Consumer<WriteTrace> listener);
 }

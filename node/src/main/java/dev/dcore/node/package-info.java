@@ -1,5 +1,5 @@
-/// The API of a cluster. Start with [Dcore], which a [Node] and a client both implement, and which
-/// returns the handles for keys, locks, queues and the rest.
+/// The public API of a cluster. Start with [Dcore], the interface that both a [Node] and a client
+/// implement. It provides the key-value store, locks, queues and the other features.
 ///
 /// Invariant: this package never runs user code on the node's event loop, and never lets a slow
 /// consumer fill the heap.

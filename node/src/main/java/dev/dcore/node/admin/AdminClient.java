@@ -73,9 +73,9 @@ public record AdminClient(
   private static final PerProgram<Map<Address, Long>> INSECURE =
       new PerProgram<>(ConcurrentHashMap::new);
 
-  /// How long an entry of [#INSECURE] stays valid. An agent takes longer than this to restart. If
-  /// it is restarted with credentials, the entry has therefore expired by the time it is back.
-  private static final long INSECURE_NANOS = Duration.ofMillis(500).toNanos();
+  /// How long an entry of [#INSECURE] stays valid. This is less than an agent needs to restart, so
+  /// a cached result never applies to an agent that has been restarted with credentials.
+  private static final long INSECURE_TTL_NANOS = Duration.ofMillis(500).toNanos();
 
   /// Creates a client that uses plain HTTP. It does not connect until the first request.
   ///
@@ -84,6 +84,8 @@ public record AdminClient(
     this(name, address, token, null);
   }
 
+  /// Creates a client that uses HTTPS, or plain HTTP if `trust` is null.
+  ///
   /// @hidden
   @Internal
   public AdminClient(String name, Address address, String token, @Nullable Trust trust) {
@@ -105,8 +107,8 @@ public record AdminClient(
   }
 
   /// Returns a copy that waits at most this long for an answer.
-  public AdminClient within(Duration longest) {
-    return new AdminClient(name, address, token, longest, trust);
+  public AdminClient within(Duration newTimeout) {
+    return new AdminClient(name, address, token, newTimeout, trust);
   }
 
   /// Returns a copy that knows the agent's data directory. Before the copy sends the token over
@@ -139,13 +141,13 @@ public record AdminClient(
 
     /// Creates the exception for a response without an error code, and infers the code. Agents of
     /// release 0.2 send such responses.
-    public Refused(int status, String sentence) {
-      this(status, Response.codeOf(status, sentence), sentence);
+    public Refused(int status, String message) {
+      this(status, Response.codeOf(status, message), message);
     }
 
     /// Creates the exception from the parts of an error response.
-    public Refused(int status, ErrorCode code, String sentence) {
-      super(sentence);
+    public Refused(int status, ErrorCode code, String message) {
+      super(message);
       this.status = status;
       this.code = code;
     }
@@ -195,16 +197,16 @@ public record AdminClient(
     return send("POST", path, NO_BODY, parameters);
   }
 
-  /// Like [#post], for a route that waits (a long poll). Completing `withdrawn` cancels the
+  /// Like [#post], for a route that waits (a long poll). Completing `cancellation` cancels the
   /// request: the agent stops waiting and sends no response ([Unanswered]). A response that was
   /// already sent still arrives.
   ///
   /// @hidden
   @Internal
   public JsonObject postUntil(
-      CompletableFuture<?> withdrawn, String path, @Nullable Object... parameters)
+      CompletableFuture<?> cancellation, String path, @Nullable Object... parameters)
       throws IOException {
-    return JsonObject.parse(request("POST", target(path, parameters), NO_BODY, withdrawn));
+    return JsonObject.parse(request("POST", target(path, parameters), NO_BODY, cancellation));
   }
 
   /// Sends a `DELETE` request, and returns the JSON object in the response.
@@ -300,19 +302,19 @@ public record AdminClient(
         if (remaining <= 0) {
           return null;
         }
-        boolean bounded = remaining < SILENCE_MAX.toMillis();
-        socket.setSoTimeout((int) (bounded ? remaining : SILENCE_MAX.toMillis()));
+        boolean deadlineComesFirst = remaining < SILENCE_MAX.toMillis();
+        socket.setSoTimeout((int) (deadlineComesFirst ? remaining : SILENCE_MAX.toMillis()));
         try {
           String line = lines.readLine();
           if (line == null) {
-            throw new IOException("it has ended");
+            throw new IOException("the agent closed the stream");
           }
           if (!line.isEmpty()) {
             return line;
           }
         } catch (SocketTimeoutException e) {
-          if (!bounded) {
-            throw new IOException("it does not answer", e);
+          if (!deadlineComesFirst) {
+            throw new IOException("the agent stopped sending heartbeats", e);
           }
         }
       }
@@ -334,8 +336,8 @@ public record AdminClient(
       String name = parameters[i] + "=";
       switch (parameters[i + 1]) {
         case null -> {}
-        case List<?> all -> all.forEach(each -> target.add(name + encoded(each)));
-        case Object one -> target.add(name + encoded(one));
+        case List<?> values -> values.forEach(element -> target.add(name + encoded(element)));
+        case Object value -> target.add(name + encoded(value));
       }
     }
     return target.toString();
@@ -349,36 +351,36 @@ public record AdminClient(
         : URLEncoder.encode(value.toString(), StandardCharsets.UTF_8);
   }
 
-  private String request(String method, String target, byte[] sent) throws IOException {
-    return request(method, target, sent, null);
+  private String request(String method, String target, byte[] requestBody) throws IOException {
+    return request(method, target, requestBody, null);
   }
 
   /// Sends a request, and returns the response body.
   ///
-  /// @param withdrawn a future whose completion cancels the request, or null if the request cannot
-  ///   be cancelled
+  /// @param cancellation a future whose completion cancels the request, or null if the request
+  ///   cannot be cancelled
   private String request(
-      String method, String target, byte[] sent, @Nullable CompletableFuture<?> withdrawn)
+      String method, String target, byte[] requestBody, @Nullable CompletableFuture<?> cancellation)
       throws IOException {
     Connections connections = Connections.inUse();
     Socket socket = connections == null ? connect() : connect(connections);
     boolean pooled = false;
     try {
-      String keep = connections == null ? "" : KEEP_ALIVE;
+      String keepAliveHeader = connections == null ? "" : KEEP_ALIVE;
       write(
           socket,
           method,
           target,
-          sent,
-          withdrawn == null ? keep : keep + "\r\nDcore-Withdraw: on-close");
-      // Cancellation must not shut down a connection that is already back in the pool. Whichever of
-      // the two happens first sets this flag, and the other is skipped.
-      AtomicBoolean decided = new AtomicBoolean();
-      if (withdrawn != null) {
+          requestBody,
+          cancellation == null ? keepAliveHeader : keepAliveHeader + "\r\nDcore-Withdraw: on-close");
+      // Cancelling the request races with returning the connection to the pool, and must not shut
+      // down a pooled connection. Only the side that sets this flag first may proceed.
+      AtomicBoolean socketClaimed = new AtomicBoolean();
+      if (cancellation != null) {
         var _ =
-            withdrawn.thenRun(
+            cancellation.thenRun(
                 () -> {
-                  if (decided.compareAndSet(false, true)) {
+                  if (socketClaimed.compareAndSet(false, true)) {
                     endOutput(socket);
                   }
                 });
@@ -388,11 +390,11 @@ public record AdminClient(
       // Do not reuse the connection after a request with a body was rejected, because an agent of
       // release 0.2 then closes the connection without notice.
       boolean reusable =
-          response.keepsAlive() && response.hasLength() && (response.isOk() || sent.length == 0);
+          response.keepsAlive() && response.hasLength() && (response.isOk() || requestBody.length == 0);
       pooled =
           connections != null
               && reusable
-              && decided.compareAndSet(false, true)
+              && socketClaimed.compareAndSet(false, true)
               && connections.keep(destination(), socket);
       if (!response.isOk()) {
         throw response.refusal(body, Refused::new);
@@ -459,7 +461,7 @@ public record AdminClient(
       }
       Path home = home();
       if (home != null) {
-        AgentProof.require(home, address, token, target -> askWithoutToken(socket, target));
+        AgentProof.require(home, address, token, target -> getWithoutToken(socket, target));
       }
       return socket;
     } catch (IOException e) {
@@ -470,7 +472,7 @@ public record AdminClient(
 
   /// Sends a `GET` without the token, and leaves the connection open for the authenticated request
   /// that follows.
-  private JsonObject askWithoutToken(Socket socket, String target) throws IOException {
+  private JsonObject getWithoutToken(Socket socket, String target) throws IOException {
     String request =
         "GET " + target + " HTTP/1.0\r\nHost: " + address + "\r\nConnection: keep-alive\r\n\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
@@ -480,7 +482,7 @@ public record AdminClient(
       throw response.refusal(body, Refused::new);
     }
     if (response.isOk() && !response.keepsAlive()) {
-      throw new IOException("it closed the connection before the request was sent");
+      throw new IOException("the agent closed the connection before the request was sent");
     }
     return response.isOk() ? JsonObject.parse(body) : new JsonObject();
   }
@@ -501,12 +503,12 @@ public record AdminClient(
   /// network in plain text. It sends a plain HTTP request without the token, which an agent with
   /// credentials rejects with 400.
   void requireInsecure() throws IOException {
-    // A token that was granted to a user may be sent to another machine only over HTTPS.
+    // Per-user tokens may be sent to another machine only over HTTPS.
     if (token.startsWith(Tokens.GRANTED)) {
-      throw needsAuthority();
+      throw httpsRequired();
     }
     long now = System.nanoTime();
-    INSECURE.get().values().removeIf(since -> now - since > INSECURE_NANOS);
+    INSECURE.get().values().removeIf(checkedAt -> now - checkedAt > INSECURE_TTL_NANOS);
     if (INSECURE.get().containsKey(address)) {
       return;
     }
@@ -514,25 +516,25 @@ public record AdminClient(
       String head = "GET /dashboard HTTP/1.0\r\nHost: " + address + "\r\n\r\n";
       probe.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
       if (response(probe).status() == BAD_REQUEST) {
-        throw needsAuthority();
+        throw httpsRequired();
       }
     }
     INSECURE.get().put(address, now);
   }
 
-  private static Refused needsAuthority() {
+  private static Refused httpsRequired() {
     return new Refused(
         BAD_REQUEST,
-        "it requires https:// from other machines, so the token was not sent: pass the"
+        "the agent requires https:// from other machines, so the token was not sent: pass the"
             + " cluster's "
             + Trust.FILE
             + " to --authority or DcoreClient.connect");
   }
 
   /// Sends a request, and returns a stream positioned at the start of the response body.
-  private InputStream exchange(Socket socket, String method, String target, byte[] sent)
+  private InputStream exchange(Socket socket, String method, String target, byte[] requestBody)
       throws IOException {
-    write(socket, method, target, sent, "");
+    write(socket, method, target, requestBody, "");
     InputStream in = new BufferedInputStream(socket.getInputStream());
     requireOk(Response.read(in));
     return in;
@@ -550,8 +552,8 @@ public record AdminClient(
 
   /// Writes a request to the socket.
   ///
-  /// @param header additional header lines, each preceded by a line break; may be empty
-  private void write(Socket socket, String method, String target, byte[] sent, String header)
+  /// @param extraHeaders additional header lines, each preceded by a line break; may be empty
+  private void write(Socket socket, String method, String target, byte[] requestBody, String extraHeaders)
       throws IOException {
     socket.setSoTimeout((int) timeout.toMillis());
     String head =
@@ -562,13 +564,13 @@ public record AdminClient(
             + address
             + "\r\nAuthorization: Bearer "
             + token
-            + header
+            + extraHeaders
             + "\r\nContent-Length: "
-            + sent.length
+            + requestBody.length
             + "\r\n\r\n";
     ByteArrayOutputStream message = new ByteArrayOutputStream();
     message.writeBytes(head.getBytes(StandardCharsets.US_ASCII));
-    message.writeBytes(sent);
+    message.writeBytes(requestBody);
     socket.getOutputStream().write(message.toByteArray());
   }
 }

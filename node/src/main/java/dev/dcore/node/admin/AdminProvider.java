@@ -13,7 +13,7 @@ import java.util.List;
 @Internal
 public interface AdminProvider {
   /// See [AdminServer#routes].
-  Routes routes(Node node, String token, AgentFacts facts, List<Routes.Subject> more);
+  Routes routes(Node node, String token, AgentFacts facts, List<Routes.Subject> extraRoutes);
 
   /// See [MemberJson#of(Member)].
   JsonObject json(Member member);

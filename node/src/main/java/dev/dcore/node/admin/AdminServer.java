@@ -103,7 +103,7 @@ public final class AdminServer implements AutoCloseable {
       throw new NodeFailed(
           "the admin port "
               + bind.getPort()
-              + " is in use or not an address of this machine: choose another with --admin",
+              + " is in use, or its address is not local: choose another with --admin",
           e);
     }
   }

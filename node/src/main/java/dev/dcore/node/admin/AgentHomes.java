@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A side table that records, for an [AdminClient], the data directory ("home") of the agent that
-/// it talks to. Thread-safe.
+/// Associates each [AdminClient] with the data directory ("home") of the agent that it connects to.
+/// Thread-safe.
 ///
-/// The directory cannot be stored in the client: [AdminClient] is a public record, and a new
-/// component would break existing programs that use it in a record pattern. Instead, this table is
-/// a weak identity map whose key is the client's [Address] object. Modified copies of a client
-/// share that object, and so find the same directory. An unrelated client with an equal address
-/// does not.
+/// The directory cannot be a field of the client. [AdminClient] is a public record, so a new
+/// component would break existing programs that use it in a record pattern.
+///
+/// Instead, this class keeps a weak identity map from the client's [Address] object to the
+/// directory. Copies of a client share the same `Address` object, so they map to the same
+/// directory. An unrelated client has a different object, even if its address is equal.
 final class AgentHomes {
   private static final PerProgram<AgentHomes> INSTANCE = new PerProgram<>(AgentHomes::new);
 
@@ -51,8 +52,8 @@ final class AgentHomes {
   /// Returns a new copy of the address, with the directory attached to it.
   static Address attach(Address address, Path home) {
     AgentHomes table = INSTANCE.get();
-    for (Reference<?> gone = table.collected.poll(); gone != null; gone = table.collected.poll()) {
-      table.homes.remove(gone);
+    for (Reference<?> stale = table.collected.poll(); stale != null; stale = table.collected.poll()) {
+      table.homes.remove(stale);
     }
     Address copy = new Address(address.host(), address.port());
     table.homes.put(new Key(copy, table.collected), home);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class AgentLog implements Watch<AgentLog.Entry> {
   public static final String FILE = "agent.log";
-  private static final String OLD = FILE + ".1";
+  private static final String ROTATED_FILE = FILE + ".1";
 
   /// How often the file is checked for new entries. The interval is short so that entries seem to
   /// appear immediately, at the cost of frequent wakeups while a log is being followed.
@@ -30,7 +30,7 @@ public final class AgentLog implements Watch<AgentLog.Entry> {
 
   private final Path directory;
   private final Wanted filter;
-  private @Nullable LogReader open;
+  private @Nullable LogReader currentReader;
   private boolean closed;
 
   /// @param directory the agent's data directory
@@ -79,7 +79,7 @@ public final class AgentLog implements Watch<AgentLog.Entry> {
       }
     }
 
-    boolean has(Entry entry) {
+    boolean matches(Entry entry) {
       return entry.level().compareTo(least) >= 0 && !entry.at().isBefore(since);
     }
   }
@@ -88,34 +88,34 @@ public final class AgentLog implements Watch<AgentLog.Entry> {
   /// agent has written no log.
   public List<Entry> past() throws IOException {
     Deque<Entry> newer = new ArrayDeque<>();
-    open = read(FILE, newer);
+    currentReader = read(FILE, newer);
     Deque<Entry> older = new ArrayDeque<>();
     if (newer.size() < filter.past()) {
-      LogReader old = read(OLD, older);
+      LogReader old = read(ROTATED_FILE, older);
       if (old != null) {
         old.close();
       }
     }
-    List<Entry> all = new ArrayList<>(older);
-    all.addAll(newer);
-    return all.subList(Math.max(0, all.size() - filter.past()), all.size());
+    List<Entry> entries = new ArrayList<>(older);
+    entries.addAll(newer);
+    return entries.subList(Math.max(0, entries.size() - filter.past()), entries.size());
   }
 
-  /// Reads a file to its current end, and collects the most recent matching entries in `last`.
+  /// Reads a file to its current end, and collects the most recent matching entries in `tail`.
   ///
   /// @return the open reader, or null if the file does not exist
-  private @Nullable LogReader read(String file, Deque<Entry> last) throws IOException {
+  private @Nullable LogReader read(String file, Deque<Entry> tail) throws IOException {
     LogReader reader = openFile(file);
     while (reader != null) {
       Entry entry = reader.next();
       if (entry == null) {
         return reader;
       }
-      if (filter.has(entry)) {
-        last.addLast(entry);
+      if (filter.matches(entry)) {
+        tail.addLast(entry);
       }
-      if (last.size() > filter.past()) {
-        last.removeFirst();
+      if (tail.size() > filter.past()) {
+        tail.removeFirst();
       }
     }
     return null;
@@ -132,15 +132,15 @@ public final class AgentLog implements Watch<AgentLog.Entry> {
   /// Waits for the next entry that the agent writes, and returns it.
   @Override
   public @Nullable Entry poll(Duration timeout) throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
       while (!closed) {
         Entry entry = next();
-        if (entry != null && filter.has(entry)) {
+        if (entry != null && filter.matches(entry)) {
           return entry;
         }
         if (entry == null) {
-          if (System.nanoTime() >= end) {
+          if (System.nanoTime() >= deadline) {
             return null;
           }
           Thread.sleep(POLL_INTERVAL);
@@ -153,10 +153,10 @@ public final class AgentLog implements Watch<AgentLog.Entry> {
   }
 
   private @Nullable Entry next() throws IOException {
-    LogReader reader = open;
+    LogReader reader = currentReader;
     if (reader == null) {
       reader = openFile(FILE);
-      open = reader;
+      currentReader = reader;
     }
     if (reader == null) {
       return null;
@@ -165,7 +165,7 @@ public final class AgentLog implements Watch<AgentLog.Entry> {
     Entry entry = reader.next();
     if (entry == null && rotated) {
       reader.close();
-      open = null;
+      currentReader = null;
     }
     return entry;
   }
@@ -178,7 +178,7 @@ public final class AgentLog implements Watch<AgentLog.Entry> {
   @Override
   public void close() {
     closed = true;
-    LogReader reader = open;
+    LogReader reader = currentReader;
     if (reader != null) {
       reader.close();
     }

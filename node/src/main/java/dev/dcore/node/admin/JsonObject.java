@@ -34,16 +34,16 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
 
   /// Adds bytes, as a string if they are valid UTF-8 and in Base64 otherwise.
   ///
-  /// @param encoding the name of the field that records the encoding: `utf-8` or `base64`
-  public JsonObject withBytes(String field, String encoding, byte[] bytes) {
-    EncodedBytes.put(this, field, encoding, bytes);
+  /// @param encodingField the name of the field that records the encoding: `utf-8` or `base64`
+  public JsonObject withBytes(String field, String encodingField, byte[] bytes) {
+    EncodedBytes.put(this, field, encodingField, bytes);
     return this;
   }
 
   /// Reads bytes that [#withBytes] added. If the encoding field is absent, the value is read as
   /// UTF-8.
-  public byte[] bytes(String field, String encoding) throws IOException {
-    return EncodedBytes.decode(field, exact(field), textOrNull(encoding));
+  public byte[] bytes(String field, String encodingField) throws IOException {
+    return EncodedBytes.decode(field, exact(field), textOrNull(encodingField));
   }
 
   /// Parses a JSON object.
@@ -65,7 +65,7 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
       return JSON.std.anyFrom(text);
     } catch (IOException e) {
       // Jackson's own message spans several lines and is meant for developers.
-      throw new IOException("it is not complete JSON", e);
+      throw new IOException("the text is not complete JSON", e);
     }
   }
 
@@ -146,22 +146,22 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
     return listOf(get(field), field);
   }
 
-  private static JsonObject of(@Nullable Object value, String what) throws IOException {
+  private static JsonObject of(@Nullable Object value, String description) throws IOException {
     if (!(value instanceof Map<?, ?> map)) {
-      throw new IOException(what + " is not a JSON object");
+      throw new IOException(description + " is not a JSON object");
     }
     JsonObject object = new JsonObject();
-    map.forEach((key, each) -> object.put(String.valueOf(key), each));
+    map.forEach((key, element) -> object.put(String.valueOf(key), element));
     return object;
   }
 
-  private static List<JsonObject> listOf(@Nullable Object value, String what) throws IOException {
+  private static List<JsonObject> listOf(@Nullable Object value, String description) throws IOException {
     if (!(value instanceof List<?> list)) {
-      throw new IOException(what + " is not a JSON array");
+      throw new IOException(description + " is not a JSON array");
     }
     List<JsonObject> objects = new ArrayList<>();
-    for (Object each : list) {
-      objects.add(of(each, "an element of " + what));
+    for (Object element : list) {
+      objects.add(of(element, "an element of " + description));
     }
     return objects;
   }

@@ -37,8 +37,9 @@ final class LogReader implements AutoCloseable {
   private final FileChannel file;
   private final @Nullable Object fileKey;
   private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-  private final Deque<Entry> read = new ArrayDeque<>();
-  private Entry last = new Entry(Instant.EPOCH, Level.WARNING, "");
+  private final Deque<Entry> parsed = new ArrayDeque<>();
+  /// The most recent entry. A line that has no timestamp inherits its time and level.
+  private Entry lastEntry = new Entry(Instant.EPOCH, Level.WARNING, "");
 
   /// @throws NoSuchFileException if the file does not exist
   LogReader(Path path) throws IOException {
@@ -67,10 +68,11 @@ final class LogReader implements AutoCloseable {
   /// Returns the next entry, or null at the current end of the file.
   @Nullable Entry next() throws IOException {
     // Read one entry ahead, because the last entry may have more continuation lines.
-    while (read.size() < 2 && readLines()) {}
-    return read.pollFirst();
+    while (parsed.size() < 2 && readLines()) {}
+    return parsed.pollFirst();
   }
 
+  /// Reads a chunk and parses its complete lines. Returns false at the end of the file.
   private boolean readLines() throws IOException {
     if (file.read(chunk) <= 0) {
       return false;
@@ -93,13 +95,13 @@ final class LogReader implements AutoCloseable {
     Matcher head = FIRST_LINE.matcher(line);
     Entry entry = head.matches() ? parseHead(head) : line.startsWith("{") ? parseJson(line) : null;
     if (entry == null) {
-      Entry previous = read.peekLast();
+      Entry previous = parsed.peekLast();
       boolean continues = previous != null && previous.text().length() < CHUNK_BYTES;
-      String text = continues ? read.removeLast().text() + "\n" + line : line;
-      entry = new Entry(last.at(), last.level(), text);
+      String text = continues ? parsed.removeLast().text() + "\n" + line : line;
+      entry = new Entry(lastEntry.at(), lastEntry.level(), text);
     }
-    last = entry;
-    read.addLast(entry);
+    lastEntry = entry;
+    parsed.addLast(entry);
   }
 
   /// Parses a line of a log in JSON format, or returns null if the line is not an entry.

@@ -15,8 +15,8 @@ public final class MemberJson {
     return members.stream().map(MemberJson::of).toList();
   }
 
-  /// Converts a member to JSON. `rttMillis` is null for the local node, and until there is a
-  /// measurement.
+  /// Converts a member to JSON. The field `rttMillis` (the round-trip time) is null for the local
+  /// node, and for a member that has not been measured yet.
   public static JsonObject of(Member member) {
     return Implementation.of(AdminProvider.class).json(member);
   }

@@ -33,7 +33,7 @@ import java.util.function.Function;
 ///
 /// ```java
 /// GreetingRoutes(Node node, Routes routes) {
-///   routes.get("/v1/greetings", List.of("member"), request -> Routes.json(of(request.text("member"))));
+///   routes.get("/v1/greetings", List.of("member"), request -> Routes.json(greet(request.text("member"))));
 /// }
 /// ```
 ///
@@ -185,9 +185,9 @@ public abstract class Routes implements RequestHandler, AutoCloseable {
   /// stops reading blocks only its own thread. If it misses events as a result, it gets a resync
   /// event instead (see [Watch]).
   ///
-  /// @param begin a function that returns the objects to send before the first event
+  /// @param preamble a function that returns the objects to send before the first event
   public abstract <T, W extends Watch<T>> Answer stream(
-      Opening<W> opening, Function<W, List<JsonObject>> begin, Function<T, JsonObject> json)
+      Opening<W> opening, Function<W, List<JsonObject>> preamble, Function<T, JsonObject> json)
       throws RequestRefused;
 
   /// Waits for a future from the node, and returns its result.
@@ -195,22 +195,22 @@ public abstract class Routes implements RequestHandler, AutoCloseable {
   /// @throws RequestRefused with the reason, if the future fails
   /// @hidden
   @Internal
-  public static <T> T await(CompletableFuture<T> answer) throws RequestRefused {
+  public static <T> T await(CompletableFuture<T> future) throws RequestRefused {
     try {
-      return answer.join();
+      return future.join();
     } catch (CompletionException e) {
       Throwable cause = e.getCause();
       throw switch (cause) {
         case NodeFailed _ -> new RequestRefused(503, "the node is stopping");
         case DcoreException failed -> RequestRefused.of(failed);
-        case TooManyRequests many ->
-            new RequestRefused(503, many.code(), String.valueOf(many.getMessage()));
-        case NoSuchElementException none ->
-            new RequestRefused(404, String.valueOf(none.getMessage()));
+        case TooManyRequests overloaded ->
+            new RequestRefused(503, overloaded.code(), String.valueOf(overloaded.getMessage()));
+        case NoSuchElementException notFound ->
+            new RequestRefused(404, String.valueOf(notFound.getMessage()));
         case Failures.StoppedInFlight _, CancellationException _ ->
             new Unfinished(Failures.causeOf(e));
         // The node is stopped, and did not accept the call.
-        case IllegalStateException why -> new RequestRefused(503, String.valueOf(why.getMessage()));
+        case IllegalStateException stopped -> new RequestRefused(503, String.valueOf(stopped.getMessage()));
         case null, default -> new Unfinished(Failures.causeOf(e));
       };
     }

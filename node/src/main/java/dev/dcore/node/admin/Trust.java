@@ -57,13 +57,13 @@ public final class Trust {
 
   private String describe(SSLException failure, Address agent) {
     String reason = "it does not speak HTTPS";
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof CertificateExpiredException) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateExpiredException) {
         return "its certificate has expired";
       }
-      if (each instanceof CertificateException) {
+      if (cause instanceof CertificateException) {
         reason =
-            each.getCause() == null
+            cause.getCause() == null
                 ? "its certificate is not for " + agent.host()
                 : "its certificate is not from the authority in " + file;
       }

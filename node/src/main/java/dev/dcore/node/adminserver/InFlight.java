@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 /// that clients can retry on another agent. Thread-safe.
 final class InFlight {
   private static final int CONFLICT = 409;
-  private static final int FAILED = 500;
+  private static final int INTERNAL_ERROR = 500;
   private static final int UNAVAILABLE = 503;
 
-  /// The maximum age of a connection while the agent drains. With a maximum of zero, a client that
-  /// has no other agent to go to would need a new handshake for every request.
+  /// The maximum age of a keep-alive connection while the agent drains. It is not zero, because a
+  /// client that has no other agent would then have to reconnect for every request.
   private static final Duration DRAINING_AGE = Duration.ofSeconds(1);
 
   private final String name;
@@ -36,13 +36,15 @@ final class InFlight {
     this.phase = phase;
   }
 
+  /// Runs the handler, and counts the request if it is a write. While the node is leaving, errors
+  /// that the shutdown may have caused are reported as 503 if the request is safe to retry.
   Answer answer(Request request, byte[] body, Routes.BodyHandler handler)
       throws RequestRefused, IOException, InterruptedException {
     if (request.method().equals("GET")) {
       try {
         return handler.answer(request, body);
       } catch (RequestRefused e) {
-        throw isLeaving() && (e.status() == CONFLICT || e.status() == FAILED) ? refusal() : e;
+        throw isLeaving() && (e.status() == CONFLICT || e.status() == INTERNAL_ERROR) ? leavingError() : e;
       }
     }
     begin();
@@ -50,7 +52,7 @@ final class InFlight {
       return handler.answer(request, body);
     } catch (RequestRefused e) {
       // Nothing was changed, so the client can safely retry on another agent.
-      throw isLeaving() && e.status() == CONFLICT ? refusal() : e;
+      throw isLeaving() && e.status() == CONFLICT ? leavingError() : e;
     } finally {
       end();
     }
@@ -70,7 +72,7 @@ final class InFlight {
 
   private synchronized void begin() throws RequestRefused {
     if (isLeaving()) {
-      throw refusal();
+      throw leavingError();
     }
     count++;
   }
@@ -81,7 +83,7 @@ final class InFlight {
     }
   }
 
-  private RequestRefused refusal() {
+  private RequestRefused leavingError() {
     return new RequestRefused(UNAVAILABLE, name + " is leaving: ask another agent");
   }
 

@@ -41,10 +41,10 @@ final class Probe {
 
   private Answer answer(Request request) {
     if (Server.isAnonymous(request)) {
-      return passes() ? successResponse() : failed(List.of(), ANONYMOUS_FAILURE_MESSAGE);
+      return passes() ? successResponse() : failureResponse(List.of(), ANONYMOUS_FAILURE_MESSAGE);
     }
     List<String> reasons = check.get();
-    return reasons.isEmpty() ? successResponse() : failed(reasons, String.join("; ", reasons));
+    return reasons.isEmpty() ? successResponse() : failureResponse(reasons, String.join("; ", reasons));
   }
 
   private boolean passes() {
@@ -67,7 +67,7 @@ final class Probe {
     return endpoint.answer(new HealthInfo(true, List.of(), null, null));
   }
 
-  private Answer failed(List<String> reasons, String error) {
+  private Answer failureResponse(List<String> reasons, String error) {
     return endpoint.answer(
         503, new HealthInfo(false, reasons, error, ErrorCode.UNAVAILABLE.name()));
   }

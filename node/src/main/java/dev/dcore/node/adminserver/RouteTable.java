@@ -50,11 +50,11 @@ public final class RouteTable extends Routes {
   static final int BODY_BYTES_MAX = 16 << 10;
 
   /// The connections reserved for ordinary requests, which event streams cannot use.
-  private static final int OTHER_CONNECTIONS = 1_548;
+  private static final int RESERVED_CONNECTIONS = 1_548;
 
   /// Maximum number of open event streams. Each stream occupies a connection and a thread. The
   /// limit is high because every program that waits for a lock opens a stream.
-  private static final int STREAMS_MAX = HttpLimits.DEFAULT.connectionsMax() - OTHER_CONNECTIONS;
+  private static final int STREAMS_MAX = HttpLimits.DEFAULT.connectionsMax() - RESERVED_CONNECTIONS;
 
   /// How often an idle stream sends an empty line, to show its client that the agent is alive.
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
@@ -63,7 +63,7 @@ public final class RouteTable extends Routes {
   private static final int BAD_REQUEST = 400;
   private static final int FORBIDDEN = 403;
 
-  private static final int FAILED = 500;
+  private static final int INTERNAL_ERROR = 500;
 
   private final Access access;
   private final AuditLog audit;
@@ -89,7 +89,7 @@ public final class RouteTable extends Routes {
       List<Feature> features,
       String token,
       AgentFacts facts,
-      List<Routes.Subject> more) {
+      List<Routes.Subject> extraRoutes) {
     Access access = SecurityFeature.of(features).access(token);
     AgentMetrics metrics = new AgentMetrics(node);
     InFlight inFlight = new InFlight(node.name(), node::phase);
@@ -100,9 +100,9 @@ public final class RouteTable extends Routes {
         .server()
         .serve(
             AgentApi.PROOF,
-            asked ->
+            query ->
                 new AgentApi.Proof(
-                    ProofApi.proof(ProofApi.KEY, Address.parse(facts.admin()), asked.challenge())));
+                    ProofApi.proof(ProofApi.KEY, Address.parse(facts.admin()), query.challenge())));
     NodeRoutes.serve(node, features, routes);
     for (Feature feature : features) {
       if (feature instanceof Served served) {
@@ -111,7 +111,7 @@ public final class RouteTable extends Routes {
       }
     }
     routes.server().respond(OpenApi.DOCUMENT, (_, _) -> Routes.json(routes.openApi()));
-    more.forEach(each -> each.register(node, routes));
+    extraRoutes.forEach(each -> each.register(node, routes));
     return routes;
   }
 
@@ -119,16 +119,18 @@ public final class RouteTable extends Routes {
     private final List<String> parameters;
     private final int bodyBytesMax;
     private final BodyHandler handler;
+    /// The parameters that any HTTP method on this path accepts.
     private List<String> parametersOfPath = List.of();
     private Role role;
 
-    /// Whether a caller who lacks `role` may still use this route if they have been granted access
-    /// to the keys or other objects that the request names. The [Server] checks such grants.
-    private boolean byName;
+    /// Whether a grant on the requested object, such as a key, can substitute for `role`. If so,
+    /// the [Server] checks the caller's permissions instead of this class.
+    private boolean acceptsGrants;
 
-    private Endpoint.Open open = Endpoint.Open.NOBODY;
+    /// Who may call this route without a token.
+    private Endpoint.Open openTo = Endpoint.Open.NOBODY;
     private boolean audited;
-    private boolean whileLeaving;
+    private boolean servedWhileLeaving;
     private boolean bodyStreamed;
 
     private Entry(List<String> parameters, int bodyBytesMax, BodyHandler handler, Role role) {
@@ -176,9 +178,9 @@ public final class RouteTable extends Routes {
     route.audited = !method.equals("GET");
     Map<String, Entry> methods = byPath.computeIfAbsent(path, _ -> new LinkedHashMap<>());
     methods.put(method, route);
-    List<String> all =
+    List<String> parameterNames =
         methods.values().stream().flatMap(each -> each.parameters.stream()).distinct().toList();
-    methods.values().forEach(each -> each.parametersOfPath = all);
+    methods.values().forEach(each -> each.parametersOfPath = parameterNames);
     return route;
   }
 
@@ -226,41 +228,41 @@ public final class RouteTable extends Routes {
     Entry route =
         add(endpoint.method(), endpoint.prefix(), endpoint.parameters(), bodyBytesMax, handler);
     route.role = endpoint.need().role();
-    route.byName = endpoint.need().byName() != null;
-    route.open = endpoint.openTo();
+    route.acceptsGrants = endpoint.need().byName() != null;
+    route.openTo = endpoint.openTo();
     route.audited = endpoint.isAudited();
-    route.whileLeaving = endpoint.isServedWhileLeaving();
+    route.servedWhileLeaving = endpoint.isServedWhileLeaving();
     route.bodyStreamed = endpoint.isBodyStreamed();
   }
 
   /// Returns a map from each route, as `METHOD PATH`, to its parameter names.
   Map<String, List<String>> parameters() {
-    Map<String, List<String>> all = new TreeMap<>();
+    Map<String, List<String>> parameterNames = new TreeMap<>();
     byPath.forEach(
         (path, methods) ->
-            methods.forEach((method, route) -> all.put(method + " " + path, route.parameters)));
-    return all;
+            methods.forEach((method, route) -> parameterNames.put(method + " " + path, route.parameters)));
+    return parameterNames;
   }
 
   @Override
   public Answer answer(Request request) throws RequestRefused, IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    String path = registered(request.path());
+    String path = routePath(request.path());
     Map<String, Entry> methods = byPath.getOrDefault(path, Map.of());
     Entry matched = methods.get(request.method());
-    if (matched != null && matched.open == Endpoint.Open.EVERYBODY) {
+    if (matched != null && matched.openTo == Endpoint.Open.EVERYBODY) {
       access.requirePrivate(request);
       return matched.handler.answer(request, new byte[0]);
     }
     Pass caller = null;
-    int status = FAILED;
+    int status = INTERNAL_ERROR;
     ErrorCode code = null;
     AuditEntry entry = RequestAudit.entry(request, matched != null && matched.audited);
     try {
-      caller = holder(request, matched);
+      caller = authenticate(request, matched);
       Pass authenticatedCaller = caller;
       Answer answer =
-          RequestAudit.within(
+          RequestAudit.runInContext(
               entry, authenticatedCaller, () -> answer(request, methods, authenticatedCaller));
       status = answer.status();
       return answer;
@@ -288,7 +290,7 @@ public final class RouteTable extends Routes {
         entry.status(status);
       }
       if (caller == null || entry.isNotable()) {
-        RequestAudit.name(entry, request, path, matched == null ? List.of() : matched.parameters);
+        RequestAudit.addTarget(entry, request, path, matched == null ? List.of() : matched.parameters);
         audit.record(actor(request, caller), entry);
       }
     }
@@ -303,23 +305,23 @@ public final class RouteTable extends Routes {
   @Override
   public boolean isProbe(String path) {
     Entry route = byPath.getOrDefault(path, Map.of()).get("GET");
-    return route != null && route.open == Endpoint.Open.STATUS;
+    return route != null && route.openTo == Endpoint.Open.STATUS;
   }
 
   /// Returns the path under which the matching route is registered, or an empty string if no route
   /// matches.
-  private String registered(String path) {
+  private String routePath(String path) {
     String parent = path.substring(0, path.lastIndexOf('/') + 1);
     return byPath.containsKey(path) ? path : byPath.containsKey(parent) ? parent : "";
   }
 
   /// Authenticates the caller. The resulting pass holds the caller's identity and permissions.
-  private Pass holder(Request request, @Nullable Entry route) throws RequestRefused {
+  private Pass authenticate(Request request, @Nullable Entry route) throws RequestRefused {
     boolean needsNoToken =
         route != null
             && request.header("Authorization") == null
-            && (route.open == Endpoint.Open.STATUS
-                || (route.open == Endpoint.Open.THIS_MACHINE && !Server.isAnonymous(request)));
+            && (route.openTo == Endpoint.Open.STATUS
+                || (route.openTo == Endpoint.Open.THIS_MACHINE && !Server.isAnonymous(request)));
     return needsNoToken ? Access.WITHOUT_TOKEN : access.holder(request);
   }
 
@@ -335,21 +337,22 @@ public final class RouteTable extends Routes {
     if (route == null) {
       throw RequestRefused.methodNotAllowed(path, methods.keySet());
     }
-    if (!route.byName) {
+    if (!route.acceptsGrants) {
       Server.require(caller.refusal(route.role));
     }
     try (WriteTraces.Caller _ = WriteTraces.callBy(request.header("traceparent"))) {
       byte[] body = route.bodyStreamed ? new byte[0] : request.body(route.bodyBytesMax);
-      // Check again, because the token may have expired or been revoked while the body was read.
-      access.requireValid(caller); // The client decides how long the body takes.
-      return route.whileLeaving
+      // Validate the token again. A client can send the body arbitrarily slowly, so the token may
+      // have expired or been revoked in the meantime.
+      access.requireValid(caller);
+      return route.servedWhileLeaving
           ? route.handler.answer(request, body)
           : inFlight.answer(request, body, route.handler);
     } catch (RequestRefused e) {
       // The store also checks some callers' permissions, and may know of a revocation before this
       // agent does. Report such a denial as 403.
-      boolean withdrawn = caller.isGuarded() && e.code() == ErrorCode.PERMISSION_DENIED;
-      throw withdrawn ? new RequestRefused(FORBIDDEN, e.sentence()) : e;
+      boolean revoked = caller.isGuarded() && e.code() == ErrorCode.PERMISSION_DENIED;
+      throw revoked ? new RequestRefused(FORBIDDEN, e.sentence()) : e;
     }
   }
 
@@ -370,13 +373,13 @@ public final class RouteTable extends Routes {
 
   @Override
   public <T, W extends Watch<T>> Answer stream(
-      Opening<W> opening, Function<W, List<JsonObject>> begin, Function<T, JsonObject> json)
+      Opening<W> opening, Function<W, List<JsonObject>> preamble, Function<T, JsonObject> json)
       throws RequestRefused {
     if (!freeStreams.tryAcquire()) {
       throw new RequestRefused(
           503,
           ErrorCode.OVERLOADED,
-          STREAMS_MAX + " clients are already watching; end one of them");
+          STREAMS_MAX + " clients are already watching, which is the limit: close a watch first");
     }
     W opened = null;
     try {
@@ -394,7 +397,7 @@ public final class RouteTable extends Routes {
           try (W watch = watched;
               Subscription _ = pass.onWithdrawn(watched::close)) {
             out.flush();
-            for (JsonObject first : begin.apply(watch)) {
+            for (JsonObject first : preamble.apply(watch)) {
               send(out, JsonLine.of(first));
             }
             while (true) {

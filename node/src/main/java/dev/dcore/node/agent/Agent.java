@@ -31,7 +31,7 @@ public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
   /// The exit code of a process killed by `kill -9`.
-  private static final int KILLED = 137;
+  private static final int KILLED_EXIT_CODE = 137;
 
   private final Node node;
   private final AdminListener admin;
@@ -65,18 +65,17 @@ public final class Agent implements AutoCloseable {
     try {
       // Starting the node creates the directory and locks it.
       node = builder.dataDirectory(directory).hosts(admin.getHostString()).start();
-      serve(node);
+      registerHandlers(node);
       if (node.chaos().enabled()) {
-        node.chaos().killBy(() -> Runtime.getRuntime().halt(KILLED));
+        node.chaos().killBy(() -> Runtime.getRuntime().halt(KILLED_EXIT_CODE));
       }
-      if (hasResources(node)) {
-        // Offer to own resources of any type. The offer is deferred until the first resource
-        // exists.
+      if (canOwnResources(node)) {
+        // Let this node host sharded resources of any type, once the cluster has a resource.
         node.resources().takeAnyWhenUsed();
       }
-      Routes all = listener.serve(node, List.of(routes));
-      checkServices(node);
-      Agent agent = new Agent(node, listener, all);
+      Routes allRoutes = listener.serve(node, List.of(routes));
+      resumeHealthChecks(node);
+      Agent agent = new Agent(node, listener, allRoutes);
       // The start has succeeded, so disable the cleanup in the finally block.
       listener = null;
       return agent;
@@ -91,14 +90,14 @@ public final class Agent implements AutoCloseable {
   }
 
   /// Returns whether this node can own resources, which requires a shared store with transactions.
-  private static boolean hasResources(Node node) {
+  private static boolean canOwnResources(Node node) {
     return node.sharesKeyValues()
         && node.hasKeyValues()
         && node.keyValues().bytes().store().guarantees().transactionStepsMax() > 0;
   }
 
   /// Registers the request handlers that every agent has.
-  private static void serve(Node node) {
+  private static void registerHandlers(Node node) {
     Instant started = Platform.current().startedAt();
     Messages messages = node.messages();
     messages.on("echo", byte[].class, (body, _) -> body);
@@ -110,13 +109,14 @@ public final class Agent implements AutoCloseable {
   }
 
   /// Resumes the health checks of the services that were registered before this agent restarted.
-  private static void checkServices(Node node) {
+  private static void resumeHealthChecks(Node node) {
     if (node.hasKeyValues()) {
       Thread.ofVirtual()
           .name("dcore-catalogue")
           .start(
               () -> {
                 try {
+                  // Loading the service registry starts its health checks.
                   Catalogue _ = node.services();
                 } catch (KvStoreFailed | IllegalStateException e) {
                   LOG.debug("cannot read the service catalogue yet", e);

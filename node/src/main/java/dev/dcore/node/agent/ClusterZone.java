@@ -41,7 +41,7 @@ final class ClusterZone implements DnsZone {
 
   /// How long a query waits for the service catalogue to open. Resolvers give up after 5 seconds,
   /// and should receive `SERVFAIL` before then.
-  private static final long OPEN_SECONDS = 3;
+  private static final long OPEN_TIMEOUT_SECONDS = 3;
 
   private final Node node;
 
@@ -93,12 +93,12 @@ final class ClusterZone implements DnsZone {
   ///
   /// @param tag the tag that the instances must have, or an empty string to accept all instances
   private Optional<List<Entry>> service(String service, String tag) {
-    List<Instance> all = instances(service);
+    List<Instance> instances = instances(service);
     List<Instance> matching =
         new ArrayList<>(
-            all.stream().filter(each -> tag.isEmpty() || each.tags().contains(tag)).toList());
+            instances.stream().filter(each -> tag.isEmpty() || each.tags().contains(tag)).toList());
     if (matching.isEmpty()) {
-      return emptyIfParent(tag, all.stream().flatMap(each -> each.tags().stream()));
+      return emptyIfParent(tag, instances.stream().flatMap(each -> each.tags().stream()));
     }
     matching.removeIf(each -> !each.healthy());
     Collections.shuffle(matching);
@@ -115,7 +115,7 @@ final class ClusterZone implements DnsZone {
 
   private List<Instance> instances(String service) {
     try {
-      var _ = opening().get(OPEN_SECONDS, TimeUnit.SECONDS);
+      var _ = opening().get(OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return node.services().instances(service);
     } catch (KvStoreFailed | ExecutionException | TimeoutException e) {
       throw new IllegalStateException(e.getMessage(), e);

@@ -42,9 +42,9 @@ public final class AgentAggregates extends Aggregates {
   }
 
   private static SortedMap<String, Aggregate> byName(List<Figures> figures) {
-    SortedMap<String, Aggregate> all = new TreeMap<>();
-    figures.forEach(each -> all.put(each.name(), each.toAggregate()));
-    return all;
+    SortedMap<String, Aggregate> aggregates = new TreeMap<>();
+    figures.forEach(each -> aggregates.put(each.name(), each.toAggregate()));
+    return aggregates;
   }
 
   private <Q, A> A call(Endpoint<Q, A> endpoint, Q request)

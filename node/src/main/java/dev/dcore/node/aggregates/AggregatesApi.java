@@ -29,15 +29,15 @@ public final class AggregatesApi {
           .refuses(409, "The members have too many tags, or too many values of this tag.");
 
   public static final Endpoint<Publish, Changed> PUBLISH =
-      Endpoint.put("/v1/aggregate", "Publishes a number as this agent's share of an aggregate.")
+      Endpoint.put("/v1/aggregate", "Publishes a number as this agent's contribution to an aggregate.")
           .takes(Publish.class)
           .returns(Changed.class)
           .idempotent()
           .needs(Need.write(Kind.AGGREGATES, Publish::name))
-          .refuses(409, "The cluster already has 128 other names, or the team has 32.");
+          .refuses(409, "The cluster already has 128 other aggregates, or the caller's access is limited to" + " name prefixes that already have 32.");
 
   public static final Endpoint<Withdraw, Changed> WITHDRAW =
-      Endpoint.delete("/v1/aggregate", "Withdraws this agent's share of an aggregate.")
+      Endpoint.delete("/v1/aggregate", "Withdraws this agent's contribution to an aggregate.")
           .takes(Withdraw.class)
           .returns(Changed.class)
           .idempotent()
@@ -47,16 +47,16 @@ public final class AggregatesApi {
 
   public record Listed(List<Figures> aggregates) {}
 
-  public record Get(String name, @Param("The key of a tag, such as `zone`.") @Nullable String by) {}
+  public record Get(String name, @Param("The tag to group the members by, such as `zone`.") @Nullable String by) {}
 
   public record Found(
-      @Field("Null if no member publishes the name.") @Nullable Figures all,
-      @Field("One for each value of the tag.") List<Figures> groups) {}
+      @Field("The cluster-wide statistics, or null if no member publishes the name.") @Nullable Figures all,
+      @Field("The statistics for each value of the tag.") List<Figures> groups) {}
 
   public record Publish(
       String name,
       @Param("A decimal number, such as `0.75` or `2e6`.") String value,
-      @Param(value = "How long to publish it. By default, until the agent stops.", min = 1)
+      @Param(value = "How long to publish the number. The default is until the agent stops.", min = 1)
           @Nullable Duration ttl) {}
 
   public record Withdraw(String name) {}
@@ -64,12 +64,13 @@ public final class AggregatesApi {
   public record Changed(
       String name,
       @Field("The agent's name.") String member,
-      @Field("Whether the agent published this name before.") boolean existed) {}
+      @Field("Whether the agent was already publishing this name.") boolean existed) {}
 
+  /// The statistics of one aggregate, or of one group of members within it.
   public record Figures(
       @Field("The aggregate's name, or the tag's value for a group.") String name,
-      @Field("How many members it covers.") int members,
-      @Field(name = "ageMillis", value = "The age of the oldest member's sample.") Duration age,
+      @Field("The number of members whose values are included.") int members,
+      @Field(name = "ageMillis", value = "The age of the oldest sample.") Duration age,
       long count,
       double sum,
       double min,
@@ -78,24 +79,24 @@ public final class AggregatesApi {
       double p50,
       double p90,
       double p99,
-      @Field("The error bound of percentiles and buckets, which are rounded toward zero.")
+      @Field("The maximum relative error of percentiles and buckets. They are rounded toward zero.")
           double relativeError,
       List<Bucket> buckets) {
-    static Figures of(String name, Aggregate of) {
+    static Figures of(String name, Aggregate aggregate) {
       return new Figures(
           name,
-          of.members(),
-          of.age(),
-          of.count(),
-          of.sum(),
-          of.min(),
-          of.max(),
-          of.mean(),
-          of.percentile(50),
-          of.percentile(90),
-          of.percentile(99),
-          of.relativeError(),
-          of.buckets().entrySet().stream()
+          aggregate.members(),
+          aggregate.age(),
+          aggregate.count(),
+          aggregate.sum(),
+          aggregate.min(),
+          aggregate.max(),
+          aggregate.mean(),
+          aggregate.percentile(50),
+          aggregate.percentile(90),
+          aggregate.percentile(99),
+          aggregate.relativeError(),
+          aggregate.buckets().entrySet().stream()
               .map(each -> new Bucket(each.getKey(), each.getValue()))
               .toList());
     }

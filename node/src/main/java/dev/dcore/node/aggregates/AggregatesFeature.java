@@ -56,25 +56,25 @@ public final class AggregatesFeature implements Feature, Served {
   }
 
   private Listed list() throws DcoreException, InterruptedException {
-    SortedMap<String, Aggregate> all = aggregates.all();
-    all.keySet().removeIf(name -> !Pass.current().mayRead(Kind.AGGREGATES, name));
-    return new Listed(figures(all));
+    SortedMap<String, Aggregate> byName = aggregates.all();
+    byName.keySet().removeIf(name -> !Pass.current().mayRead(Kind.AGGREGATES, name));
+    return new Listed(figures(byName));
   }
 
   private Found get(Get request) throws DcoreException, InterruptedException, RequestRefused {
     Results results = aggregates.results();
-    Figures all =
+    Figures overall =
         results.get(request.name()).map(it -> Figures.of(request.name(), it)).orElse(null);
     String tag = request.by();
     try {
-      return new Found(all, tag == null ? List.of() : figures(results.byTag(request.name(), tag)));
+      return new Found(overall, tag == null ? List.of() : figures(results.byTag(request.name(), tag)));
     } catch (DcoreException e) {
       throw new RequestRefused(CONFLICT, e.code(), e.sentence());
     }
   }
 
   private Changed publish(Publish request) throws RequestRefused {
-    Summary number = number(request.value());
+    Summary number = parseNumber(request.value());
     boolean existed = aggregates.publishes(request.name());
     try {
       Subscription _ =
@@ -85,7 +85,7 @@ public final class AggregatesFeature implements Feature, Served {
     return new Changed(request.name(), member, existed);
   }
 
-  private static Summary number(String text) {
+  private static Summary parseNumber(String text) {
     double value;
     try {
       value = new BigDecimal(text.strip()).doubleValue();
@@ -100,7 +100,7 @@ public final class AggregatesFeature implements Feature, Served {
     return Summary.of(value);
   }
 
-  private static List<Figures> figures(SortedMap<String, Aggregate> all) {
-    return all.entrySet().stream().map(each -> Figures.of(each.getKey(), each.getValue())).toList();
+  private static List<Figures> figures(SortedMap<String, Aggregate> byName) {
+    return byName.entrySet().stream().map(each -> Figures.of(each.getKey(), each.getValue())).toList();
   }
 }

@@ -49,7 +49,7 @@ public final class LocalAggregates extends MemberAggregates {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(2);
 
   /// The identity used when the embedding program publishes directly, without the admin API.
-  private static final Pass PROGRAM = Pass.lasting("this member", Role.OPERATE);
+  private static final Pass LOCAL_CALLER = Pass.lasting("this member", Role.OPERATE);
 
   private final NodeContext context;
 
@@ -96,13 +96,13 @@ public final class LocalAggregates extends MemberAggregates {
   @Override
   public Subscription publish(String name, DoubleSupplier value) {
     Objects.requireNonNull(value, "the supplier is null");
-    return publish(name, () -> Summary.of(value.getAsDouble()), null, PROGRAM);
+    return publish(name, () -> Summary.of(value.getAsDouble()), null, LOCAL_CALLER);
   }
 
   @Override
   public Histogram histogram(String name, Duration window) {
     SlidingWindow values = new SlidingWindow(window, context.scheduler()::nanoTime);
-    Subscription publication = publish(name, values::summary, null, PROGRAM);
+    Subscription publication = publish(name, values::summary, null, LOCAL_CALLER);
     return new Histogram() {
       @Override
       public void accept(double value) {
@@ -137,7 +137,7 @@ public final class LocalAggregates extends MemberAggregates {
       context.orderlyStop().requireRunning();
       names.addAll(publications.keySet());
       if (!names.contains(name)) {
-        requireRoom(names, namesMax, caller);
+        checkNameLimits(names, namesMax, caller);
       }
       Publication replaced = publications.put(name, publication);
       if (replaced != null) {
@@ -148,15 +148,15 @@ public final class LocalAggregates extends MemberAggregates {
     return publication;
   }
 
-  private static void requireRoom(Set<String> names, int namesMax, Pass caller) {
+  private static void checkNameLimits(Set<String> names, int namesMax, Pass caller) {
     if (names.size() >= namesMax) {
       throw new TooManyNames("the cluster", names.size());
     }
     Rights rights = caller.rights();
-    long own =
+    long teamNames =
         names.stream().filter(it -> rights.allows(Action.WRITE, Kind.AGGREGATES, it)).count();
-    if (own >= TEAM_NAMES_MAX && !rights.allowsAll(Action.WRITE)) {
-      throw new TooManyNames(caller.name(), own);
+    if (teamNames >= TEAM_NAMES_MAX && !rights.allowsAll(Action.WRITE)) {
+      throw new TooManyNames(caller.name(), teamNames);
     }
   }
 
@@ -181,15 +181,15 @@ public final class LocalAggregates extends MemberAggregates {
   static final class TooManyNames extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    TooManyNames(String who, long names) {
-      super(who + " already has " + names + " aggregates: withdraw one first");
+    TooManyNames(String owner, long names) {
+      super(owner + " already has " + names + " aggregates: withdraw one first");
     }
   }
 
   private final class Publication implements Subscription {
     private final String name;
     private final Supplier<Summary> source;
-    private final long begunNanos = context.scheduler().nanoTime();
+    private final long startNanos = context.scheduler().nanoTime();
     private final long ttlNanos;
     private final Pass caller;
     private final Semaphore closed = new Semaphore(0);
@@ -215,14 +215,14 @@ public final class LocalAggregates extends MemberAggregates {
       try {
         for (long pauseNanos = 0;
             !closed.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)
-                && context.scheduler().nanoTime() - begunNanos < ttlNanos
+                && context.scheduler().nanoTime() - startNanos < ttlNanos
                 && caller.isValid(context.scheduler());
             pauseNanos = Aggregation.ROUND.toNanos()) {
           reportIfDropped();
           Summary sample = sample();
           synchronized (LocalAggregates.this) {
             if (equals(publications.get(name))) {
-              boolean _ = tell(sample);
+              boolean _ = send(sample);
             }
           }
         }
@@ -251,19 +251,19 @@ public final class LocalAggregates extends MemberAggregates {
 
     // Sends a sample to the aggregation protocol. Returns false if the event loop has stopped or
     // its queue is full.
-    private boolean tell(Summary sample) {
-      return context.tell(new Aggregation.Publish(name, sample), counts -> dropped = !counts);
+    private boolean send(Summary sample) {
+      return context.tell(new Aggregation.Publish(name, sample), accepted -> dropped = !accepted);
     }
 
     private void reportIfDropped() {
-      boolean now = dropped;
-      if (now && !reported) {
+      boolean droppedNow = dropped;
+      if (droppedNow && !reported) {
         LOG.warn(
             "The aggregate \"{}\" is dropped, because the cluster has too many names: withdraw"
-                + " another, or upgrade the members of release 0.4",
+                + " another, or upgrade the members that run release 0.4",
             name);
       }
-      reported = now;
+      reported = droppedNow;
     }
 
     @Override
@@ -281,7 +281,7 @@ public final class LocalAggregates extends MemberAggregates {
     /// lost.
     private void retract() {
       synchronized (LocalAggregates.this) {
-        if (!publishes(name) && !tell(Summary.NONE) && !context.isStopped()) {
+        if (!publishes(name) && !send(Summary.NONE) && !context.isStopped()) {
           context.scheduler().after(Aggregation.ROUND).execute(this::retract);
         }
       }

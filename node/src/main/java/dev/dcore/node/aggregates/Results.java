@@ -28,9 +28,9 @@ public record Results(Table table) {
   }
 
   public SortedMap<String, Aggregate> all() {
-    SortedMap<String, Aggregate> all = new TreeMap<>();
-    table.series().forEach((name, series) -> all.put(name, aggregate(series, series.all())));
-    return all;
+    SortedMap<String, Aggregate> aggregates = new TreeMap<>();
+    table.series().forEach((name, series) -> aggregates.put(name, aggregate(series, series.all())));
+    return aggregates;
   }
 
   Optional<Aggregate> get(String name) {
@@ -39,15 +39,16 @@ public record Results(Table table) {
   }
 
   SortedMap<String, Aggregate> byTag(String name, String tag) throws DcoreException {
-    SortedMap<String, Aggregate> all = new TreeMap<>();
+    SortedMap<String, Aggregate> aggregates = new TreeMap<>();
     Series series = table.series().get(requireName(name));
     String key = requireTag(tag);
     if (series == null) {
-      return all;
+      return aggregates;
     }
     Series.Groups groups = series.byTag().get(key);
-    // Only the first TAGS_MAX tags in alphabetical order are tracked. If that many sort before a
-    // missing tag, it may have been dropped, so fail instead of returning an empty result.
+    // A series tracks only the first TAGS_MAX tags in alphabetical order. If the requested tag
+    // sorts after all of those, members may have it even though it is missing here. An empty result
+    // could be wrong in that case, so fail instead.
     if (groups == null
         ? series.byTag().headMap(key).size() == Series.TAGS_MAX
         : groups.areTooMany()) {
@@ -57,20 +58,20 @@ public record Results(Table table) {
               .formatted(name, key, Series.GROUPS_MAX, Series.TAGS_MAX));
     }
     if (groups != null) {
-      groups.byValue().forEach((value, summary) -> all.put(value, aggregate(series, summary)));
+      groups.byValue().forEach((value, summary) -> aggregates.put(value, aggregate(series, summary)));
     }
-    return all;
+    return aggregates;
   }
 
-  private static Aggregate aggregate(Series series, Summary of) {
+  private static Aggregate aggregate(Series series, Summary summary) {
     return new Aggregate(
-        of.members(),
+        summary.members(),
         Duration.ofNanos(-series.sampledNanos()),
-        of.count(),
-        of.sum(),
-        of.min(),
-        of.max(),
-        of.buckets(),
-        of.relativeError());
+        summary.count(),
+        summary.sum(),
+        summary.min(),
+        summary.max(),
+        summary.buckets(),
+        summary.relativeError());
   }
 }

@@ -13,16 +13,16 @@ final class SlidingWindow {
   private static final int SLICES = 10;
 
   /// Values are summarized in batches, so that recording one usually costs only an array write.
-  private static final int BATCH = 512;
+  private static final int BATCH_SIZE = 512;
 
   private final LongSupplier clock;
   private final long sliceNanos;
   private final NavigableMap<Long, Summary> slices = new TreeMap<>();
-  private final double[] batch = new double[BATCH];
+  private final double[] batch = new double[BATCH_SIZE];
   private int batched;
 
   /// Index of the slice to which the values in `batch` belong.
-  private long slice;
+  private long batchSlice;
 
   SlidingWindow(Duration window, LongSupplier clock) {
     if (window.compareTo(Duration.ofSeconds(1)) < 0 || window.compareTo(Duration.ofDays(1)) > 0) {
@@ -33,9 +33,9 @@ final class SlidingWindow {
   }
 
   synchronized void record(double value) {
-    long now = currentSlice();
-    if (batched == BATCH || now != slice) {
-      flush(now);
+    long currentSlice = currentSlice();
+    if (batched == BATCH_SIZE || currentSlice != batchSlice) {
+      flush(currentSlice);
     }
     batch[batched++] = value;
   }
@@ -49,10 +49,10 @@ final class SlidingWindow {
     return Math.floorDiv(clock.getAsLong(), sliceNanos);
   }
 
-  private void flush(long now) {
-    slices.merge(slice, Summary.of(Arrays.copyOf(batch, batched)), Summary::and);
-    slices.headMap(now - SLICES).clear();
+  private void flush(long currentSlice) {
+    slices.merge(batchSlice, Summary.of(Arrays.copyOf(batch, batched)), Summary::and);
+    slices.headMap(currentSlice - SLICES).clear();
     batched = 0;
-    slice = now;
+    batchSlice = currentSlice;
   }
 }

@@ -2,5 +2,5 @@
 /// provides the Java API and the HTTP endpoints; the protocol is in the kernel. Start at
 /// [dev.dcore.node.aggregates.AggregatesFeature].
 ///
-/// Invariant: this package never calls a program's supplier on the node's loop.
+/// Invariant: this package never calls user code that supplies a value on the node's event loop.
 package dev.dcore.node.aggregates;

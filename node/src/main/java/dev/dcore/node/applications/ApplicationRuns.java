@@ -51,12 +51,13 @@ public final class ApplicationRuns {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
   /// How often to check whether shares exist and have owners.
-  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private static final Duration FOR_EVER = Duration.ofDays(10_000);
+  private static final Duration FOREVER = Duration.ofDays(10_000);
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationRuns.class);
 
+  /// The local state of one run.
   private static final class Slot {
     @Nullable OwnedShare owned;
     @Nullable RunScope scope;
@@ -131,31 +132,32 @@ public final class ApplicationRuns {
   // ----------------------------------------------------------------------- lifetime of the node
 
   /// Starts the thread that supervises the applications once the node is up.
-  void begin() {
+  void start() {
     scheduler.start("dcore-applications", this::run);
     var _ = node.whenDown().whenComplete((_, _) -> abandon());
   }
 
   private void run() {
     try {
-      node.awaitUp(FOR_EVER);
+      node.awaitUp(FOREVER);
       long upSinceNanos = scheduler.nanoTime();
       for (ApplicationSpec spec : specs.values()) {
         if (!spec.isPlaced()) {
-          want(new Run(spec.name(), 0), null);
+          assign(new Run(spec.name(), 0), null);
         }
       }
       List<ApplicationShares> uncreated = new ArrayList<>(shares.values());
-      // Offer to own the shares of each placed application, and skip those for which that fails.
-      uncreated.removeIf(each -> !each.begin());
+      // Register this node as a possible owner of each placed application's shares. Skip an
+      // application if its registration fails.
+      uncreated.removeIf(each -> !each.register());
       do {
         // Create any missing shares. An application stays in the list if that must be retried.
-        uncreated.removeIf(each -> each.make(scheduler.nanoTime() - upSinceNanos));
-        if (awaitsPlaced()) {
+        uncreated.removeIf(each -> each.createMissing(scheduler.nanoTime() - upSinceNanos));
+        if (hasUnmetDependencies()) {
           pollOwners();
         }
         boolean _ = step(supervisor::onDue);
-      } while (awaitDue(uncreated.isEmpty() && !awaitsPlaced() ? FOR_EVER : POLL));
+      } while (awaitDue(uncreated.isEmpty() && !hasUnmetDependencies() ? FOREVER : POLL_INTERVAL));
     } catch (NodeFailed e) {
       LOG.debug("the node stopped before its applications started", e);
     } catch (InterruptedException _) {
@@ -165,7 +167,8 @@ public final class ApplicationRuns {
     }
   }
 
-  private synchronized boolean awaitsPlaced() {
+  /// Returns whether an application is waiting for a placed application that it depends on.
+  private synchronized boolean hasUnmetDependencies() {
     return supervisor.awaitsPlaced();
   }
 
@@ -208,8 +211,8 @@ public final class ApplicationRuns {
     boolean _ = step(supervisor::onClose);
   }
 
-  /// Waits until all runs have ended. If this thread is interrupted, the shutdown timeout has
-  /// expired. It then interrupts the threads of all runs, and keeps waiting.
+  /// Waits until all runs have ended. An interrupt signals that the shutdown timeout has expired.
+  /// In that case, this method interrupts the threads of all runs and keeps waiting.
   void awaitEnded() {
     while (true) {
       try {
@@ -222,12 +225,12 @@ public final class ApplicationRuns {
     }
   }
 
-  private void interruptRuns(Predicate<Run> which) {
+  private void interruptRuns(Predicate<Run> filter) {
     List<RunScope> scopes = new ArrayList<>();
     synchronized (this) {
       slots.forEach(
           (run, slot) -> {
-            if (slot.scope != null && which.test(run)) {
+            if (slot.scope != null && filter.test(run)) {
               scopes.add(slot.scope);
             }
           });
@@ -235,39 +238,40 @@ public final class ApplicationRuns {
     scopes.forEach(RunScope::end);
   }
 
-  private long stopNanos() {
+  private long stopTimeoutNanos() {
     return node.orderlyStop().timeoutNanos();
   }
 
+  /// Returns how long to wait for a run's threads after they have been interrupted.
   private long interruptedNanos() {
     return node.orderlyStop().interruptedNanos();
   }
 
   /// Stops all runs without waiting, because the node is down.
   private void abandon() {
-    List<Slot> left;
+    List<Slot> remaining;
     synchronized (this) {
       closed = true;
-      left = List.copyOf(slots.values());
+      remaining = List.copyOf(slots.values());
       slots.clear();
       notifyAll();
     }
-    left.forEach(each -> scheduler.execute(() -> stop(each.run, each.scope)));
+    remaining.forEach(each -> scheduler.execute(() -> stop(each.run, each.scope)));
   }
 
   // ------------------------------------------------------------------------------------------ runs
 
   /// Assigns a run to this node.
-  void want(Run run, @Nullable OwnedShare owned) {
+  void assign(Run run, @Nullable OwnedShare owned) {
     boolean _ =
         step(
             now -> {
               Slot slot = slots.computeIfAbsent(run, _ -> new Slot());
               slot.owned = owned;
               if (slot.scope != null && slot.run == null) {
-                // This node owned the share before, and is still starting it with the state from
-                // back then. That state is stale, so make the start fail.
-                slot.failure = new IllegalStateException("it was reassigned while it was starting");
+                // A start from this node's previous ownership of the share is still in progress. It
+                // was given state that is now stale, so make it fail.
+                slot.failure = new IllegalStateException("the share was reassigned while it was starting");
               }
               return supervisor.onWanted(run, true, now);
             });
@@ -277,7 +281,7 @@ public final class ApplicationRuns {
   void release(Run run, OwnedResource share) {
     boolean _ = step(now -> supervisor.onWanted(run, false, now));
     BooleanSupplier ended = () -> closed || !supervisor.status().containsKey(run);
-    if (!Ownership.awaitWhileHeld(scheduler, share, this, stopNanos(), ended)) {
+    if (!Ownership.awaitWhileHeld(scheduler, share, this, stopTimeoutNanos(), ended)) {
       interruptRuns(run::equals); // It may still be starting.
       if (!Ownership.awaitWhileHeld(scheduler, share, this, interruptedNanos(), ended)) {
         LOG.warn("the application {} has not stopped, and may overlap with its next owner", run);
@@ -331,22 +335,22 @@ public final class ApplicationRuns {
       scheduler.execute(
           () -> {
             switch (effect) {
-              case Effect.Begin(Run run) -> begin(run);
-              case Effect.End(Run run) -> end(run);
-              case Effect.GiveUp(Run run, String why) -> giveUp(run, why);
+              case Effect.Begin(Run run) -> startRun(run);
+              case Effect.End(Run run) -> stopRun(run);
+              case Effect.GiveUp(Run run, String reason) -> giveUp(run, reason);
             }
           });
     }
     return true;
   }
 
-  private void begin(Run run) {
+  private void startRun(Run run) {
     Slot slot;
     RunScope scope;
     synchronized (this) {
       slot = slots.get(run);
       if (slot == null) {
-        return; // The node is gone.
+        return; // The node is down.
       }
       slot.failure = null;
       scope = new RunScope(node, this, run, slot.owned);
@@ -370,7 +374,7 @@ public final class ApplicationRuns {
         stop(startedRun, scope);
       }
     } catch (Throwable e) {
-      failureLog.report(run, "does not start", e);
+      failureLog.report(run, "failed to start", e);
       stop(null, scope);
       boolean _ =
           step(
@@ -381,7 +385,7 @@ public final class ApplicationRuns {
     }
   }
 
-  void onFailure(RunScope scope, Throwable why) {
+  void onFailure(RunScope scope, Throwable reason) {
     boolean _ =
         step(
             now -> {
@@ -389,21 +393,21 @@ public final class ApplicationRuns {
               if (slot == null || slot.scope != scope) {
                 return List.of(); // The failed run has already ended.
               }
-              failureLog.report(scope.run(), "failed", why);
+              failureLog.report(scope.run(), "failed", reason);
               if (slot.run == null) {
-                slot.failure = why;
+                slot.failure = reason;
                 return List.of();
               }
-              return supervisor.onFailed(scope.run(), Failures.lineOf(why), now);
+              return supervisor.onFailed(scope.run(), Failures.lineOf(reason), now);
             });
   }
 
-  private void end(Run run) {
+  private void stopRun(Run run) {
     Slot slot;
     synchronized (this) {
       slot = slots.get(run);
     }
-    if (slot != null) { // Else the node is gone.
+    if (slot != null) { // The slot is missing only if the node is down.
       stop(slot.run, slot.scope);
       boolean _ =
           step(
@@ -431,7 +435,7 @@ public final class ApplicationRuns {
       // During node shutdown, wait without a limit. The shutdown enforces its own timeout, and the
       // node's locks stay held as long as this thread waits.
       if (!scope.awaitThreads(leaving ? Long.MAX_VALUE : interruptedNanos())) {
-        LOG.warn("a thread of the application {} ignores its interrupt", scope.run());
+        LOG.warn("a thread of the application {} did not stop when interrupted", scope.run());
       }
     } catch (InterruptedException _) {
       scope.end();
@@ -448,21 +452,21 @@ public final class ApplicationRuns {
     try {
       boolean _ =
           scheduler
-              .timeout(scheduler.supply(() -> scope.call(stop)), Duration.ofNanos(stopNanos()))
+              .timeout(scheduler.supply(() -> scope.call(stop)), Duration.ofNanos(stopTimeoutNanos()))
               .get();
     } catch (ExecutionException e) {
       LOG.warn("the application {} did not stop cleanly", scope.run(), e);
     }
   }
 
-  private void giveUp(Run run, String why) {
+  private void giveUp(Run run, String reason) {
     OwnedShare owned;
     synchronized (this) {
       Slot slot = slots.get(run);
       owned = slot == null ? null : slot.owned;
     }
     if (owned != null) {
-      owned.resource().giveUp(why);
+      owned.resource().giveUp(reason);
     }
   }
 

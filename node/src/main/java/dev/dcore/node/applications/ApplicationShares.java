@@ -31,7 +31,7 @@ public final class ApplicationShares implements ResourceHandler {
   private final String application;
   private final Map<String, Run> byName = new TreeMap<>();
   private final ApplicationRuns runs;
-  private final CompletableFuture<Void> made = new CompletableFuture<>();
+  private final CompletableFuture<Void> created = new CompletableFuture<>();
   private volatile @Nullable RuntimeException failure;
 
   ApplicationShares(ResourcesFeature resources, ApplicationSpec spec, ApplicationRuns runs) {
@@ -46,7 +46,7 @@ public final class ApplicationShares implements ResourceHandler {
   /// Registers this handler, so that shares can be assigned to this node.
   ///
   /// @return false if the registration failed; [#failure] has the reason
-  boolean begin() {
+  boolean register() {
     try {
       resources.resources().type(application, this);
       return true;
@@ -66,7 +66,7 @@ public final class ApplicationShares implements ResourceHandler {
   ///
   /// @param upNanos how long the node has been up
   /// @return false if the call must be retried
-  boolean make(long upNanos) {
+  boolean createMissing(long upNanos) {
     boolean allExist = true;
     for (String name : byName.keySet()) {
       try {
@@ -87,14 +87,14 @@ public final class ApplicationShares implements ResourceHandler {
       }
     }
     if (allExist) {
-      made.complete(null);
+      created.complete(null);
     }
     return allExist;
   }
 
   /// Returns a future that completes once all shares exist.
-  public CompletableFuture<Void> made() {
-    return made.copy();
+  public CompletableFuture<Void> whenCreated() {
+    return created.copy();
   }
 
   /// Returns whether every share of this application has an owner.
@@ -108,14 +108,14 @@ public final class ApplicationShares implements ResourceHandler {
     Run run = byName.get(resource.name());
     if (run == null) {
       throw new IllegalStateException(
-          "this share was created for a different number of shares: delete the resource");
+          "this resource was created when the application had a different number of shares:" + " delete the resource");
     }
     return run;
   }
 
   @Override
   public void start(OwnedResource resource, byte[] state) {
-    runs.want(run(resource), new OwnedShare(resource, state));
+    runs.assign(run(resource), new OwnedShare(resource, state));
   }
 
   @Override

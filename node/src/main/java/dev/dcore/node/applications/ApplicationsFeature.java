@@ -39,13 +39,15 @@ public final class ApplicationsFeature implements Feature {
   @Override
   public void start() {
     if (!runs.specs().isEmpty()) {
-      runs.begin();
+      runs.start();
     }
   }
 
-  /// Stops the applications at shutdown. This node's resources must be handed over to other members
-  /// first, or the wait would never end. Each shard of an application is a resource, and runs until
-  /// it is handed over. Until then, the applications that the shard depends on keep running too.
+  /// Stops the applications at shutdown, and waits until they have ended.
+  ///
+  /// Each shard of an application is a cluster resource, which keeps running until it is handed
+  /// over to another member. The applications that it depends on keep running with it. The
+  /// resources must therefore be handed over before the wait, or the wait would never end.
   @Override
   public void handOver() {
     runs.leave();

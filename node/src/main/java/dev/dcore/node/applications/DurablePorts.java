@@ -32,9 +32,10 @@ record DurablePorts(Path file) {
   }
 
   /// Returns the ports that an application should try, out of the `count` ports that start at
-  /// `first`. Its previous port comes first, and the ports of other applications are left out.
+  /// `first`. The application's previous port comes first, and the ports of other applications are
+  /// left out.
   ///
-  /// @param owner the key in the file: the application's name and the first port that it asks for
+  /// @param owner the application's key in the file, `APPLICATION FIRST_REQUESTED_PORT`
   List<Integer> candidates(String owner, int first, int count) {
     synchronized (LOCK.get()) {
       Map<String, Integer> savedPorts = read();
@@ -52,7 +53,7 @@ record DurablePorts(Path file) {
   }
 
   /// Saves the port that an application has obtained.
-  void keep(String owner, int port) throws IOException {
+  void save(String owner, int port) throws IOException {
     synchronized (LOCK.get()) {
       Map<String, Integer> savedPorts = read();
       if (!Integer.valueOf(port).equals(savedPorts.put(owner, port))) {

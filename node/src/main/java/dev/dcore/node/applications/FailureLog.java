@@ -14,10 +14,10 @@ final class FailureLog {
 
   /// Reports that an application instance has failed.
   ///
-  /// @param what the text that follows the application's name in the message, such as `does not
-  ///   start`
-  void report(Run run, String what, Throwable why) {
-    LOG.warn("the application {} {}", run, what, why);
-    platform.applicationFailed("the application " + run + " " + what, why);
+  /// @param description the text that follows the application's name in the message, such as
+  ///   `failed to start`
+  void report(Run run, String description, Throwable cause) {
+    LOG.warn("the application {} {}", run, description, cause);
+    platform.applicationFailed("the application " + run + " " + description, cause);
   }
 }

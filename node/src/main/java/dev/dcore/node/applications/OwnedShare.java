@@ -22,15 +22,15 @@ final class OwnedShare {
     return state.clone();
   }
 
-  /// Saves the share's state on behalf of one run of the application.
+  /// Saves the share's state on behalf of one run (instance) of the application.
   ///
-  /// @throws IllegalStateException if that run has ended. The application may have been restarted
-  ///   and have read the state already, so it would miss a late save
-  synchronized void save(RunScope run, byte[] next) throws KvStoreFailed, InterruptedException {
+  /// @throws IllegalStateException if that run has ended. A late save is rejected because the next
+  ///   run may already have read the state
+  synchronized void save(RunScope run, byte[] newState) throws KvStoreFailed, InterruptedException {
     if (run.ended()) {
-      throw new IllegalStateException("this run of the application is over");
+      throw new IllegalStateException("this run of the application has ended");
     }
-    byte[] copy = next.clone();
+    byte[] copy = newState.clone();
     resource.save(copy);
     state = copy;
   }

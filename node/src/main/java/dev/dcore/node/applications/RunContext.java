@@ -37,8 +37,8 @@ public final class RunContext extends ApplicationContext {
   }
 
   @Override
-  public void fail(Throwable why) {
-    scope.fail(why);
+  public void fail(Throwable cause) {
+    scope.fail(cause);
   }
 
   @Override
@@ -47,8 +47,8 @@ public final class RunContext extends ApplicationContext {
   }
 
   @Override
-  public void serve(int firstPort, Answers answers) throws IOException {
-    scope.serve(firstPort, answers);
+  public void serve(int firstPort, Answers handler) throws IOException {
+    scope.serve(firstPort, handler);
   }
 
   @Override
@@ -62,8 +62,8 @@ public final class RunContext extends ApplicationContext {
   }
 
   @Override
-  public void save(byte[] next) throws KvStoreFailed, InterruptedException {
-    scope.save(next);
+  public void save(byte[] newState) throws KvStoreFailed, InterruptedException {
+    scope.save(newState);
   }
 
   @Override

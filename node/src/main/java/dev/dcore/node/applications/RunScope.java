@@ -94,9 +94,9 @@ public final class RunScope {
     notifyAll();
   }
 
-  public void fail(Throwable why) {
+  public void fail(Throwable cause) {
     if (!ended) {
-      runs.onFailure(this, why);
+      runs.onFailure(this, cause);
     }
   }
 
@@ -112,31 +112,31 @@ public final class RunScope {
         lastFailure = e;
         continue;
       }
-      ports.keep(owner, port);
+      ports.save(owner, port);
       address = node.address().host() + ":" + port;
       return candidate;
     }
     throw new IOException(
-        "no port from " + firstPort + " on is free at " + runs.bindHost(), lastFailure);
+        "no port from " + firstPort + " upward is free on " + runs.bindHost(), lastFailure);
   }
 
   @Nullable String address() {
     return address;
   }
 
-  public void serve(int firstPort, ApplicationContext.Answers answers) throws IOException {
+  public void serve(int firstPort, ApplicationContext.Answers handler) throws IOException {
     for (int attempt = 1; ; attempt++) {
       InetSocketAddress free = listenAddress(firstPort);
       try {
         HttpPort port = HttpPort.take(run.application(), free, HttpLimits.DEFAULT);
         ports.add(port);
         port.serve(
-            new ServedRequests(whileRunning(answers), free.getAddress().isLoopbackAddress()));
+            new ServedRequests(whileRunning(handler), free.getAddress().isLoopbackAddress()));
         cleanUpIfEnded();
         return;
       } catch (IOException e) {
         if (attempt == PORTS_MAX) {
-          throw e; // Too many failures to be a race with other nodes for the port.
+          throw e; // Another node may take the port first, but not this many times in a row.
         }
       }
     }
@@ -144,12 +144,12 @@ public final class RunScope {
 
   /// Wraps a request handler so that its calls count as threads of this run. The next run then
   /// starts only after those calls have returned.
-  private ApplicationContext.Answers whileRunning(ApplicationContext.Answers answers) {
+  private ApplicationContext.Answers whileRunning(ApplicationContext.Answers handler) {
     return request ->
         call(
             () -> {
               requireRunning();
-              return answers.answer(request);
+              return handler.answer(request);
             });
   }
 
@@ -157,7 +157,7 @@ public final class RunScope {
     return runs.setting(run.application(), type, initial, validator);
   }
 
-  private OwnedShare placed() {
+  private OwnedShare requireShare() {
     OwnedShare share = ownedShare;
     if (share == null) {
       throw new IllegalStateException("an application that runs on every node has no share");
@@ -169,15 +169,15 @@ public final class RunScope {
     return ownedShare == null ? new byte[0] : ownedShare.state();
   }
 
-  public void save(byte[] next) throws KvStoreFailed, InterruptedException {
-    placed().save(this, next);
+  public void save(byte[] newState) throws KvStoreFailed, InterruptedException {
+    requireShare().save(this, newState);
   }
 
   /// Returns the resource that represents this node's ownership of the shard.
   ///
   /// @throws IllegalStateException if the application runs on every node, and so has no shards
   public OwnedResource resource() {
-    return placed().resource();
+    return requireShare().resource();
   }
 
   boolean ended() {
@@ -186,7 +186,7 @@ public final class RunScope {
 
   private void requireRunning() {
     if (ended) {
-      throw new IllegalStateException("this run of the application is over");
+      throw new IllegalStateException("this run of the application has ended");
     }
   }
 

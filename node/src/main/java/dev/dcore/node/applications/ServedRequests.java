@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 /// Serves an [Application]'s HTTP requests, and maps its exceptions to error responses.
 ///
 /// @param local whether the port is bound to a loopback address
-record ServedRequests(ApplicationContext.Answers answers, boolean local) implements RequestHandler {
+record ServedRequests(ApplicationContext.Answers handler, boolean local) implements RequestHandler {
   /// Matches `Host` headers that name the loopback interface. A remote site cannot have such a
   /// name.
-  private static final Pattern THIS_MACHINE =
+  private static final Pattern LOOPBACK_HOST =
       Pattern.compile("(localhost|127[\\d.]+|\\[::1])(:\\d+)?", Pattern.CASE_INSENSITIVE);
 
   private static final int BAD_REQUEST = 400;
@@ -31,7 +31,7 @@ record ServedRequests(ApplicationContext.Answers answers, boolean local) impleme
   public Answer answer(Request request) throws RequestRefused, InterruptedException {
     requireSameSite(request);
     try {
-      return answers.answer(request);
+      return handler.answer(request);
     } catch (RequestRefused | InterruptedException e) {
       throw e;
     } catch (NumberFormatException e) {
@@ -61,23 +61,23 @@ record ServedRequests(ApplicationContext.Answers answers, boolean local) impleme
   private void requireSameSite(Request request) throws RequestRefused {
     String host = request.header("Host");
     String origin = request.header("Origin");
-    if (local && host != null && !THIS_MACHINE.matcher(host).matches()) {
-      throw new RequestRefused(FORBIDDEN, "call it by the address 127.0.0.1, not as " + host);
+    if (local && host != null && !LOOPBACK_HOST.matcher(host).matches()) {
+      throw new RequestRefused(FORBIDDEN, "the host " + host + " is not allowed: use the address 127.0.0.1");
     }
-    if (origin != null && !name(origin).equalsIgnoreCase(name(String.valueOf(host)))) {
-      throw new RequestRefused(FORBIDDEN, "pages of " + origin + " cannot call this application");
+    if (origin != null && !hostName(origin).equalsIgnoreCase(hostName(String.valueOf(host)))) {
+      throw new RequestRefused(FORBIDDEN, "cross-origin requests from " + origin + " are not allowed");
     }
   }
 
   /// Extracts the host name from an `Origin` or `Host` header. The port is ignored, so that a page
   /// served by one node may call another node on the same machine.
-  private static String name(String origin) {
+  private static String hostName(String origin) {
     return origin.replaceFirst("^https?://", "").replaceFirst(":\\d+$", "");
   }
 
   @Override
-  public Answer refusal(int status, String sentence) {
-    return error(status, Map.of("error", sentence));
+  public Answer refusal(int status, String message) {
+    return error(status, Map.of("error", message));
   }
 
   private static Answer error(int status, Map<String, String> fields) {

@@ -42,25 +42,25 @@ public final class SupervisedApplications extends Applications {
   public List<ApplicationReport> list() {
     long now = scheduler.nanoTime();
     Map<Run, Supervisor.Status> statuses = runs.status();
-    List<ApplicationReport> all = new ArrayList<>();
-    statuses.forEach((run, status) -> all.add(report(run, status, now)));
+    List<ApplicationReport> reports = new ArrayList<>();
+    statuses.forEach((run, status) -> reports.add(report(run, status, now)));
     for (ApplicationSpec spec : runs.specs().values()) {
       RuntimeException failure = spec.isPlaced() ? runs.shares(spec.name()).failure() : null;
       boolean missing = !spec.isPlaced() && !statuses.containsKey(new Run(spec.name(), 0));
       if (missing || failure != null) {
         String errorMessage = failure == null ? "" : String.valueOf(failure.getMessage());
         int share = spec.isPlaced() ? 0 : -1;
-        all.add(
+        reports.add(
             new ApplicationReport(
                 spec.name(), spec.version(), share, "waiting", 0, "", 0, errorMessage));
       }
     }
-    return all;
+    return reports;
   }
 
   private ApplicationReport report(Run run, Supervisor.Status status, long nowNanos) {
     ApplicationSpec spec = spec(run.application());
-    boolean waits = status.state() == State.WAITING && !status.awaited().isEmpty();
+    boolean awaitsDependency = status.state() == State.WAITING && !status.awaited().isEmpty();
     return new ApplicationReport(
         spec.name(),
         spec.version(),
@@ -69,7 +69,7 @@ public final class SupervisedApplications extends Applications {
         (nowNanos - status.sinceNanos()) / NANOS_PER_SECOND,
         Objects.requireNonNullElse(runs.address(run), ""),
         status.failures(),
-        waits ? "needs " + status.awaited() : status.failure());
+        awaitsDependency ? "needs " + status.awaited() : status.failure());
   }
 
   private ApplicationSpec spec(String application) {
@@ -82,7 +82,7 @@ public final class SupervisedApplications extends Applications {
 
   @Override
   public <A> CompletableFuture<A> request(
-      String application, String key, Object message, Class<A> answer, Duration timeout) {
+      String application, String key, Object message, Class<A> responseType, Duration timeout) {
     ApplicationSpec spec = spec(application);
     if (!spec.isPlaced()) {
       throw new IllegalArgumentException(application + " runs on each node: use Messages.request");
@@ -94,22 +94,22 @@ public final class SupervisedApplications extends Applications {
               ErrorCode.FAILED_PRECONDITION, String.valueOf(placementFailure.getMessage())));
     }
     String share = spec.resource(spec.shareOf(key));
-    long end = scheduler.nanoTime() + timeout.toNanos();
+    long deadlineNanos = scheduler.nanoTime() + timeout.toNanos();
     // Wait until the shares have been created, and then send the request to the share for this key.
     return scheduler
-        .timeout(runs.shares(application).made(), timeout)
+        .timeout(runs.shares(application).whenCreated(), timeout)
         .exceptionally(
             _ -> {
               throw new CompletionException(
                   new MessageFailed(
                       ErrorCode.TIMEOUT, "the shares of " + application + " do not exist yet"));
             })
-        .thenCompose(_ -> request(share, message, answer, end));
+        .thenCompose(_ -> request(share, message, responseType, deadlineNanos));
   }
 
   private <A> CompletableFuture<A> request(
-      String share, Object message, Class<A> answer, long endNanos) {
-    Duration left = Duration.ofNanos(Math.max(1, endNanos - scheduler.nanoTime()));
-    return resources.resources().request(share, message, answer, left);
+      String share, Object message, Class<A> responseType, long deadlineNanos) {
+    Duration remaining = Duration.ofNanos(Math.max(1, deadlineNanos - scheduler.nanoTime()));
+    return resources.resources().request(share, message, responseType, remaining);
   }
 }

@@ -74,9 +74,9 @@ public final class AgentClient extends DcoreClient {
   private static final Logger LOG = LoggerFactory.getLogger(DcoreClient.class);
 
   /// The extra time that an agent gets to respond after a request's timeout.
-  private static final Duration SLACK = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_GRACE = Duration.ofSeconds(5);
 
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private final ClientSession session;
   private final Failover failover;
@@ -84,9 +84,9 @@ public final class AgentClient extends DcoreClient {
   private final Payloads payloads;
   private final Duration storeTimeout;
 
-  /// Caches the agent's description of the cluster's coordinator. If the description says that
-  /// there is no shared store, it is fetched again on each use, because the agents may have been
-  /// upgraded in the meantime.
+  /// Caches the agent's description of the cluster's coordinator. If it reports neither a shared
+  /// store nor gossip, it is fetched again on each use, because the agents may since have been
+  /// upgraded.
   private volatile RemoteApi.@Nullable Coordinator coordinator;
 
   private AgentClient(
@@ -100,7 +100,7 @@ public final class AgentClient extends DcoreClient {
 
   static DcoreClient open(List<AdminClient> agents, Directory directory) {
     if (agents.isEmpty()) {
-      throw new IllegalArgumentException("name at least one agent");
+      throw new IllegalArgumentException("at least one agent is required");
     }
     Scheduler scheduler = Scheduler.SYSTEM;
     Remote remote = new Remote(agents, directory, scheduler);
@@ -117,8 +117,8 @@ public final class AgentClient extends DcoreClient {
   }
 
   @Override
-  public DcoreClient within(Duration longest) {
-    return new AgentClient(session, name, payloads, longest);
+  public DcoreClient within(Duration timeout) {
+    return new AgentClient(session, name, payloads, timeout);
   }
 
   @Override
@@ -146,7 +146,7 @@ public final class AgentClient extends DcoreClient {
 
   @Override
   public TextKeyValues keyValues() {
-    return session.ports(storeTimeout).keyValues();
+    return session.apis(storeTimeout).keyValues();
   }
 
   @Override
@@ -156,24 +156,24 @@ public final class AgentClient extends DcoreClient {
 
   @Override
   public Configuration configuration() throws KvStoreFailed {
-    ClientSession.Holder holder = session.holder(name);
-    session.gossips = Boolean.TRUE.equals(coordinator().gossips());
-    return (session.gossips ? holder : requireSharedStore("configuration"))
+    ClientSession.NamedState state = session.stateFor(name);
+    session.usesGossip = Boolean.TRUE.equals(coordinator().gossips());
+    return (session.usesGossip ? state : requireSharedStore("configuration"))
         .configuration()
         .configuration();
   }
 
   /// Returns this client's sessions, after checking that all agents share a linearizable store. A
   /// lock in one agent's local store would not exclude the clients of other agents.
-  private ClientSession.Holder requireSharedStore(String featureName) throws KvStoreFailed {
-    ClientSession.Holder holder = session.holder(name);
+  private ClientSession.NamedState requireSharedStore(String featureName) throws KvStoreFailed {
+    ClientSession.NamedState state = session.stateFor(name);
     if (!coordinator().shared()) {
       throw new IllegalStateException(
-          "the agents share no store with consensus, which is required for "
+          "the agents have no shared linearizable store, which is required for "
               + featureName
               + ": use the coordinator raft, etcd or zookeeper");
     }
-    return holder;
+    return state;
   }
 
   private RemoteApi.Coordinator coordinator() throws KvStoreFailed {
@@ -192,22 +192,22 @@ public final class AgentClient extends DcoreClient {
 
   @Override
   public Catalogue services() throws KvStoreFailed, InterruptedException {
-    return session.holder(name).services().catalogue();
+    return session.stateFor(name).services().catalogue();
   }
 
   @Override
   public <T> JobQueue<T> queue(String name, Class<T> type) {
-    return session.ports(storeTimeout).queues().queue(name, type, payloads);
+    return session.apis(storeTimeout).queues().queue(name, type, payloads);
   }
 
   @Override
   public <T> KeptTopic<T> durableTopic(String name, Class<T> type) {
-    return session.ports(storeTimeout).topics().topic(name, type, payloads);
+    return session.apis(storeTimeout).topics().topic(name, type, payloads);
   }
 
   @Override
   public Crdts crdts() {
-    return new SessionCrdts(session.ports(storeTimeout).crdts().with(payloads));
+    return new SessionCrdts(session.apis(storeTimeout).crdts().with(payloads));
   }
 
   @Override
@@ -237,7 +237,7 @@ public final class AgentClient extends DcoreClient {
     return session.scheduler.supply(
         () -> {
           try {
-            return call(endpoint, request, timeout.plus(SLACK));
+            return call(endpoint, request, timeout.plus(RESPONSE_GRACE));
           } catch (ClientFailed e) {
             throw new MessageFailed(e.code(), String.valueOf(e.getMessage()));
           }
@@ -246,7 +246,7 @@ public final class AgentClient extends DcoreClient {
 
   @Override
   public ReplicatedMachine stateMachine(String name) {
-    return new StoredMachine(session.ports(storeTimeout).store(), name);
+    return new StoredMachine(session.apis(storeTimeout).store(), name);
   }
 
   @Override
@@ -271,18 +271,18 @@ public final class AgentClient extends DcoreClient {
   @Override
   @Deprecated(since = "0.3")
   public SortedMap<String, String> list(String prefix) throws ClientFailed {
-    SortedMap<String, String> all = new TreeMap<>();
+    SortedMap<String, String> entries = new TreeMap<>();
     byte @Nullable [] after = null;
     KvApi.Page page;
     do {
-      var list = new KvApi.ListKeys(Texts.utf8(prefix), after, PAGE, ReadLevel.LINEARIZABLE);
+      var list = new KvApi.ListKeys(Texts.utf8(prefix), after, PAGE_SIZE, ReadLevel.LINEARIZABLE);
       page = call(KvApi.LIST, list, storeTimeout);
       for (KvApi.Item item : page.keys()) {
-        all.put(text(item.key()), text(item.value()));
+        entries.put(text(item.key()), text(item.value()));
         after = item.key();
       }
     } while (page.more());
-    return all;
+    return entries;
   }
 
   @Override
@@ -314,16 +314,16 @@ public final class AgentClient extends DcoreClient {
   @Override
   @Deprecated(since = "0.3")
   public <A> A request(
-      String member, String name, Object message, Class<A> answer, Duration timeout)
+      String member, String name, Object message, Class<A> responseType, Duration timeout)
       throws ClientFailed {
-    var asked =
+    var request =
         new MessagingApi.Ask(member, new MessagingApi.Question(name, timeout, encode(message)));
-    byte[] response = call(MessagingApi.REQUEST, asked, timeout.plus(SLACK)).answer();
+    byte[] response = call(MessagingApi.REQUEST, request, timeout.plus(RESPONSE_GRACE)).answer();
     try {
-      return payloads.decode(response, answer);
+      return payloads.decode(response, responseType);
     } catch (IOException e) {
       String errorMessage =
-          "the answer is not a valid " + answer.getSimpleName() + ": " + e.getMessage();
+          "the answer is not a valid " + responseType.getSimpleName() + ": " + e.getMessage();
       throw new ClientFailed(ErrorCode.INDETERMINATE, errorMessage, e);
     }
   }
@@ -343,7 +343,7 @@ public final class AgentClient extends DcoreClient {
         new TopicFollower.Reading(
             topic, Topics.subscriber(subscriber), Instant.EPOCH, TopicFollower.LEASE);
     return session
-        .ports(storeTimeout)
+        .apis(storeTimeout)
         .topics()
         .subscribe(
             reading,
@@ -356,7 +356,7 @@ public final class AgentClient extends DcoreClient {
   @Override
   public void publish(String topic, Object message) throws ClientFailed {
     var _ =
-        call(MessagingApi.PUBLISH, new MessagingApi.Publish(topic, null, encode(message)), SLACK);
+        call(MessagingApi.PUBLISH, new MessagingApi.Publish(topic, null, encode(message)), RESPONSE_GRACE);
   }
 
   @Override
@@ -378,7 +378,7 @@ public final class AgentClient extends DcoreClient {
             } catch (Throwable e) {
               LOG.warn("A message of \"{}\" was not handled", topic, e);
             }
-            boolean _ = Thread.interrupted(); // It does not end the subscription.
+            boolean _ = Thread.interrupted(); // Clear any interrupt that the listener left.
           }
         };
     Subscription stop = () -> messages.stop(OrderlyStop.TIMEOUT);

@@ -58,10 +58,10 @@ public final class Assembly
   }
 
   @Override
-  public LocalCluster localCluster(int count, Consumer<NodeBuilder> more)
+  public LocalCluster localCluster(int count, Consumer<NodeBuilder> customizer)
       throws NodeFailed, InterruptedException {
     MemberLibrary.NETTY.require();
-    return JvmCluster.launch(count, more);
+    return JvmCluster.launch(count, customizer);
   }
 
   @Override
@@ -95,8 +95,8 @@ public final class Assembly
   }
 
   @Override
-  public Routes routes(Node node, String token, AgentFacts facts, List<Routes.Subject> more) {
-    return RouteTable.of(node, MemberNode.of(node).features(), token, facts, more);
+  public Routes routes(Node node, String token, AgentFacts facts, List<Routes.Subject> extraRoutes) {
+    return RouteTable.of(node, MemberNode.of(node).features(), token, facts, extraRoutes);
   }
 
   @Override

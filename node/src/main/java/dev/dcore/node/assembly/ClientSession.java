@@ -44,12 +44,12 @@ final class ClientSession {
   private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
 
   /// The APIs for keys, queues, topics and CRDTs, all configured with the same request timeout.
-  record Ports(
+  record Apis(
       StorePort store, TextKeyValues keyValues, Queues queues, Topics topics, CrdtSession crdts) {}
 
-  /// The lease-backed store sessions that were opened under one client name, together with the
-  /// configuration and the service catalogue that use those sessions.
-  record Holder(Sessions sessions, ConfigurationFeature configuration, CatalogueFeature services) {}
+  /// The state that belongs to one client name. Locks are held under this name, through the leases
+  /// of `sessions`. The configuration and the service catalogue use the same sessions.
+  record NamedState(Sessions sessions, ConfigurationFeature configuration, CatalogueFeature services) {}
 
   final Remote remote;
   final Scheduler scheduler;
@@ -57,15 +57,15 @@ final class ClientSession {
 
   /// Whether the cluster replicates its shared configuration by gossip. It is set before the
   /// configuration is first used.
-  volatile boolean gossips;
+  volatile boolean usesGossip;
 
   private final RenewedLeases leases;
   private final UpdateOrder crdtUpdates;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   // The APIs for each request timeout. Guarded by this.
-  private final Map<Duration, Ports> ports = new HashMap<>();
-  private final Map<String, Holder> holders = new HashMap<>();
+  private final Map<Duration, Apis> apis = new HashMap<>();
+  private final Map<String, NamedState> statesByName = new HashMap<>();
   private boolean releasing;
 
   ClientSession(Remote remote, Scheduler scheduler) {
@@ -76,15 +76,15 @@ final class ClientSession {
     this.leases = new RenewedLeases(scheduler);
   }
 
-  synchronized Ports ports(Duration timeout) {
-    return ports.computeIfAbsent(timeout, this::newPorts);
+  synchronized Apis apis(Duration timeout) {
+    return apis.computeIfAbsent(timeout, this::newApis);
   }
 
-  private Ports newPorts(Duration timeout) {
+  private Apis newApis(Duration timeout) {
     StorePort store = remote.store(timeout);
     StoreAgents agents = remote.agents(timeout);
     RemoteKvStore keys = LegacyCalls.connect(remote, timeout);
-    return new Ports(
+    return new Apis(
         store,
         new Utf8KeyValues(
             new StoredKeyValues(keys, scheduler), leases, store, keys::mayChangeStores),
@@ -97,19 +97,21 @@ final class ClientSession {
             scheduler));
   }
 
-  /// @throws IllegalStateException when the client is closed
-  synchronized Holder holder(String name) {
+  /// Returns the state for a client name, and creates it on first use.
+  ///
+  /// @throws IllegalStateException if the client is closed
+  synchronized NamedState stateFor(String name) {
     if (releasing) {
       throw stop.refusal();
     }
-    return holders.computeIfAbsent(name, this::newHolder);
+    return statesByName.computeIfAbsent(name, this::newState);
   }
 
-  private Holder newHolder(String name) {
+  private NamedState newState(String name) {
     Sessions sessions = new Sessions(name, this::sessionKeys, () -> true);
-    return new Holder(
+    return new NamedState(
         sessions,
-        new ConfigurationFeature(sessions, scheduler, () -> gossips),
+        new ConfigurationFeature(sessions, scheduler, () -> usesGossip),
         CatalogueFeature.ofClient(sessions, scheduler, this::host));
   }
 
@@ -133,7 +135,7 @@ final class ClientSession {
     synchronized (this) {
       if (!stop.hasBegun()) {
         stop.begin();
-        scheduler.execute(this::stopInOrder);
+        scheduler.execute(this::shutDown);
       }
     }
     // Wait for the shutdown, unless it is itself waiting for this thread, which would deadlock.
@@ -142,15 +144,16 @@ final class ClientSession {
     }
   }
 
-  private void stopInOrder() {
+  private void shutDown() {
     try {
       release(stop.run());
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nothing interrupts the stop", e);
+      throw new IllegalStateException("the client's shutdown was unexpectedly interrupted", e);
     } finally {
       stop.halt();
       crdtUpdates.drain();
       remote.close();
+      // Interrupt any handlers that are still running.
       stop.cutShort();
       closed.complete(null);
     }
@@ -170,9 +173,9 @@ final class ClientSession {
     }
     CompletableFuture<?> revoked =
         workEnded ? leases.revokeAll() : CompletableFuture.completedFuture(null);
-    for (Holder holder : holders.values()) {
-      holder.services().halt();
-      holder.sessions().close(workEnded);
+    for (NamedState state : statesByName.values()) {
+      state.services().halt();
+      state.sessions().close(workEnded);
     }
     revoked.join();
   }

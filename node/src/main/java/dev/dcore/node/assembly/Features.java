@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// are created in dependency order, so each may use the node's context and any earlier feature.
 /// They start in this order, and stop in reverse.
 final class Features implements Feature {
-  private final List<Feature> all = new ArrayList<>();
+  private final List<Feature> features = new ArrayList<>();
 
   final NodeContext context;
   final MessagingFeature messaging;
@@ -87,12 +87,14 @@ final class Features implements Feature {
       Deployment deployment,
       CredentialsSetup credentials) {}
 
-  /// @param node the node, which is still under construction. This constructor does not call it,
-  ///   but only keeps it to pass to user-supplied coordinators and applications later
+  /// Creates all features.
+  ///
+  /// @param node the node, which is still under construction and must not be called yet. It is
+  ///   passed to user-supplied coordinators and applications later
   Features(Setup setup, Node node) {
     context = setup.context;
     Messages messages = setup.messaging.messages();
-    boolean coordinated = setup.coordinator != null;
+    boolean hasCoordinator = setup.coordinator != null;
     store =
         add(
             new StoreFeature(
@@ -100,13 +102,13 @@ final class Features implements Feature {
                 messages,
                 setup.options,
                 setup.loop.state().name(),
-                coordinated,
+                hasCoordinator,
                 setup.common.sharedKeys()));
     messaging = add(setup.messaging);
     members = add(new MembersFeature(context, store, messages));
     add(new OptionComparison(context, messages, setup.common));
     stopping = new StoppingMembers(context, store, messages);
-    all.addFirst(stopping); // It stops last.
+    features.addFirst(stopping); // It stops last.
     chaos = add(new ChaosFeature(context, store, messages, setup.faults));
     add(new DiagnosticsFeature(context));
     add(store.keptAccess().using(messages));
@@ -126,7 +128,7 @@ final class Features implements Feature {
     coordination =
         add(
             new CoordinationFeature(
-                context, store, setup.coordinator, each -> each.opening().open(node)));
+                context, store, setup.coordinator, coordinator -> coordinator.opening().open(node)));
     Sessions sessions = coordination.sessions();
     configuration = add(new ConfigurationFeature(sessions, context.scheduler(), store::gossips));
     catalogue = add(CatalogueFeature.ofMember(context, sessions));
@@ -153,46 +155,46 @@ final class Features implements Feature {
   }
 
   private <F extends Feature> F add(F feature) {
-    all.add(feature);
+    features.add(feature);
     return feature;
   }
 
   List<Feature> all() {
-    return List.copyOf(all);
+    return List.copyOf(features);
   }
 
   @Override
   public void start() throws NodeFailed, InterruptedException {
-    for (Feature each : all) {
-      each.start();
+    for (Feature feature : features) {
+      feature.start();
     }
   }
 
   @Override
   public void closing() {
-    all.reversed().forEach(Feature::closing);
+    features.reversed().forEach(Feature::closing);
   }
 
   /// Returns whether any feature must wait for the calling thread before it can stop.
   @Override
   public boolean awaitsCaller() {
-    return all.stream().anyMatch(Feature::awaitsCaller);
+    return features.stream().anyMatch(Feature::awaitsCaller);
   }
 
   @Override
   public void handOver() {
-    all.reversed().forEach(Feature::handOver);
+    features.reversed().forEach(Feature::handOver);
   }
 
   @Override
   public void release(boolean workEnded) throws InterruptedException {
-    for (Feature each : all.reversed()) {
-      each.release(workEnded);
+    for (Feature feature : features.reversed()) {
+      feature.release(workEnded);
     }
   }
 
   @Override
   public void halt() {
-    all.reversed().forEach(Feature::halt);
+    features.reversed().forEach(Feature::halt);
   }
 }

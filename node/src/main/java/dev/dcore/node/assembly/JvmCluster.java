@@ -116,10 +116,12 @@ public final class JvmCluster extends LocalCluster {
     }
   }
 
-  /// Marks a node as starting, and returns its seeds: all other nodes, including stopped ones. A
-  /// single seed would not be enough, because it may crash, and after a power loss the starting
-  /// node may not remember any other member. If all nodes are down, the first to restart gets no
-  /// seeds, so that it does not wait for the others.
+  /// Marks a node as starting, and returns its seeds, which are all other nodes, including stopped
+  /// ones. A single seed would not be enough: it may crash, and a node that has lost power may not
+  /// remember any other member.
+  ///
+  /// If all nodes are down, the first one to restart gets no seeds, so that it does not wait for
+  /// the others.
   private synchronized String[] beginStartAndGetSeeds(int number) {
     starting.add(number);
     if (running().isEmpty() && starting.size() == 1) {
@@ -135,6 +137,7 @@ public final class JvmCluster extends LocalCluster {
     starting.remove(number);
   }
 
+  /// Tells the simulator how to restart this node, which allows it to crash the node.
   private void allowCrashes(int number) {
     MemberNode.of(node(number)).platform().onReboot(() -> replace(number, startNode(number)));
   }
@@ -250,13 +253,13 @@ public final class JvmCluster extends LocalCluster {
     }
   }
 
-  private synchronized boolean canCommunicate(String one, String other) {
+  private synchronized boolean canCommunicate(String leader, String follower) {
     return faults.values().stream()
         .noneMatch(
             fault ->
-                (fault.stopsReplica() && fault.victim().equals(one))
-                    || fault.link(one, other).isCut()
-                    || fault.link(other, one).isCut());
+                (fault.stopsReplica() && fault.victim().equals(leader))
+                    || fault.link(leader, follower).isCut()
+                    || fault.link(follower, leader).isCut());
   }
 
   private Duration timeout() {
@@ -313,27 +316,28 @@ public final class JvmCluster extends LocalCluster {
 
   private void awaitMembers(Node node, long deadlineNanos) throws NodeFailed, InterruptedException {
     node.awaitUp(Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
-    List<String> wanted = running().stream().map(Node::name).toList();
-    boolean seen =
+    List<String> expected = running().stream().map(Node::name).toList();
+    boolean converged =
         node.cluster()
             .await(
-                members -> alive(members).equals(wanted),
+                members -> alive(members).equals(expected),
                 Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
-    if (!seen) {
+    if (!converged) {
       throw new NodeFailed(
           node.name()
               + " sees "
               + alive(node.members())
               + " alive, but "
-              + wanted
+              + expected
               + " are running");
     }
-    Optional<String> missing =
+    // If the cluster shares its state by gossip, wait until the node has received that state.
+    Optional<String> syncError =
         StoreFeature.gossipOf(MemberNode.of(node).features.all())
             .flatMap(
                 gossip -> gossip.missingCopy(Duration.ofNanos(deadlineNanos - System.nanoTime())));
-    if (missing.isPresent()) {
-      throw new NodeFailed(missing.get());
+    if (syncError.isPresent()) {
+      throw new NodeFailed(syncError.get());
     }
   }
 

@@ -73,7 +73,7 @@ public final class MemberBuilder extends NodeBuilder {
   private final List<Path> seedFiles = new ArrayList<>();
   private final List<String> seedNames = new ArrayList<>();
   private @Nullable Path dataDirectory;
-  private @Nullable String state;
+  private @Nullable String storageEngine;
   private HistoryLimits history = HistoryLimits.DEFAULT;
   private StoreTiming timing = StoreTiming.DEFAULT;
   private Map<String, String> tags = new TreeMap<>();
@@ -166,7 +166,7 @@ public final class MemberBuilder extends NodeBuilder {
 
   @Override
   public NodeBuilder storageEngine(String kind) {
-    state = kind;
+    storageEngine = kind;
     return this;
   }
 
@@ -232,11 +232,11 @@ public final class MemberBuilder extends NodeBuilder {
   }
 
   @Override
-  public NodeBuilder crdtReplicas(int least) {
-    if (least < 1) {
-      throw new IllegalArgumentException("the number of replicas must be 1 or more, not " + least);
+  public NodeBuilder crdtReplicas(int minReplicas) {
+    if (minReplicas < 1) {
+      throw new IllegalArgumentException("the number of replicas must be 1 or more, not " + minReplicas);
     }
-    crdtReplicas = least;
+    crdtReplicas = minReplicas;
     return this;
   }
 
@@ -383,12 +383,12 @@ public final class MemberBuilder extends NodeBuilder {
 
   private CertificateHosts hosts() {
     Address advertised = advertise;
-    List<String> all = new ArrayList<>(hosts);
-    all.add(advertised == null ? listenAddress(bind).getHostString() : advertised.host());
+    List<String> allHosts = new ArrayList<>(hosts);
+    allHosts.add(advertised == null ? listenAddress(bind).getHostString() : advertised.host());
     if (admin != null) {
-      all.add(listenAddress(admin).getHostString());
+      allHosts.add(listenAddress(admin).getHostString());
     }
-    return new CertificateHosts(all);
+    return new CertificateHosts(allHosts);
   }
 
   @Override
@@ -460,11 +460,11 @@ public final class MemberBuilder extends NodeBuilder {
         new NodeContext(
             checkedName, directory, bridge, Scheduler.of(platform), stopTimeout, tracer());
     MessagingFeature messaging = new MessagingFeature(context, codec);
-    List<Service.Factory> all = new ArrayList<>(services);
-    all.add(store.founding());
-    all.addAll(messaging.services());
-    all.add(CrdtFeature.service(context, crdtReplicasMin()));
-    all.add(Aggregation::new);
+    List<Service.Factory> allServices = new ArrayList<>(services);
+    allServices.add(store.founding());
+    allServices.addAll(messaging.services());
+    allServices.add(CrdtFeature.service(context, crdtReplicasMin()));
+    allServices.add(Aggregation::new);
     EntryTimes times = new EntryTimes();
     Subscription _ = context.trace(times); // It lasts as long as the node.
     Faults faults = chaos ? new Faults(checkedName) : null;
@@ -483,7 +483,7 @@ public final class MemberBuilder extends NodeBuilder {
             directory,
             store.group(),
             kind,
-            all,
+            allServices,
             platform.observed(context.tracer()),
             platform.observed(context.outlet()));
     NodeLoop loop = bridge.start(options, faults);
@@ -558,7 +558,7 @@ public final class MemberBuilder extends NodeBuilder {
     Path found = setup.obtain(!hasSeeds() && !loopback);
     if (found == null && !loopback && !insecure) {
       throw new NodeFailed(
-          "the node has no certificate, which it needs off loopback: for a new cluster, run `dcore"
+          "the node has no certificate, which it needs to listen on a non-loopback address: for" + " a new cluster, run `dcore"
               + " certs init DIR` once and start every agent with `--authority-dir DIR`; for a"
               + " running cluster, give it that cluster's directory, or a join token from `dcore"
               + " join-token create`");
@@ -576,7 +576,7 @@ public final class MemberBuilder extends NodeBuilder {
 
   private StateKind stateKind(Path directory) throws NodeFailed {
     try {
-      return StateKind.of(state == null ? "" : state, directory);
+      return StateKind.of(storageEngine == null ? "" : storageEngine, directory);
     } catch (IOException e) {
       throw new NodeFailed(String.valueOf(e.getMessage()), e);
     }
@@ -608,8 +608,7 @@ public final class MemberBuilder extends NodeBuilder {
     if (socket.getAddress().isAnyLocalAddress() && advertise == null) {
       throw new NodeFailed(
           bind
-              + " means every address of this machine: name the one that other nodes should "
-              + "use with advertise");
+              + " means every address of this machine: use advertise to set the address that " + "other nodes should connect to");
     }
     return socket;
   }

@@ -1,8 +1,8 @@
 package dev.dcore.node.assembly;
 
 /// The libraries that a cluster member needs, but that the `dcore-client` artifact does not depend
-/// on. Each library is checked only just before its use, because a program may deliberately exclude
-/// unused libraries.
+/// on. The presence of a library is checked only when it is about to be used, because a program may
+/// deliberately exclude libraries that it does not need.
 enum MemberLibrary {
   NETTY("a member needs Netty 4.2", "io.netty.channel.epoll.Epoll"),
   BOUNCY_CASTLE(

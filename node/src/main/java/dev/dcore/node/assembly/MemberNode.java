@@ -101,7 +101,7 @@ public final class MemberNode extends Node {
       return member;
     }
     throw new IllegalArgumentException(
-        "this needs a node that Node.builder() has started, not a " + node.getClass().getName());
+        "expected a node started with Node.builder(), not a " + node.getClass().getName());
   }
 
   /// Returns the features, in the order in which they start.
@@ -191,6 +191,7 @@ public final class MemberNode extends Node {
 
   @Override
   public ReplicatedMachine stateMachine(String name) {
+    // This call throws if the node has no replicated store.
     Group _ = store.replicated();
     return new StoredMachine(store.port(), name);
   }
@@ -339,8 +340,8 @@ public final class MemberNode extends Node {
   }
 
   @Override
-  public Subscription trace(Tracer more) {
-    return context.trace(more);
+  public Subscription trace(Tracer tracer) {
+    return context.trace(tracer);
   }
 
   @Override

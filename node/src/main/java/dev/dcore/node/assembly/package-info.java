@@ -1,5 +1,5 @@
-/// Builds a node or a client from the features. Start with [Assembly], which the API finds by a
-/// service lookup, and [Features], which lists the features of a node.
+/// Builds a node or a client from its features (subsystems). Start with [Assembly], which the
+/// public API loads as a service provider, and [Features], which lists the features of a node.
 ///
 /// Invariant: this package never appears in the imports of another package of this module.
 @NullMarked

@@ -26,7 +26,7 @@ public record Actor(
 
   public enum Via {
     HTTP,
-    /// The Java client's stream of calls.
+    /// A call from the Java client.
     CLIENT,
     ETCD,
     /// A local action; see [Actor#MACHINE].

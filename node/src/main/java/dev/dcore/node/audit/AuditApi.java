@@ -28,16 +28,15 @@ public final class AuditApi {
   private AuditApi() {}
 
   public record Filter(
-      @Param("Only calls by this token holder.") @Nullable String who,
+      @Param("Returns only calls by the token holder with this name.") @Nullable String who,
       @Param(
-              "Only calls on a key, queue or other object whose name has this prefix. Records whose"
-                  + " names are incomplete may match too.")
+              "Returns only calls on a key, queue or other object whose name has this prefix. A" + " call may also match if its names were truncated in the log.")
           @Nullable String name,
-      @Param("Only calls with this result: `OK`, an error code, or `FAILED` for any error.")
+      @Param("Returns only calls with this result: `OK`, an error code, or `FAILED` (any error).")
           @Nullable String result,
-      @Param("Only calls that are at most this old.") @Nullable Duration since,
-      @Param("Only calls that are at least this old.") @Nullable Duration until,
-      @Param(value = "The most lines to return.", orElse = "100", min = 1, max = LINES_MAX)
+      @Param("Returns only calls that are at most this old.") @Nullable Duration since,
+      @Param("Returns only calls that are at least this old.") @Nullable Duration until,
+      @Param(value = "The maximum number of lines to return.", orElse = "100", min = 1, max = LINES_MAX)
           int lines) {}
 
   public record Trail(
@@ -53,7 +52,7 @@ public final class AuditApi {
       @Nullable String holder,
       @Nullable String role,
       @Field("The caller's IP address.") @Nullable String client,
-      @Field("`http`, `client`, `etcd` or `agent`.") String via,
+      @Field("The source of the call: `http`, `client`, `etcd` or `agent`.") String via,
       String method,
       String path,
       int status,
@@ -61,16 +60,17 @@ public final class AuditApi {
       List<String> names,
       @Field(
               value =
-                  "How many names were left out of `names`. Its last entry is their common prefix.",
+                  "The number of names omitted from `names`. If there are any, the last entry of" + " `names` is the common prefix of the omitted names.",
               optional = true)
           int omitted,
       @Field("`OK`, or an error code.") String result,
       @Field(
-              value = "Further facts as `NAME=VALUE`, such as the rights that were granted.",
+              value = "Further details as `NAME=VALUE`, such as the rights that were granted.",
               optional = true,
               since = "0.5")
           List<String> details) {}
 
+  /// Describes lines that are missing from one member's log.
   public record Gap(
       String agent,
       @Field("The number of calls that were not recorded, or whose lines are damaged.")
@@ -82,5 +82,6 @@ public final class AuditApi {
               since = "0.5")
           @Nullable String reason) {}
 
+  /// A member that did not respond to the search.
   public record Silent(String agent, String reason) {}
 }

@@ -40,7 +40,7 @@ public final class AuditEntry {
 
   private List<byte[]> leaseKeys = List.of();
   private boolean leaseKeysComplete = true;
-  private boolean changes;
+  private boolean mutating;
   private int detailsChars;
 
   // The caller. `AuditLog` sets this field and the next when it records the entry.
@@ -49,11 +49,11 @@ public final class AuditEntry {
 
   /// Creates an entry for a call.
   ///
-  /// @param changes true for writes and backups, which are always logged. Other calls are logged if
-  ///   they are denied
-  public AuditEntry(String operation, boolean changes) {
+  /// @param mutating true for writes and backups, which are always logged. Other calls are logged
+  ///   only if they are denied
+  public AuditEntry(String operation, boolean mutating) {
     this.operation = operation;
-    this.changes = changes;
+    this.mutating = mutating;
   }
 
   public AuditEntry operation(String name) {
@@ -63,7 +63,7 @@ public final class AuditEntry {
 
   /// Marks the call as a read, such as a transaction whose chosen branch has no write.
   public AuditEntry unchanged() {
-    changes = false;
+    mutating = false;
     return this;
   }
 
@@ -97,7 +97,7 @@ public final class AuditEntry {
     return this;
   }
 
-  void nameLeaseKeys() {
+  void addLeaseKeysToNames() {
     if (mayHaveChanged()) {
       leaseKeys.forEach(this::name);
       if (!leaseKeysComplete) {
@@ -164,11 +164,11 @@ public final class AuditEntry {
 
   /// Returns whether the call tried to change something, or was denied.
   public boolean isNotable() {
-    return changes || isDenial(failure);
+    return mutating || isDenial(failure);
   }
 
   boolean mayHaveChanged() {
-    return changes && (failure == null || failure.indeterminate());
+    return mutating && (failure == null || failure.indeterminate());
   }
 
   int heapBytes() {

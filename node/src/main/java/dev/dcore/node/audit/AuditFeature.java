@@ -41,24 +41,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Owns a node's [AuditLog], and serves [AuditApi] by asking every member to search its own log. On
-/// a node with the admin API, it also reports starts, stops, membership and restores to
-/// [Continuity], which detects gaps in the audit trail.
+/// Owns a node's [AuditLog], and serves [AuditApi] by asking every member to search its own log.
+///
+/// If the node serves the admin API, this class also feeds [Continuity], which detects gaps in the
+/// audit trail. It reports when the node starts and stops, which members exist, and when the store
+/// is restored from a backup.
 public final class AuditFeature implements Feature, Served {
-  private static final String NAME = "dcore-audit";
+  private static final String SEARCH_MESSAGE = "dcore-audit";
 
   /// How often to poll the member list and the store's *era*, a number that changes whenever the
   /// store is restored from a backup. Polls are more frequent until the local replica first
   /// responds.
-  private static final Duration PERIOD = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditFeature.class);
 
-  /// Says where to look for audit events other than API calls, namely restores and issued
-  /// certificates.
+  /// The sources of two kinds of audit events that are not API calls: restores of the store, and
+  /// issued certificates.
   ///
   /// @param hasStore whether the node has a built-in key-value store
   /// @param credentials the directory with the node's certificates
@@ -79,7 +81,7 @@ public final class AuditFeature implements Feature, Served {
     this.log = log;
     this.sources = sources;
     this.continuity = new Continuity(context.dataDirectory(), log, context.scheduler());
-    messages.onUnordered(NAME, (filter, _) -> searchOwn(filter));
+    messages.onUnordered(SEARCH_MESSAGE, (filter, _) -> searchLocal(filter));
   }
 
   /// Finds the audit feature among a node's features, and returns its log.
@@ -99,7 +101,7 @@ public final class AuditFeature implements Feature, Served {
       log.record(Actor.MACHINE, startEntry());
       log.flush();
       log.keepOpenWhile(this::isRunning);
-      context.scheduler().execute(() -> poll(context.scheduler().backoff(FIRST_PAUSE, PERIOD)));
+      context.scheduler().execute(() -> poll(context.scheduler().backoff(INITIAL_BACKOFF, POLL_INTERVAL)));
     }
   }
 
@@ -133,7 +135,7 @@ public final class AuditFeature implements Feature, Served {
     boolean running = isRunning();
     log.closeFiles();
     if (running) {
-      context.scheduler().after(observe() ? PERIOD : retries.next()).execute(() -> poll(retries));
+      context.scheduler().after(observe() ? POLL_INTERVAL : retries.next()).execute(() -> poll(retries));
     }
   }
 
@@ -167,7 +169,7 @@ public final class AuditFeature implements Feature, Served {
   }
 
   /// Searches this node's log. Searches run one at a time, to bound their memory and load.
-  private synchronized byte[] searchOwn(byte[] filter) throws IOException {
+  private synchronized byte[] searchLocal(byte[] filter) throws IOException {
     if (serving.get()) {
       boolean _ = observe();
     }
@@ -184,12 +186,12 @@ public final class AuditFeature implements Feature, Served {
       }
     } catch (IOException _) {
       search.onGap(
-          context.scheduler().now(), "it cannot read the log of certificates in " + directory);
+          context.scheduler().now(), "the member cannot read the certificate log in " + directory);
     }
   }
 
   private Trail searchAll(Filter filter) throws IOException, InterruptedException {
-    requireKnown(filter);
+    validateResult(filter);
     byte[] request = Codec.JSON_RECORDS.encode(filter);
     List<Silent> unansweredMembers = new ArrayList<>();
     Map<Member, CompletableFuture<byte[]>> responses = new LinkedHashMap<>();
@@ -197,7 +199,7 @@ public final class AuditFeature implements Feature, Served {
     for (Member member : members) {
       if (member.state().participates()) {
         String id = member.id().toString();
-        responses.put(member, messages.request(id, NAME, request, byte[].class, AuditApi.TIMEOUT));
+        responses.put(member, messages.request(id, SEARCH_MESSAGE, request, byte[].class, AuditApi.TIMEOUT));
       } else {
         boolean dead = member.state() == MemberState.DEAD;
         unansweredMembers.add(new Silent(member.name(), dead ? "it is dead" : "it has left"));
@@ -210,9 +212,9 @@ public final class AuditFeature implements Feature, Served {
         trail.add(agent, Codec.JSON_RECORDS.decode(each.getValue().get(), Search.Found.class));
       } catch (ExecutionException e) {
         boolean isOlderRelease = ErrorCode.of(e) == ErrorCode.NOT_FOUND;
-        String why =
+        String reason =
             isOlderRelease ? "it runs an earlier release" : Failures.lineOf(Failures.causeOf(e));
-        unansweredMembers.add(new Silent(agent, why));
+        unansweredMembers.add(new Silent(agent, reason));
       }
     }
     return trail.finish(unansweredMembers);
@@ -220,14 +222,14 @@ public final class AuditFeature implements Feature, Served {
 
   /// Rejects a filter whose `result` is not a known value. A misspelt value would match nothing,
   /// and the user would wrongly conclude that no such events occurred.
-  private static void requireKnown(Filter filter) {
-    String typed = filter.result();
-    String result = typed == null ? LineFormat.OK : typed.toUpperCase(Locale.ROOT);
+  private static void validateResult(Filter filter) {
+    String input = filter.result();
+    String result = input == null ? LineFormat.OK : input.toUpperCase(Locale.ROOT);
     if (!List.of(LineFormat.OK, AuditApi.FAILED).contains(result)
         && ErrorCode.named(result).isEmpty()) {
       throw new IllegalArgumentException(
           "the result must be OK, FAILED or an error code such as PERMISSION_DENIED, not \"%s\""
-              .formatted(typed));
+              .formatted(input));
     }
   }
 }

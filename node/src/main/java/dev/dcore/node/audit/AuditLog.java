@@ -30,7 +30,7 @@ public final class AuditLog {
   private static final int OVERFLOW_FILES = 2;
 
   /// How long entries are batched. A crash of the process loses the current batch.
-  private static final Duration DELAY = Duration.ofMillis(20);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
   /// After [#dropClientWrites], clients' writes are only counted. The count is written to the log
   /// after this delay.
@@ -42,12 +42,12 @@ public final class AuditLog {
 
   static final int REFUSALS_BYTES_MAX = 1 << 20;
 
-  /// Maximum number of refusals written to `audit.log` per [#PERIOD]. At this rate, refusals alone
-  /// take two days to fill the log.
+  /// Maximum number of refusals written to `audit.log` per [#QUOTA_PERIOD]. At this rate, refusals
+  /// alone take two days to fill the log.
   static final int QUOTA_LINES = 60;
 
   private static final int QUOTA_CHARS = 32 << 10;
-  private static final Duration PERIOD = Duration.ofMinutes(1);
+  private static final Duration QUOTA_PERIOD = Duration.ofMinutes(1);
 
   /// The entries that wait for the writer.
   private static final class Batch {
@@ -91,7 +91,7 @@ public final class AuditLog {
   public void record(Actor actor, AuditEntry entry) {
     entry.actor = actor;
     entry.at = scheduler.now();
-    entry.nameLeaseKeys();
+    entry.addLeaseKeysToNames();
     int bytes = entry.heapBytes();
     boolean needsTimer;
     synchronized (queueLock) {
@@ -112,7 +112,7 @@ public final class AuditLog {
       scheduled = true;
     }
     if (needsTimer) {
-      scheduler.after(DELAY).execute(this::onTimer);
+      scheduler.after(BATCH_DELAY).execute(this::onTimer);
     }
   }
 
@@ -182,28 +182,28 @@ public final class AuditLog {
   }
 
   private void writeBatch() {
-    Batch taken;
+    Batch pending;
     synchronized (queueLock) {
-      taken = batch;
+      pending = batch;
       batch = new Batch();
       scheduled = false;
     }
     Instant now = scheduler.now();
     StringBuilder line = new StringBuilder();
-    for (AuditEntry entry : taken.entries) {
+    for (AuditEntry entry : pending.entries) {
       line.setLength(0);
       format.entry(line, entry);
       (entry.mayHaveChanged() || tryUseQuota(line.length()) ? main : overflow).add(line, now);
     }
-    main.onDropped(taken.droppedChanges + unloggedWrites.getAndSet(0));
-    overflow.onDropped(taken.droppedRefusals);
+    main.onDropped(pending.droppedChanges + unloggedWrites.getAndSet(0));
+    overflow.onDropped(pending.droppedRefusals);
     main.flush(now);
     overflow.flush(now);
   }
 
   private boolean tryUseQuota(int chars) {
     long now = scheduler.nanoTime();
-    if (quotaLines == 0 || now - periodStartNanos > PERIOD.toNanos()) {
+    if (quotaLines == 0 || now - periodStartNanos > QUOTA_PERIOD.toNanos()) {
       periodStartNanos = now;
       quotaLines = 0;
       quotaChars = 0;

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 /// The clean-shutdown marker is a separate file so that a starting agent can clear it by deletion,
 /// which works even on a full disk.
 final class Continuity {
-  /// Maximum number of former members to remember. The oldest are forgotten first. Forgetting does
-  /// not hide that logs are missing: a search that goes back that far also covers members that left
-  /// later, and reports a gap for those.
+  /// Maximum number of former members to remember. The oldest are forgotten first. A search that
+  /// reaches back to a forgotten member still reports a gap, because its period also includes the
+  /// members that left later.
   private static final int FORMER_MAX = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(Continuity.class);
@@ -43,7 +43,8 @@ final class Continuity {
   /// A current or former member.
   ///
   /// @param gone when the member was first seen to be down or missing; null while it runs
-  record Seen(String id, String name, @Nullable Instant gone) {
+  record KnownMember(String id, String name, @Nullable Instant gone) {
+    /// Returns when the member stopped running, or `Instant.MAX` if it is still running.
     Instant until() {
       return Objects.requireNonNullElse(gone, Instant.MAX);
     }
@@ -53,7 +54,7 @@ final class Continuity {
   ///
   /// @param era the revision at which the store resumed after its last restore (see [#onEra]), or
   ///   null until it is known
-  record State(@Nullable Long era, List<Seen> members) {
+  record State(@Nullable Long era, List<KnownMember> members) {
     State {
       members = List.copyOf(members);
     }
@@ -78,11 +79,11 @@ final class Continuity {
 
   synchronized void onStart() {
     try {
-      boolean complete = Files.deleteIfExists(shutdownMarker);
+      boolean cleanShutdown = Files.deleteIfExists(shutdownMarker);
       if (Files.exists(file)) {
         log.expectFile();
-        if (!complete) {
-          log.reportGap("it crashed, or could not write its log");
+        if (!cleanShutdown) {
+          log.reportGap("the agent crashed, or could not write its log");
         }
         state =
             Objects.requireNonNull(
@@ -91,7 +92,7 @@ final class Continuity {
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn("{} cannot be read: {}", file, e.toString());
-      log.reportGap("its list of former members was unreadable");
+      log.reportGap("the agent's list of former members was unreadable");
     }
     save();
   }
@@ -120,6 +121,7 @@ final class Continuity {
       AuditEntry entry =
           new AuditEntry("store.restore", true).name(KeyRange.ALL).detail("revision", era);
       if (previousEra == null) {
+        // The restore happened at an unknown time, before this node first read the era.
         entry.detail("time", "earlier");
         log.reportGap("the store was restored earlier, and backups hold no audit log");
       }
@@ -132,28 +134,29 @@ final class Continuity {
 
   synchronized void onMembers(List<Member> members) {
     Instant now = scheduler.now();
-    SortedMap<String, Seen> byId = new TreeMap<>();
-    for (Seen each : state.members()) {
-      byId.put(each.id(), each.gone() == null ? new Seen(each.id(), each.name(), now) : each);
+    SortedMap<String, KnownMember> byId = new TreeMap<>();
+    // Mark all known members as gone. The next loop clears the mark for those that are running.
+    for (KnownMember each : state.members()) {
+      byId.put(each.id(), each.gone() == null ? new KnownMember(each.id(), each.name(), now) : each);
     }
     int running = 0;
     for (Member each : members) {
       String id = each.id().toString();
       if (each.state().participates()) {
-        byId.put(id, new Seen(id, each.name(), null));
+        byId.put(id, new KnownMember(id, each.name(), null));
         running++;
       } else {
-        byId.putIfAbsent(id, new Seen(id, each.name(), now));
+        byId.putIfAbsent(id, new KnownMember(id, each.name(), now));
       }
     }
-    List<Seen> all = new ArrayList<>(byId.values());
-    all.sort(Comparator.comparing(Seen::until).reversed());
-    state = new State(state.era(), all.subList(0, Math.min(all.size(), running + FORMER_MAX)));
+    List<KnownMember> newestFirst = new ArrayList<>(byId.values());
+    newestFirst.sort(Comparator.comparing(KnownMember::until).reversed());
+    state = new State(state.era(), newestFirst.subList(0, Math.min(newestFirst.size(), running + FORMER_MAX)));
     save();
   }
 
   /// Returns the members that went down or left at or after the given time.
-  synchronized List<Seen> goneSince(Instant from) {
+  synchronized List<KnownMember> goneSince(Instant from) {
     return state.members().stream()
         .filter(each -> each.gone() != null && !each.until().isBefore(from))
         .toList();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// ```json
 /// {"at":"…","dropped":12}              12 calls before this time were not logged
 /// {"at":"…","discardedUntil":"…"}      the oldest file was deleted; it ended at that time
-/// {"at":"…","gap":"…"}                 for that reason, lines before this time may be missing
+/// {"at":"…","gap":"…"}                 lines before this time may be missing; "gap" says why
 /// ```
 ///
 /// This code runs for every write to the store, so it builds the JSON by hand, and caches the text
@@ -28,13 +28,13 @@ final class LineFormat {
 
   private static final HexFormat HEX = HexFormat.of();
 
-  private long second = Long.MIN_VALUE;
+  private long cachedSecond = Long.MIN_VALUE;
   private @Nullable String secondText;
   private @Nullable Actor actor;
   private @Nullable String actorText;
 
   void entry(StringBuilder out, AuditEntry entry) {
-    begin(out, entry.at);
+    appendTimestamp(out, entry.at);
     out.append(actorText(Objects.requireNonNull(entry.actor)));
     out.append(",\"status\":").append(entry.status);
     quote(out.append(",\"operation\":"), Server.cut(entry.operation));
@@ -70,10 +70,10 @@ final class LineFormat {
     return out.append("}\n").toString();
   }
 
-  private void begin(StringBuilder out, Instant at) {
-    if (at.getEpochSecond() != second) {
-      second = at.getEpochSecond();
-      secondText = "{\"at\":\"" + Instant.ofEpochSecond(second).toString().replace('Z', '.');
+  private void appendTimestamp(StringBuilder out, Instant at) {
+    if (at.getEpochSecond() != cachedSecond) {
+      cachedSecond = at.getEpochSecond();
+      secondText = "{\"at\":\"" + Instant.ofEpochSecond(cachedSecond).toString().replace('Z', '.');
     }
     out.append(secondText);
     int micros = at.getNano() / 1_000;

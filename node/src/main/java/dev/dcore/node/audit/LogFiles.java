@@ -31,7 +31,7 @@ final class LogFiles {
   private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
   private final Path newest;
-  private final int count;
+  private final int fileCount;
   private final long fileBytesMax;
   private final StringBuilder buffer = new StringBuilder();
   private int bufferedLines;
@@ -57,9 +57,9 @@ final class LogFiles {
   /// fails, they all count as lost.
   private long linesSinceOpen;
 
-  LogFiles(Path newest, int count, long fileBytesMax) {
+  LogFiles(Path newest, int fileCount, long fileBytesMax) {
     this.newest = newest;
-    this.count = count;
+    this.fileCount = fileCount;
     this.fileBytesMax = fileBytesMax;
   }
 
@@ -198,7 +198,7 @@ final class LogFiles {
   }
 
   private void rotate(Instant now) throws IOException {
-    for (int age = count - 1; age > 0; age--) {
+    for (int age = fileCount - 1; age > 0; age--) {
       if (Files.exists(file(age - 1))) {
         Instant until =
             Files.exists(file(age)) ? Files.getLastModifiedTime(file(age)).toInstant() : null;
@@ -215,7 +215,7 @@ final class LogFiles {
   List<FileChannel> open() throws IOException {
     List<FileChannel> files = new ArrayList<>();
     try {
-      for (int age = 0; age < count; age++) {
+      for (int age = 0; age < fileCount; age++) {
         if (Files.isRegularFile(file(age))) {
           files.add(FileChannel.open(file(age)));
         }

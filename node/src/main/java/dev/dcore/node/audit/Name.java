@@ -28,19 +28,19 @@ record Name(Form form, byte[] from, byte[] to) {
   /// Length at which names are truncated. The longest keys of Kubernetes objects still fit.
   static final int BYTES_MAX = 384;
 
-  private static final byte[] NONE = {};
+  private static final byte[] EMPTY = {};
   private static final String MARKS = "\\*→…";
-  private static final int MALFORMED = 0xFFFD;
+  private static final int REPLACEMENT_CHARACTER = 0xFFFD;
   private static final HexFormat HEX = HexFormat.of();
 
   /// Used when the target is unknown. It matches every search by name.
-  static final Name UNKNOWN = new Name(Form.CUT, NONE, NONE);
+  static final Name UNKNOWN = new Name(Form.TRUNCATED, EMPTY, EMPTY);
 
   enum Form {
     EXACT(""),
     PREFIX("*"),
     RANGE("→"),
-    CUT("…");
+    TRUNCATED("…");
 
     private final String mark;
 
@@ -51,16 +51,17 @@ record Name(Form form, byte[] from, byte[] to) {
 
   static Name of(byte[] name) {
     return name.length <= BYTES_MAX
-        ? new Name(Form.EXACT, name, NONE)
-        : new Name(Form.CUT, Arrays.copyOf(name, BYTES_MAX), NONE);
+        ? new Name(Form.EXACT, name, EMPTY)
+        : new Name(Form.TRUNCATED, Arrays.copyOf(name, BYTES_MAX), EMPTY);
   }
 
   static Name of(KeyRange keys) {
     byte[] to = keys.to();
     Name whole =
         Arrays.equals(to, KeyRange.ofPrefix(keys.from()).to())
-            ? new Name(Form.PREFIX, keys.from(), NONE)
-            : new Name(Form.RANGE, keys.from(), to == null ? NONE : to);
+            ? new Name(Form.PREFIX, keys.from(), EMPTY)
+            : new Name(Form.RANGE, keys.from(), to == null ? EMPTY : to);
+    // If a bound is too long, fall back to the prefix that all keys of the range share.
     return Math.max(whole.from.length, whole.to.length) <= BYTES_MAX
         ? whole
         : whole.commonPrefix(whole);
@@ -73,16 +74,16 @@ record Name(Form form, byte[] from, byte[] to) {
   /// Returns a truncated name that covers both this name and `other`. It consists of the prefix
   /// that all their keys share.
   Name commonPrefix(Name other) {
-    int length = Math.min(fixedBytes(), other.fixedBytes());
+    int length = Math.min(sharedPrefixLength(), other.sharedPrefixLength());
     int mismatchIndex = Arrays.mismatch(from, 0, length, other.from, 0, length);
     return new Name(
-        Form.CUT,
+        Form.TRUNCATED,
         Arrays.copyOf(from, Math.min(BYTES_MAX, mismatchIndex < 0 ? length : mismatchIndex)),
-        NONE);
+        EMPTY);
   }
 
   /// Returns the length of the prefix that all keys of this name or range share.
-  private int fixedBytes() {
+  private int sharedPrefixLength() {
     return form == Form.RANGE ? Math.max(0, Arrays.mismatch(from, to)) : from.length;
   }
 
@@ -91,7 +92,7 @@ record Name(Form form, byte[] from, byte[] to) {
     return startsWith(from, prefix)
         || switch (form) {
           case EXACT -> false;
-          case PREFIX, CUT -> startsWith(prefix, from);
+          case PREFIX, TRUNCATED -> startsWith(prefix, from);
           case RANGE -> new KeyRange(from, to.length == 0 ? null : to).contains(prefix);
         };
   }
@@ -114,7 +115,7 @@ record Name(Form form, byte[] from, byte[] to) {
             form, unescape(text.substring(0, mark)), unescape(text.substring(mark + 1)));
       }
     }
-    return new Name(Form.EXACT, unescape(text), NONE);
+    return new Name(Form.EXACT, unescape(text), EMPTY);
   }
 
   private static String escape(byte[] bytes) {
@@ -128,10 +129,11 @@ record Name(Form form, byte[] from, byte[] to) {
     }
     StringBuilder text = new StringBuilder(start);
     for (int i = plain; i < bytes.length; ) {
+      // The leading one bits of a UTF-8 character's first byte give the character's length.
       int leadingOnes = Integer.numberOfLeadingZeros(~bytes[i] << 24);
       int length = Math.min(Math.clamp(leadingOnes, 1, 4), bytes.length - i);
       String next = new String(bytes, i, length, StandardCharsets.UTF_8);
-      if (next.indexOf(MALFORMED) < 0 && !MARKS.contains(next) && ShownText.isHarmless(next)) {
+      if (next.indexOf(REPLACEMENT_CHARACTER) < 0 && !MARKS.contains(next) && ShownText.isHarmless(next)) {
         text.append(next);
         i += length;
       } else {

@@ -47,7 +47,7 @@ final class Search {
       long dropped,
       @Nullable String discardedUntil,
       @Nullable List<String> gaps,
-      @Nullable List<Continuity.Seen> gone) {}
+      @Nullable List<Continuity.KnownMember> gone) {}
 
   private record Match(Instant at, long number, String text) {}
 
@@ -56,10 +56,11 @@ final class Search {
   private final Instant to;
   private final byte @Nullable [] prefix;
 
-  /// Lets a search by name also find calls from Java clients. Their calls on locks, settings and
-  /// services are logged with internal keys (under `dcore/`) instead of names. [Rights] already
-  /// translates a name prefix into such keys, so it serves as the matcher here. No permissions are
-  /// being checked.
+  /// Matches the internal keys that correspond to the searched name prefix.
+  ///
+  /// When a Java client uses a lock, setting or service, the log records an internal key (under
+  /// `dcore/`) instead of the object's name. [Rights] already maps name prefixes to these keys, so
+  /// it is reused here as a matcher. It does not check any permissions.
   private final Rights internalKeys;
 
   private final Queue<Match> matches =
@@ -83,13 +84,13 @@ final class Search {
     this.to = until == null ? Instant.MAX : now.minus(until);
     // Strip a trailing `*` or `…`. The log appends them to prefixes and truncated names, and users
     // copy them into searches.
-    byte[] wanted = name == null ? null : Name.unescape(name.replaceFirst("[*…]$", ""));
-    this.prefix = wanted;
+    byte[] namePrefix = name == null ? null : Name.unescape(name.replaceFirst("[*…]$", ""));
+    this.prefix = namePrefix;
     this.internalKeys =
-        wanted == null
+        namePrefix == null
             ? Rights.NONE
             : new Rights.Builder()
-                .names(Action.WRITE, new Scope(null, new String(wanted, StandardCharsets.UTF_8)))
+                .names(Action.WRITE, new Scope(null, new String(namePrefix, StandardCharsets.UTF_8)))
                 .build();
   }
 
@@ -163,7 +164,7 @@ final class Search {
       } else if (json.get(LineFormat.DROPPED) instanceof Number lines) {
         dropped += at.isBefore(from) ? 0 : lines.longValue();
       } else if (!at.isBefore(from) && !at.isAfter(to) && matches(line("", json))) {
-        keep(new Match(at, number++, text));
+        addMatch(new Match(at, number++, text));
       }
       return at;
     } catch (IOException | DateTimeException _) {
@@ -175,20 +176,20 @@ final class Search {
   private boolean matches(Line line) {
     String who = filter.who();
     String result = filter.result();
-    byte[] wanted = prefix;
+    byte[] namePrefix = prefix;
     return (who == null || who.equals(line.holder()))
         && (result == null
             || result.equalsIgnoreCase(line.result())
             || (result.equalsIgnoreCase(AuditApi.FAILED) && !line.result().equals(LineFormat.OK)))
-        && (wanted == null
-            || line.names().stream().anyMatch(name -> concerns(Name.parse(name), wanted)));
+        && (namePrefix == null
+            || line.names().stream().anyMatch(name -> matchesPrefix(Name.parse(name), namePrefix)));
   }
 
-  private boolean concerns(Name name, byte[] wanted) {
-    return name.touches(wanted) || internalKeys.allows(Action.WRITE, name.from());
+  private boolean matchesPrefix(Name name, byte[] namePrefix) {
+    return name.touches(namePrefix) || internalKeys.allows(Action.WRITE, name.from());
   }
 
-  private void keep(Match match) {
+  private void addMatch(Match match) {
     matches.add(match);
     chars += match.text().length();
     while (matches.size() > filter.lines() || chars > CHARS_MAX) {
@@ -198,7 +199,7 @@ final class Search {
   }
 
   /// Builds the result. This removes the collected matches, so call it only once.
-  Found found(List<Continuity.Seen> gone) {
+  Found found(List<Continuity.KnownMember> gone) {
     List<String> lines = new ArrayList<>();
     while (!matches.isEmpty()) {
       lines.add(matches.remove().text());
@@ -237,8 +238,8 @@ final class Search {
   }
 
   private static List<String> texts(JsonObject json, String field) {
-    return json.get(field) instanceof List<?> all
-        ? all.stream().map(String::valueOf).toList()
+    return json.get(field) instanceof List<?> list
+        ? list.stream().map(String::valueOf).toList()
         : List.of();
   }
 }

@@ -1,8 +1,9 @@
-/// The audit log: who changed what, and who was refused. Each API describes a finished call as an
-/// [AuditEntry], and hands it to the [AuditLog]. [AuditFeature] searches the logs of all members.
+/// The audit log, which records who changed what, and who was denied access. Each API describes a
+/// finished call as an [AuditEntry], and hands it to the [AuditLog]. [AuditFeature] searches the
+/// logs of all members.
 ///
-/// Invariant: this package never stores a value or a secret, and never makes a call wait for a
-/// disk.
+/// Invariant: this package never logs stored values or secrets, and never blocks an audited call on
+/// disk I/O.
 @NullMarked
 package dev.dcore.node.audit;
 

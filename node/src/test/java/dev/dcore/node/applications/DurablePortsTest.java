@@ -16,8 +16,8 @@ class DurablePortsTest {
   void anApplicationGetsItsPortAgainAndNotThatOfAnother() throws IOException {
     DurablePorts ports = new DurablePorts(directory.resolve("ports"));
     assertEquals(List.of(80, 81, 82), ports.candidates("a 80", 80, 3));
-    ports.keep("a 80", 81);
-    ports.keep("b 80", 80);
+    ports.save("a 80", 81);
+    ports.save("b 80", 80);
     assertEquals(List.of(81, 82), ports.candidates("a 80", 80, 3));
     assertEquals(List.of(82), ports.candidates("new 80", 80, 3));
   }

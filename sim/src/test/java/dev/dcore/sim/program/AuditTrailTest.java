@@ -55,7 +55,7 @@ final class AuditTrailTest {
     a.close();
     a = start("a", replacement);
 
-    assertEquals(List.of("b: it was replaced or removed, and its log with it"), gaps(a));
+    assertEquals(List.of("b: the member was replaced or removed, so its log is gone"), gaps(a));
     assertEquals(List.of(), admin(a).get("/v1/audit", "since", 1_000).list("gaps"));
   }
 
@@ -65,7 +65,7 @@ final class AuditTrailTest {
     Files.delete(root.resolve("a/audit.log"));
 
     assertEquals(
-        List.of("a: audit.log was moved or deleted", "a: it crashed, or could not write its log"),
+        List.of("a: audit.log was moved or deleted", "a: the agent crashed, or could not write its log"),
         gaps(start("a")));
   }
 

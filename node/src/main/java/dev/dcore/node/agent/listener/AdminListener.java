@@ -46,7 +46,7 @@ public final class AdminListener implements AutoCloseable {
   /// @throws NodeFailed if the data directory cannot be written
   public synchronized Routes serve(Node node, List<Routes.Subject> applicationRoutes)
       throws NodeFailed {
-    Invariant.check(routes == null, "a port serves one node");
+    Invariant.check(routes == null, "this listener is already serving a node");
     Path directory = node.dataDirectory();
     try {
       AgentFacts facts = AgentFacts.ofThisProcess(node, port.address());

@@ -1,6 +1,6 @@
-/// The port on which an agent or an embedded node serves the admin API: see [AdminListener].
+/// Serves the admin API of an agent or an embedded node on a port. See [AdminListener].
 ///
-/// Invariant: this package never changes what a node does.
+/// Invariant: this package never changes the behaviour of the node that it serves.
 @NullMarked
 package dev.dcore.node.agent.listener;
 
