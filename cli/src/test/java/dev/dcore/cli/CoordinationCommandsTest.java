@@ -308,7 +308,7 @@ class CoordinationCommandsTest {
             "{'key': '!!', 'keyEncoding': 'BASE64', 'value': 'v'}",
             "the key is not valid Base64",
             "{'key': 'k', 'value': 'ff', 'encoding': 'hex'}",
-            "neither in utf-8 nor",
+            "must be encoded as utf-8 or",
             "{'key': 'k', 'value': '" + "v".repeat(1_600_000) + "'}",
             "the key and the value have more than",
             "{'keys': 1}",

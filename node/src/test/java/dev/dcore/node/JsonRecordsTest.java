@@ -190,7 +190,7 @@ class JsonRecordsTest {
   @Test
   void theSenderRefusesUnsupportedValues() {
     assertEquals(
-        "value is of type java.util.BitSet; use a string, a number or a record, or the codec for Jackson",
+        "value is of type java.util.BitSet; use a string, a number or a record, or the Jackson codec",
         refusal(new Anything(Optional.of(new BitSet()))));
     List<Object> itself = new ArrayList<>();
     itself.add(itself);
@@ -281,10 +281,10 @@ class JsonRecordsTest {
   void theSenderRefusesWhatWouldBeUnreadableOrLoseData() {
     BigDecimal precise = new BigDecimal("0.12345678901234567890");
     assertEquals(
-        "value would be read back as Double instead of BigDecimal; keep it in a field that declares its class",
+        "value would be read back as Double instead of BigDecimal; store it in a field that is declared with its actual class",
         refusal(new Anything(precise)));
     assertEquals(
-        "value would be read back as Map instead of Exact; keep it in a field that declares its class",
+        "value would be read back as Map instead of Exact; store it in a field that is declared with its actual class",
         refusal(List.of(new Anything(new Exact(precise, null, null)))));
     assertEquals(
         "value has two keys with the same text",
@@ -306,7 +306,7 @@ class JsonRecordsTest {
 
   @Test
   void theSenderRefusesWhatExceedsTheLimitsOfTheReceiver() {
-    String limits = " is too long: a number can have 1000 digits, and a key 50000 bytes";
+    String limits = " is too long: the limit is 1000 digits for a number and 50000 bytes for a key";
     assertEquals("value" + limits, refusal(new Anything(DIGITS_1000.multiply(BigInteger.TEN))));
     assertEquals("a key of value" + limits, refusal(new Anything(Map.of("é".repeat(25_001), 1))));
   }
@@ -322,7 +322,7 @@ class JsonRecordsTest {
   @Test
   void theRefusalOfARecordAsAKeyDoesNotAdviseARecord() {
     assertEquals(
-        "a key of value is of type %s; use a string or a number, or the codec for Jackson"
+        "a key of value is of type %s; use a string or a number, or the Jackson codec"
             .formatted(Dot.class.getName()),
         refusal(new Anything(Map.of(new Dot(1), 1))));
   }

@@ -147,7 +147,7 @@ class JacksonCodecTest {
     Hidden hidden = new Hidden();
     hidden.secret = 1;
 
-    assertEquals("secret would be read back with another value", refusal(hidden, Hidden.class));
+    assertEquals("secret would be read back with a different value", refusal(hidden, Hidden.class));
     assertEquals(
         "it would be read back as Mail instead of Urgent", refusal(new Urgent(), Mail.class));
     assertThrows(IOException.class, () -> CODEC.encode(List.of(hidden)));

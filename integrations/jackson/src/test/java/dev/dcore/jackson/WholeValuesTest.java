@@ -82,7 +82,7 @@ class WholeValuesTest {
             new InReference(Optional.of(new AtomicReference<>(entity))),
             new Envelope<>(entity))) {
       assertEquals(
-          "secret would be read back as null instead of String; have it written and read in full, or exclude it with transient or Jackson's @JsonIgnore",
+          "secret would be read back as null instead of String; make sure it is fully serialized, or exclude it with transient or Jackson's @JsonIgnore",
           refusal(value));
     }
   }

@@ -144,7 +144,7 @@ class StartTest {
           insecure=true credentials=DIR                  | dcore.insecure contradicts
           leader.lease=1s enabled=false                  | dcore.leader.lease is only
           bind=0.0.0.0:0 data-directory=DIR              | Set dcore.advertise
-          client.directory=DIR expect=3 bind=127.0.0.1:0 | only a member has dcore.bind, dcore.expect
+          client.directory=DIR expect=3 bind=127.0.0.1:0 | only a member can use dcore.bind, dcore.expect
           client.directory=DIR                           | correct dcore.client.directory
           client.directory=DIR client.token=t            | already supplies
           client.agents=127.0.0.1:PORT                   | dcore.client.token

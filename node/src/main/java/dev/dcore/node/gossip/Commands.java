@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Translates the commands of the [GossipStore] into changes of the CRDT map in which it stores its
-/// keys. The [Mirror] is the local copy of that map, whose entries are called *rows*. The `KeyView`
-/// holds the keys that readers on this member can see. Confined to the mirror's thread.
+/// Translates the commands of the [GossipStore] into changes of the CRDT map that holds its keys.
+/// Used only on the store's worker thread.
 ///
 /// @param member this member's name
+/// @param mirror the local copy of the map, whose entries are called *rows*
+/// @param view the keys that readers on this member can see
+/// @param leases the leases that this member has granted
 record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
   /// The changes that implement one command.
   ///
@@ -71,7 +73,7 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
       }
       case KvOp.Delete delete -> delete(delete.range(), Integer.MAX_VALUE);
       case KvMutation.DeletePart part -> delete(part.range(), part.keysMax());
-      case KvMutation.Txn txn -> decide(txn);
+      case KvMutation.Txn txn -> transaction(txn);
       case KvMutation.GrantLease(long requestedId, long ttlNanos) -> {
         long lease = leases.grant(requestedId, ttlNanos, false);
         yield new Plan(List.of(), () -> new KvAnswer.Granted(view.revision(), lease, ttlNanos));
@@ -85,13 +87,16 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
       case KvMutation.Compact _ ->
           new Plan(List.of(), () -> new KvAnswer.Compacted(view.revision()));
       case KvMutation.ExpireLease _, KvMutation.EndLeasePart _ ->
-          throw new KvStoreFailed(ErrorCode.INVALID_ARGUMENT, "only the store expires a lease");
+          throw new KvStoreFailed(ErrorCode.INVALID_ARGUMENT, "only the store can expire a lease");
     };
   }
 
-  /// Plans the renewal of a lease. If the lease ran out while this member was down, the plan
-  /// deletes the [marker row][DormantMarks] that records this. The plan also rewrites any key that
-  /// was put with a time to live, because every replica would otherwise expire that key on its own.
+  /// Plans the renewal of a lease, which may require two kinds of change:
+  ///
+  /// - A key that was put with a time to live is rewritten. Every replica expires such a key on its
+  ///   own, and only a write restarts that timer.
+  /// - If the lease expired while this member was down, a [marker row][DormantMarks] hides its
+  ///   keys. That row is deleted.
   Plan renew(long lease) {
     List<Change> changes = new ArrayList<>();
     long ttlNanos = leases.renew(lease);
@@ -117,7 +122,7 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
 
   /// Returns the changes that add a [marker row][DormantMarks] for each dormant lease that lacks
   /// one. A lease is dormant if it ran out while this member was down.
-  List<Change> marks() throws KvStoreFailed {
+  List<Change> missingDormantMarks() throws KvStoreFailed {
     List<Change> changes = new ArrayList<>();
     for (long lease : leases.dormant()) {
       byte[] mark = DormantMarks.key(member, lease);
@@ -137,10 +142,9 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
         : new KvAnswer.Granted(view.revision(), lease, ttlNanos);
   }
 
-  /// Returns the changes to apply after a plan was rejected. They delete the service health records
-  /// that the plan would have updated, so that nobody sees stale values. Deletions succeed even if
-  /// the replica is full.
-  List<Change> withdrawals(Plan refused) {
+  /// Returns the changes that delete the service health records which a rejected plan failed to
+  /// update, so that nobody sees their stale values. Deletions succeed even if the replica is full.
+  List<Change> staleHealthDeletions(Plan refused) {
     return mirror.discards(
         refused.changes.stream()
             .filter(change -> !change.removes())
@@ -153,7 +157,7 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
     requireFits(value);
     Row row =
         lease == 0
-            ? Row.lasting(value)
+            ? Row.permanent(value)
             : new Row(value, member, lease, requireLease(lease), mirror.run(), expires);
     return new Plan(
         List.of(new Change.Put(key, Row.CODEC.encode(row))),
@@ -175,7 +179,7 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
     }
   }
 
-  /// @return the lease's time to live
+  /// Returns the lease's time to live, or throws if the lease does not exist.
   private long requireLease(long lease) throws KvStoreFailed {
     long ttlNanos = leases.ttlNanos(lease);
     if (ttlNanos == 0) {
@@ -207,13 +211,13 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
   /// Plans a transaction, which only the service catalogue may use. It is not atomic: it compares
   /// against this member's view, and other members receive its steps one by one. The catalogue's
   /// background task repairs any resulting inconsistency.
-  private Plan decide(KvMutation.Txn txn) throws KvStoreFailed {
+  private Plan transaction(KvMutation.Txn txn) throws KvStoreFailed {
     if (!GossipStore.allWithin(ranges(txn), CatalogueKeys.ALL)) {
       throw GossipStore.needsConsensus();
     }
-    boolean holds = txn.compares().stream().allMatch(each -> each.holds(view.get(each.key())));
+    boolean succeeded = txn.compares().stream().allMatch(each -> each.holds(view.get(each.key())));
     List<Plan> steps = new ArrayList<>();
-    for (KvOp step : holds ? txn.then() : txn.otherwise()) {
+    for (KvOp step : succeeded ? txn.then() : txn.otherwise()) {
       if (!(step instanceof KvMutation write)) {
         throw GossipStore.needsConsensus();
       }
@@ -224,7 +228,7 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
         () ->
             new KvAnswer.Decided(
                 view.revision(),
-                holds,
+                succeeded,
                 steps.stream().map(step -> (KvAnswer.OfOp) step.answer.get()).toList()));
   }
 }

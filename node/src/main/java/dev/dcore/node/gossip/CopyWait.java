@@ -29,8 +29,9 @@ final class CopyWait {
     this.context = context;
   }
 
-  /// Asks the replica to report when the first copy arrives. `AwaitUnasked` is answered only if the
-  /// replica starts empty although unreachable nodes may have data, which causes a warning.
+  /// Registers two callbacks with the local replica. `AwaitFirstCopy` fires when the first copy
+  /// arrives, and ends the wait. `AwaitUnasked` fires only if the replica starts empty without
+  /// having reached every member that may have data, and logs a warning.
   synchronized void begin() {
     begun =
         begun
@@ -52,7 +53,7 @@ final class CopyWait {
     notifyAll();
   }
 
-  boolean isOver() {
+  boolean isFinished() {
     return finished;
   }
 
@@ -69,7 +70,7 @@ final class CopyWait {
   /// The time that the replica needs to load its data from disk must not count against the timeout.
   /// This method therefore first sends a status query, which the replica answers only after
   /// loading.
-  CompletableFuture<Boolean> forCall() {
+  CompletableFuture<Boolean> awaitAsync() {
     return context
         .ask(new Questions.AskStatus())
         .handle((_, _) -> true)
@@ -77,7 +78,7 @@ final class CopyWait {
   }
 
   /// Returns the error for a call whose wait timed out.
-  KvStoreFailed missing() {
+  KvStoreFailed timeoutError() {
     return new KvStoreFailed(
         ErrorCode.UNAVAILABLE,
         context.name()

@@ -20,7 +20,7 @@ final class DormantMarks {
     return (PREFIX + owner + "/" + lease).getBytes(UTF_8);
   }
 
-  static KeyRange of(String owner) {
+  static KeyRange rangeOf(String owner) {
     return KeyRange.ofPrefix((PREFIX + owner + "/").getBytes(UTF_8));
   }
 

@@ -100,7 +100,7 @@ public final class GossipStore implements KvStore {
     Commands.Plan plan() throws KvStoreFailed;
   }
 
-  private record Queued(
+  private record QueuedCommand(
       List<KeyRange> ranges, Planner planner, CompletableFuture<KvAnswer> answer) {}
 
   private final NodeContext context;
@@ -114,8 +114,9 @@ public final class GossipStore implements KvStore {
   private volatile Supplier<LongConsumer> observer = () -> _ -> {};
   private final Witness witness;
 
-  // Guarded by this.
-  private final Queue<Queued> queued = new ArrayDeque<>();
+  // The commands that wait for the worker thread. This field and the next five are guarded by
+  // `this`.
+  private final Queue<QueuedCommand> queued = new ArrayDeque<>();
   private NavigableSet<byte[]> changedKeys = new TreeSet<>(Arrays::compareUnsigned);
   private boolean allChanged = true;
   private CompletableFuture<Boolean> loaded = new CompletableFuture<>();
@@ -128,7 +129,9 @@ public final class GossipStore implements KvStore {
   private long lastExpiryCheckNanos;
   private long lastSweepNanos;
 
-  /// @param standalone this node's standalone store, if it has used one
+  /// Creates the store. Call `start` before using it.
+  ///
+  /// @param standalone supplies this node's local, unreplicated store, if it has used one
   public GossipStore(
       NodeContext context, Messages messages, Supplier<Optional<KvStore>> standalone) {
     this.context = context;
@@ -144,7 +147,7 @@ public final class GossipStore implements KvStore {
     this.lastSweepNanos = lastExpiryCheckNanos;
   }
 
-  /// Returns the refusal of a compare-and-set or a transaction.
+  /// Returns the error for a compare-and-set or a transaction, which this store does not support.
   public static KvStoreFailed needsConsensus() {
     return new KvStoreFailed(
         ErrorCode.UNSUPPORTED,
@@ -163,8 +166,9 @@ public final class GossipStore implements KvStore {
                         && Arrays.compareUnsigned(each.to(), prefix.to()) <= 0);
   }
 
-  /// Subscribes to the map's changes, without activating a replica that was never used. Must be
-  /// called once, before the store is used.
+  /// Subscribes to the map's changes, and starts the worker thread if the map already has entries.
+  /// Neither step activates a replica that was never used. Must be called once, before the store is
+  /// used.
   public void start() {
     boolean _ = context.tell(new Questions.Subscribe(MAP, this::onChanged), _ -> {});
     boolean _ =
@@ -185,13 +189,13 @@ public final class GossipStore implements KvStore {
 
   /// Waits for the first copy of the map, and returns an error message if it does not arrive in
   /// time.
-  public Optional<String> missingCopy(Duration patience) {
+  public Optional<String> missingCopy(Duration timeout) {
     try {
-      boolean _ = firstCopy.await(patience);
+      boolean _ = firstCopy.await(timeout);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    return firstCopy.isOver() ? Optional.empty() : Optional.of(firstCopy.missing().sentence());
+    return firstCopy.isFinished() ? Optional.empty() : Optional.of(firstCopy.timeoutError().sentence());
   }
 
   /// Called when the node has stopped.
@@ -218,36 +222,36 @@ public final class GossipStore implements KvStore {
     }
   }
 
-  /// Whether this member refuses all calls, because its replica has stopped or stalls.
+  /// Whether this member refuses all calls, because its replica has stopped or stalled.
   public boolean isStale() {
     return view.failure() != null;
   }
 
   /// Returns the reason why this member cannot write, or empty if it can. Blocks for at most
-  /// `patience`.
+  /// `timeout`.
   ///
   /// @param bytesMax the replica's capacity
-  public Optional<String> problem(long bytesMax, Duration patience) {
+  public Optional<String> problem(long bytesMax, Duration timeout) {
     KvStoreFailed failure = view.failure();
     if (failure != null) {
       return Optional.of(failure.sentence());
     }
     try {
-      var status = context.ask(new Questions.AskStatus(), patience).join();
+      var status = context.ask(new Questions.AskStatus(), timeout).join();
       if (!status.ok()) {
         return Optional.of(status.refusal().sentence());
       }
       return status.get().bytes() < bytesMax || !isUsed()
-          ? missingCopy(patience)
+          ? missingCopy(timeout)
           : Optional.of("replicated data has reached its limit; delete some of it");
     } catch (CompletionException _) {
       return Optional.of("the replica of the shared data is still loading, or is not responding");
     }
   }
 
-  /// Returns whether this store is in use. A full replica fails the health check only in that case.
-  /// All replicas fill up together, so a cluster that uses only CRDTs would otherwise become
-  /// unhealthy all at once.
+  /// Returns whether this store is in use. A full replica fails the health check only if it is. The
+  /// reason is that all replicas fill up together: in a cluster that uses CRDTs but not this store,
+  /// every member would otherwise become unhealthy at once.
   private synchronized boolean isUsed() {
     return thread != null;
   }
@@ -292,18 +296,18 @@ public final class GossipStore implements KvStore {
               ErrorCode.OVERLOADED, QUEUED_MAX + " writes are waiting for the disk; retry later"));
     }
     var _ = open();
-    Queued write = new Queued(ranges, planner, new CompletableFuture<>());
+    QueuedCommand write = new QueuedCommand(ranges, planner, new CompletableFuture<>());
     queued.add(write);
-    if (!firstCopy.isOver()) {
-      var _ = firstCopy.forCall().thenRun(() -> refuseWithoutCopy(write));
+    if (!firstCopy.isFinished()) {
+      var _ = firstCopy.awaitAsync().thenRun(() -> refuseWithoutCopy(write));
     }
     notifyAll();
     return write.answer;
   }
 
-  private synchronized void refuseWithoutCopy(Queued write) {
-    if (!firstCopy.isOver() && queued.remove(write)) {
-      scheduler.execute(() -> write.answer.completeExceptionally(firstCopy.missing()));
+  private synchronized void refuseWithoutCopy(QueuedCommand write) {
+    if (!firstCopy.isFinished() && queued.remove(write)) {
+      scheduler.execute(() -> write.answer.completeExceptionally(firstCopy.timeoutError()));
     }
   }
 
@@ -326,7 +330,7 @@ public final class GossipStore implements KvStore {
     return whenReadable()
         .thenCompose(
             _ ->
-                leases.renewalWrites(lease)
+                leases.renewalNeedsWrite(lease)
                     ? enqueue(List.of(), () -> commands.renew(lease))
                     : CompletableFuture.completedFuture(
                         commands.renewal(lease, leases.renew(lease))));
@@ -339,16 +343,16 @@ public final class GossipStore implements KvStore {
         .thenApply(_ -> leases.keys(lease))
         .exceptionallyCompose(
             e ->
-                firstCopy.isOver()
+                firstCopy.isFinished()
                     ? CompletableFuture.failedFuture(e)
                     : CompletableFuture.completedFuture(List.of()));
   }
 
   /// Creates or renews a local copy of a lease that another store has just granted or renewed. Keys
   /// in this store can then be attached to the same lease.
-  void follow(KvAnswer.Granted granted) {
+  void mirrorLease(KvAnswer.Granted granted) {
     var _ = open();
-    leases.follow(granted.lease(), granted.ttlNanos());
+    leases.renewOrCreate(granted.lease(), granted.ttlNanos());
   }
 
   @Override
@@ -370,12 +374,12 @@ public final class GossipStore implements KvStore {
   /// Returns a future that completes once the view has loaded the map, like [#open]. It fails if
   /// the map's first copy does not arrive from another member in time.
   private CompletableFuture<Boolean> whenLoaded() {
-    if (firstCopy.isOver()) {
+    if (firstCopy.isFinished()) {
       return open();
     }
     return firstCopy
-        .forCall()
-        .thenCompose(over -> over ? open() : CompletableFuture.failedFuture(firstCopy.missing()));
+        .awaitAsync()
+        .thenCompose(finished -> finished ? open() : CompletableFuture.failedFuture(firstCopy.timeoutError()));
   }
 
   /// Starts the worker thread if necessary. The future completes once the view has loaded the map.
@@ -388,7 +392,7 @@ public final class GossipStore implements KvStore {
     return loaded;
   }
 
-  /// Called on the node's loop.
+  /// Records that an entry of the map has changed. Called on the node's event loop.
   private synchronized void onChanged(Entry entry) {
     var _ = open();
     if (changedKeys.size() < CHANGED_MAX) {
@@ -399,11 +403,11 @@ public final class GossipStore implements KvStore {
     notifyAll();
   }
 
-  // ----------------------------------------------------------------------------------- the thread
+  // Worker thread.
 
   private void run() {
     try {
-      while (!firstCopy.isOver()) {
+      while (!firstCopy.isFinished()) {
         boolean _ = firstCopy.await(PERIOD);
       }
       mirror.start();
@@ -433,23 +437,23 @@ public final class GossipStore implements KvStore {
       markDormant();
       migrateServices();
     }
-    CompletableFuture<Boolean> first = open();
-    if (!first.isDone()) {
-      scheduler.execute(() -> first.complete(true));
+    CompletableFuture<Boolean> loading = open();
+    if (!loading.isDone()) {
+      scheduler.execute(() -> loading.complete(true));
     }
     if (scheduler.nanoTime() - lastExpiryCheckNanos >= PERIOD.toNanos()) {
       lastExpiryCheckNanos = scheduler.nanoTime();
       expireLeases();
       markDormant();
     }
-    List<Queued> batch = takeBatch();
+    List<QueuedCommand> batch = takeBatch();
     try {
       write(batch);
     } catch (RuntimeException | Error e) {
       // Fail the batch's futures here. They have left the queue, so nothing else would complete
       // them.
-      var why = new KvStoreFailed(ErrorCode.INDETERMINATE, "the write failed: " + e);
-      scheduler.execute(() -> batch.forEach(each -> each.answer.completeExceptionally(why)));
+      var error = new KvStoreFailed(ErrorCode.INDETERMINATE, "the write failed: " + e);
+      scheduler.execute(() -> batch.forEach(each -> each.answer.completeExceptionally(error)));
       throw e;
     }
     view.publish();
@@ -461,31 +465,31 @@ public final class GossipStore implements KvStore {
 
   private void catchUp() throws KvStoreFailed, InterruptedException {
     NavigableSet<byte[]> keys;
-    boolean all;
+    boolean reloadAll;
     synchronized (this) {
       keys = changedKeys;
-      all = allChanged;
+      reloadAll = allChanged;
       changedKeys = new TreeSet<>(Arrays::compareUnsigned);
       allChanged = false;
     }
-    if (all) {
+    if (reloadAll) {
       mirror.readAll();
     } else {
       mirror.read(keys);
     }
     // Ask the owners of newly arrived leased keys to confirm them.
-    witness.doubt(mirror.takeDoubted());
+    witness.querySoon(mirror.takeOwnersToQuery());
     view.publish();
   }
 
   /// Called when the map cannot be read. Fails the waiting calls, and schedules a full reload. The
   /// [Witness] decides whether reads may still use the view.
-  private synchronized void onUnreadable(KvStoreFailed why) {
+  private synchronized void onUnreadable(KvStoreFailed error) {
     allChanged = true;
-    failWaiting(why);
+    failWaiting(error);
   }
 
-  private synchronized void failWaiting(Exception why) {
+  private synchronized void failWaiting(Exception error) {
     List<CompletableFuture<?>> waiting = new ArrayList<>();
     queued.forEach(each -> waiting.add(each.answer));
     queued.clear();
@@ -494,25 +498,25 @@ public final class GossipStore implements KvStore {
       loaded = new CompletableFuture<>();
     }
     if (thread != null) {
-      scheduler.execute(() -> waiting.forEach(each -> each.completeExceptionally(why)));
+      scheduler.execute(() -> waiting.forEach(each -> each.completeExceptionally(error)));
     }
   }
 
   /// Migrates service registrations into this store. Releases up to 0.3 kept them in the node's
   /// standalone store.
   private void migrateServices() throws InterruptedException {
-    KvStore former = standalone.get().orElse(null);
-    if (former == null) {
+    KvStore oldStore = standalone.get().orElse(null);
+    if (oldStore == null) {
       return;
     }
-    try (former) {
-      for (KvItem item : StoreCalls.list(former, CatalogueKeys.ALL.from())) {
+    try (oldStore) {
+      for (KvItem item : StoreCalls.list(oldStore, CatalogueKeys.ALL.from())) {
         if (item.lease() == 0) {
           if (view.get(item.key()) == null) {
             KvMutation put = new KvOp.Put(item.key(), item.value());
             mirror.finish(mirror.begin(commands.plan(put).changes()));
           }
-          var _ = StoreCalls.await(former.execute(KvOp.Delete.of(item.key())), KvAnswer.class);
+          var _ = StoreCalls.await(oldStore.execute(KvOp.Delete.of(item.key())), KvAnswer.class);
         }
       }
     } catch (KvStoreFailed | IllegalStateException e) {
@@ -527,7 +531,7 @@ public final class GossipStore implements KvStore {
       mirror.finish(mirror.begin(mirror.discards(leases.expire())));
       if (lastExpiryCheckNanos - lastSweepNanos >= SWEEP_PERIOD.toNanos()) {
         lastSweepNanos = lastExpiryCheckNanos;
-        mirror.finish(mirror.begin(mirror.discards(mirror.abandoned())));
+        mirror.finish(mirror.begin(mirror.discards(mirror.orphanedKeys())));
       }
     } catch (KvStoreFailed e) {
       LOG.debug("cannot delete the keys of expired leases; will retry", e);
@@ -538,7 +542,7 @@ public final class GossipStore implements KvStore {
   /// down. Their keys stay hidden until they are renewed.
   private void markDormant() throws InterruptedException {
     try {
-      mirror.finish(mirror.begin(commands.marks()));
+      mirror.finish(mirror.begin(commands.missingDormantMarks()));
     } catch (KvStoreFailed e) {
       LOG.debug("cannot mark dormant leases; will retry", e);
     }
@@ -546,8 +550,8 @@ public final class GossipStore implements KvStore {
 
   /// Dequeues the next commands that can share a disk sync. A batch consists of single-key commands
   /// on distinct keys. Any other command forms a batch of its own.
-  private synchronized List<Queued> takeBatch() {
-    List<Queued> batch = new ArrayList<>();
+  private synchronized List<QueuedCommand> takeBatch() {
+    List<QueuedCommand> batch = new ArrayList<>();
     Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     while (!queued.isEmpty()) {
       List<KeyRange> ranges = queued.element().ranges;
@@ -561,20 +565,20 @@ public final class GossipStore implements KvStore {
     return batch;
   }
 
-  private void write(List<Queued> batch) throws InterruptedException {
-    record Begun(Queued queued, Commands.Plan plan, Mirror.Write write) {}
-    List<Begun> begun = new ArrayList<>();
-    for (Queued each : batch) {
+  private void write(List<QueuedCommand> batch) throws InterruptedException {
+    record PendingWrite(QueuedCommand queued, Commands.Plan plan, Mirror.Write write) {}
+    List<PendingWrite> pending = new ArrayList<>();
+    for (QueuedCommand each : batch) {
       try {
         Commands.Plan plan = each.planner.plan();
-        begun.add(new Begun(each, plan, mirror.begin(plan.changes(), plan.ttlNanos())));
+        pending.add(new PendingWrite(each, plan, mirror.begin(plan.changes(), plan.ttlNanos())));
       } catch (KvStoreFailed e) {
         scheduler.execute(() -> each.answer.completeExceptionally(e));
       }
     }
-    List<Change> withdrawals = new ArrayList<>();
-    for (int i = 0; i < begun.size(); i++) {
-      Begun each = begun.get(i);
+    List<Change> staleHealthDeletions = new ArrayList<>();
+    for (int i = 0; i < pending.size(); i++) {
+      PendingWrite each = pending.get(i);
       try {
         mirror.finish(each.write);
         KvAnswer answer = each.plan.answer().get();
@@ -583,15 +587,15 @@ public final class GossipStore implements KvStore {
         scheduler.execute(() -> each.queued.answer.completeExceptionally(e));
         // If a service's health record could not be updated, delete it, so that nobody sees the
         // stale value.
-        withdrawals.addAll(commands.withdrawals(each.plan));
+        staleHealthDeletions.addAll(commands.staleHealthDeletions(each.plan));
       } catch (InterruptedException e) {
-        var why = new KvStoreFailed(ErrorCode.INDETERMINATE, "the node stopped during the write");
-        begun.subList(i, begun.size()).forEach(cut -> cut.queued.answer.completeExceptionally(why));
+        var error = new KvStoreFailed(ErrorCode.INDETERMINATE, "the node stopped during the write");
+        pending.subList(i, pending.size()).forEach(aborted -> aborted.queued.answer.completeExceptionally(error));
         throw e;
       }
     }
     try {
-      mirror.finish(mirror.begin(withdrawals));
+      mirror.finish(mirror.begin(staleHealthDeletions));
     } catch (KvStoreFailed e) {
       LOG.debug("cannot delete a stale health record; will retry with its next write", e);
     }

@@ -55,7 +55,7 @@ final class KeyView {
 
   KeyView(Scheduler scheduler) {
     this.callbacks = scheduler;
-    this.revision = scheduler.random().nextLong(1, 1L << 52); // JSON holds 53 bits.
+    this.revision = scheduler.random().nextLong(1, 1L << 52); // Must fit in a JSON number.
   }
 
   synchronized long revision() {
@@ -73,17 +73,17 @@ final class KeyView {
     int version = old == null ? 1 : Math.clamp(old.version() + 1L, 1, Integer.MAX_VALUE);
     KvItem item = new KvItem(key, row.value(), created, revision, version, row.lease());
     items.put(key, item);
-    remember(item);
+    addToHistory(item);
   }
 
   synchronized void remove(byte[] key) {
     if (items.remove(key) != null) {
       // An item with version 0 represents a deletion.
-      remember(new KvItem(key, new byte[0], 0, ++revision, 0, 0));
+      addToHistory(new KvItem(key, new byte[0], 0, ++revision, 0, 0));
     }
   }
 
-  private void remember(KvItem change) {
+  private void addToHistory(KvItem change) {
     history.put(revision, change);
     historyBytes += bytes(change);
     while (historyBytes > HISTORY_BYTES_MAX) {
@@ -95,8 +95,8 @@ final class KeyView {
     return ITEM_BYTES + item.key().length + item.value().length;
   }
 
-  private boolean remembersAllAfter(long past) {
-    return past <= revision && past >= revision - history.size();
+  private boolean hasHistorySince(long pastRevision) {
+    return pastRevision <= revision && pastRevision >= revision - history.size();
   }
 
   /// Reads a page of keys. Old values are not kept, so a read at an earlier revision fails if the
@@ -104,7 +104,7 @@ final class KeyView {
   synchronized KvAnswer scan(KvQuery.Scan scan) {
     // Revision 0 asks for the latest state.
     long at = scan.at() == 0 ? revision : scan.at();
-    if (!remembersAllAfter(at)
+    if (!hasHistorySince(at)
         || history.tailMap(at, false).values().stream()
             .anyMatch(change -> scan.range().contains(change.key()))) {
       return new KvAnswer.Failed(revision, KvFailure.COMPACTED, revision);
@@ -123,19 +123,19 @@ final class KeyView {
   }
 
   /// Returns a deep copy, so that callers cannot modify the view's arrays.
-  private static KvItem copy(KvItem it) {
+  private static KvItem copy(KvItem item) {
     return new KvItem(
-        it.key().clone(),
-        it.value().clone(),
-        it.createRevision(),
-        it.revision(),
-        it.version(),
-        it.lease());
+        item.key().clone(),
+        item.value().clone(),
+        item.createRevision(),
+        item.revision(),
+        item.version(),
+        item.lease());
   }
 
-  static <V> NavigableMap<byte[], V> within(NavigableMap<byte[], V> all, KeyRange range) {
+  static <V> NavigableMap<byte[], V> within(NavigableMap<byte[], V> map, KeyRange range) {
     byte[] to = range.to();
-    return to == null ? all.tailMap(range.from(), true) : all.subMap(range.from(), true, to, false);
+    return to == null ? map.tailMap(range.from(), true) : map.subMap(range.from(), true, to, false);
   }
 
   synchronized KvStore.Notices watch(KvWatch watch) {
@@ -155,8 +155,8 @@ final class KeyView {
 
   /// Sets or clears the [#failure]. While it is set, each watch delivers its remaining changes and
   /// then fails.
-  synchronized void fail(@Nullable KvStoreFailed why) {
-    failure = why;
+  synchronized void fail(@Nullable KvStoreFailed error) {
+    failure = error;
     publish();
   }
 
@@ -209,8 +209,8 @@ final class KeyView {
       CompletableFuture<List<WatchNotice>> pending = next;
       if (ended || closed) {
         waiting.remove(this);
-        var why = new IllegalStateException(ended ? "the watch has ended" : "the node is stopped");
-        callbacks.execute(() -> pending.completeExceptionally(why));
+        var error = new IllegalStateException(ended ? "the watch has ended" : "the node is stopped");
+        callbacks.execute(() -> pending.completeExceptionally(error));
         return;
       }
       List<WatchNotice> notices = take();
@@ -219,13 +219,13 @@ final class KeyView {
         callbacks.execute(() -> pending.complete(notices));
       } else if (failure != null) {
         waiting.remove(this);
-        KvStoreFailed why = failure;
-        callbacks.execute(() -> pending.completeExceptionally(why));
+        KvStoreFailed error = failure;
+        callbacks.execute(() -> pending.completeExceptionally(error));
       }
     }
 
     private List<WatchNotice> take() {
-      if (!remembersAllAfter(delivered)) {
+      if (!hasHistorySince(delivered)) {
         delivered = revision;
         return List.of(new WatchNotice.Resync(revision));
       }

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// sequence, so an older value never overwrites a newer one in the view.
 ///
 /// The member that granted a lease is its *owner*, and must regularly confirm that it still
-/// maintains its leases (see [Liveness]). An owner that has done so recently is *believed*. A row
-/// with a lease is visible only while its owner is believed. The [Witness] collects the
+/// maintains its leases (see [Liveness]). An owner that has done so recently is *trusted*. A row
+/// with a lease is visible only while its owner is trusted. The [Witness] collects the
 /// confirmations on its own thread, and reports them through the synchronized methods.
 final class Mirror {
   /// Maximum number of entries per page when the map is scanned.
@@ -47,26 +47,27 @@ final class Mirror {
 
   /// The write that won a key's last-writer-wins resolution.
   ///
-  /// @param seen the ids (dots) of all concurrent writes to the key, including those that lost
-  private record Known(Dot dot, Row row, List<Dot> seen, long timestamp) {}
+  /// @param dot the unique id of that write
+  /// @param seen the ids of all concurrent writes to the key, including those that lost
+  private record VersionedRow(Dot dot, Row row, List<Dot> seen, long timestamp) {}
 
   /// A summary of the leased rows of one owner.
   ///
   /// @param digest the sum of the rows' timestamps. It serves as a checksum, because every write
   ///   changes it.
-  private record Owned(int rows, long digest) {
-    @Nullable Owned plus(Owned more) {
-      return rows + more.rows == 0 ? null : new Owned(rows + more.rows, digest + more.digest);
+  private record OwnerSummary(int rows, long digest) {
+    @Nullable OwnerSummary plus(OwnerSummary more) {
+      return rows + more.rows == 0 ? null : new OwnerSummary(rows + more.rows, digest + more.digest);
     }
   }
 
   /// Decides which rows are visible.
   ///
-  /// @param runs maps each believed owner, including this member, to its [run id][Vouch#run], which
+  /// @param runs maps each trusted owner, including this member, to its [run id][Vouch#run], which
   ///   changes at each restart
   /// @param frozen whether the replica has stopped updating, so that any service health record may
   ///   be stale
-  /// @param dormant maps each owner to its [dormant leases][OwnLeases#dormant], which ran out while
+  /// @param dormant maps each owner to its [dormant leases][OwnLeases#dormant], which expired while
   ///   the owner was down
   private record Filter(Map<String, Long> runs, boolean frozen, Map<String, Set<Long>> dormant) {
     boolean isDormant(String owner, long lease) {
@@ -77,7 +78,7 @@ final class Mirror {
     /// Returns whether a row is visible. Rows written before their owner restarted stay visible,
     /// unless their lease is dormant. Health records are the exception: they stay hidden until the
     /// restarted owner writes them again.
-    boolean shows(byte[] key, Row row) {
+    boolean isVisible(byte[] key, Row row) {
       if (!row.needsOwner()) {
         return true;
       }
@@ -96,21 +97,21 @@ final class Mirror {
   private final OwnLeases leases;
 
   /// All rows by key, including those hidden from the view.
-  private final NavigableMap<byte[], Known> rows = new TreeMap<>(Arrays::compareUnsigned);
+  private final NavigableMap<byte[], VersionedRow> rows = new TreeMap<>(Arrays::compareUnsigned);
 
-  private final Map<String, Owned> owners = new TreeMap<>();
+  private final Map<String, OwnerSummary> owners = new TreeMap<>();
   private volatile Filter filter = new Filter(new TreeMap<>(), false, new TreeMap<>());
   private volatile long run;
 
   /// The owners of rows that were hidden as soon as they arrived. The [Witness] fetches them with
-  /// [#takeDoubted], and promptly asks them to confirm their leases.
+  /// [#takeOwnersToQuery], and promptly asks them to confirm their leases.
   private Set<String> ownersToQuery = new TreeSet<>();
 
   /// The owners that are no longer replicas but still have hidden rows. Each maps to the time at
   /// which its absence was first noticed.
   private Map<String, Long> goneSinceNanos = new TreeMap<>();
 
-  /// For each owner that is not believed, when its rows were hidden.
+  /// For each owner that is not trusted, the time at which its rows were hidden.
   private final Map<String, Long> hiddenSinceNanos = new TreeMap<>();
 
   Mirror(NodeContext context, KeyView view, OwnLeases leases) {
@@ -122,7 +123,7 @@ final class Mirror {
   /// Chooses a new run id for this member. Must be called before the first row is read.
   synchronized void start() {
     run = context.scheduler().random().nextLong(1, Long.MAX_VALUE);
-    believe(new TreeMap<>());
+    setTrustedOwners(new TreeMap<>());
   }
 
   long run() {
@@ -134,18 +135,18 @@ final class Mirror {
     return new Vouch(
         true,
         run,
-        owners.getOrDefault(context.name(), new Owned(0, 0)).digest,
+        owners.getOrDefault(context.name(), new OwnerSummary(0, 0)).digest,
         leases.dormant().stream().map(Vouch.Dormant::new).toList());
   }
 
   /// Returns a digest of each owner's leased rows.
   synchronized Map<String, Long> digests() {
     Map<String, Long> digests = new TreeMap<>();
-    owners.forEach((name, owned) -> digests.put(name, owned.digest));
+    owners.forEach((name, summary) -> digests.put(name, summary.digest));
     return digests;
   }
 
-  synchronized Set<String> takeDoubted() {
+  synchronized Set<String> takeOwnersToQuery() {
     Set<String> taken = ownersToQuery;
     ownersToQuery = new TreeSet<>();
     return taken;
@@ -153,8 +154,8 @@ final class Mirror {
 
   /// Shows the leased rows of this member and of the given owners, and hides the rest.
   ///
-  /// @param others the run id of each believed owner, by name
-  synchronized void believe(Map<String, Long> others) {
+  /// @param others the run id of each trusted owner, by name
+  synchronized void setTrustedOwners(Map<String, Long> others) {
     Map<String, Long> runs = new TreeMap<>(others);
     runs.put(context.name(), run);
     long now = context.scheduler().nanoTime();
@@ -163,19 +164,20 @@ final class Mirror {
     applyFilter(new Filter(runs, filter.frozen, filter.dormant));
   }
 
-  /// Returns for how long an owner's rows have been hidden, or 0.
+  /// Returns for how long an owner's rows have been hidden, or 0 if they are visible.
   synchronized long hiddenNanos(String owner) {
     long now = context.scheduler().nanoTime();
     return now - hiddenSinceNanos.getOrDefault(owner, now);
   }
 
-  /// Replaces an owner's set of dormant leases, and hides their rows. Besides the reported leases,
-  /// the set includes every lease that still has a dormancy marker row in this copy. The owner may
-  /// have deleted such a lease and stopped reporting it, before the deletion has reached this
-  /// member.
+  /// Sets an owner's dormant leases, and hides their rows.
+  ///
+  /// A lease counts as dormant if the owner reports it, or if the local map has a marker row for
+  /// it. The marker matters after the owner has deleted the lease and stopped reporting it: the
+  /// lease's rows must stay hidden until the deletion reaches this member.
   synchronized void hideDormant(String owner, List<Long> reported) {
     Set<Long> ids = new TreeSet<>(reported);
-    KeyView.within(rows, DormantMarks.of(owner)).values().forEach(it -> ids.add(it.row.lease()));
+    KeyView.within(rows, DormantMarks.rangeOf(owner)).values().forEach(it -> ids.add(it.row.lease()));
     Map<String, Set<Long>> dormant = new TreeMap<>(filter.dormant);
     dormant.compute(owner, (_, _) -> ids.isEmpty() ? null : ids);
     if (!dormant.equals(filter.dormant)) {
@@ -201,9 +203,9 @@ final class Mirror {
   /// Marks the view as stale, so that calls to the store fail. All service health records are
   /// hidden first. Otherwise a service catalogue, which keeps serving the last state that it saw,
   /// would go on reporting the services as healthy.
-  synchronized void freeze(String why) {
+  synchronized void freeze(String reason) {
     applyFilter(new Filter(filter.runs, true, filter.dormant));
-    view.fail(new KvStoreFailed(ErrorCode.UNAVAILABLE, why));
+    view.fail(new KvStoreFailed(ErrorCode.UNAVAILABLE, reason));
   }
 
   /// Undoes [#freeze]. This member's own health records may be out of date by now, so it chooses a
@@ -221,9 +223,9 @@ final class Mirror {
     filter = next;
     if (!next.equals(before)) {
       rows.forEach(
-          (key, known) -> {
-            if (next.shows(key, known.row) != before.shows(key, known.row)) {
-              show(key, known.row);
+          (key, versioned) -> {
+            if (next.isVisible(key, versioned.row) != before.isVisible(key, versioned.row)) {
+              updateView(key, versioned.row);
             }
           });
       view.publish();
@@ -236,8 +238,8 @@ final class Mirror {
 
   /// Returns a key's row, even if it is hidden.
   @Nullable Row row(byte[] key) {
-    Known known = rows.get(key);
-    return known == null ? null : known.row;
+    VersionedRow versioned = rows.get(key);
+    return versioned == null ? null : versioned.row;
   }
 
   /// Returns the keys in a range, including hidden keys.
@@ -255,13 +257,13 @@ final class Mirror {
 
   /// Returns a change that rewrites a key's row unchanged, to restart its time to live.
   Change rewrite(byte[] key) {
-    Known known = Objects.requireNonNull(rows.get(key));
-    return new Change.Replace(key, known.seen, Row.CODEC.encode(known.row));
+    VersionedRow versioned = Objects.requireNonNull(rows.get(key));
+    return new Change.Replace(key, versioned.seen, Row.CODEC.encode(versioned.row));
   }
 
   /// Returns the hidden keys whose owner is permanently gone and so cannot delete them. A key
   /// qualifies once its owner has not been a replica for longer than the key's time to live.
-  List<byte[]> abandoned() throws KvStoreFailed, InterruptedException {
+  List<byte[]> orphanedKeys() throws KvStoreFailed, InterruptedException {
     Set<String> replicas = new TreeSet<>();
     status().roster().forEach(it -> replicas.add(it.name()));
     context.members().stream()
@@ -272,9 +274,9 @@ final class Mirror {
     goneSinceNanos = new TreeMap<>();
     List<byte[]> keys = new ArrayList<>();
     rows.forEach(
-        (key, known) -> {
-          Row row = known.row;
-          if (!filter.shows(key, row) && !replicas.contains(row.owner())) {
+        (key, versioned) -> {
+          Row row = versioned.row;
+          if (!filter.isVisible(key, row) && !replicas.contains(row.owner())) {
             long since = before.getOrDefault(row.owner(), now);
             goneSinceNanos.put(row.owner(), since);
             if (now - since > row.ttlNanos()) {
@@ -332,7 +334,7 @@ final class Mirror {
                   GossipStore.MAP, part, Consistency.ONE, 0, Questions.Update.ANYONE, ttlMillis),
               answer -> answer,
               cause ->
-                  Failures.ofWrite(cause, why -> new KvStoreFailed(ErrorCode.INDETERMINATE, why))));
+                  Failures.ofWrite(cause, reason -> new KvStoreFailed(ErrorCode.INDETERMINATE, reason))));
     }
     return new Write(parts);
   }
@@ -350,14 +352,14 @@ final class Mirror {
 
   private synchronized void apply(Entry entry) {
     byte[] key = entry.key();
-    Known before = rows.get(key);
-    Known now = entry.latest().map(winner -> decode(winner, entry.dots())).orElse(null);
+    VersionedRow before = rows.get(key);
+    VersionedRow now = entry.latest().map(winner -> decode(winner, entry.dots())).orElse(null);
     if (before != null && now != null && before.dot.equals(now.dot)) {
-      rows.replace(key, new Known(now.dot, before.row, now.seen, now.timestamp));
+      rows.replace(key, new VersionedRow(now.dot, before.row, now.seen, now.timestamp));
       return;
     }
-    count(before, -1);
-    count(now, 1);
+    updateOwnerSummary(before, -1);
+    updateOwnerSummary(now, 1);
     boolean keepsLease =
         before != null
             && now != null
@@ -375,20 +377,20 @@ final class Mirror {
       leases.attach(key, now.row);
     }
     rows.put(key, now);
-    show(key, now.row);
-    if (!filter.shows(key, now.row)) {
+    updateView(key, now.row);
+    if (!filter.isVisible(key, now.row)) {
       ownersToQuery.add(now.row.owner());
     }
   }
 
-  private void count(@Nullable Known known, int sign) {
-    if (known != null && known.row.needsOwner()) {
-      owners.merge(known.row.owner(), new Owned(sign, sign * known.timestamp), Owned::plus);
+  private void updateOwnerSummary(@Nullable VersionedRow versioned, int sign) {
+    if (versioned != null && versioned.row.needsOwner()) {
+      owners.merge(versioned.row.owner(), new OwnerSummary(sign, sign * versioned.timestamp), OwnerSummary::plus);
     }
   }
 
-  private void show(byte[] key, Row row) {
-    if (filter.shows(key, row)) {
+  private void updateView(byte[] key, Row row) {
+    if (filter.isVisible(key, row)) {
       view.put(key, row);
     } else {
       view.remove(key);
@@ -397,18 +399,18 @@ final class Mirror {
 
   /// Decodes a row, or returns null if the bytes are not a [Row]. Agents of release 0.3 let
   /// programs write arbitrary bytes to this map.
-  private static @Nullable Known decode(Sibling winner, List<Dot> seen) {
+  private static @Nullable VersionedRow decode(Sibling winner, List<Dot> seen) {
     try {
-      return new Known(winner.dot(), Row.CODEC.decode(winner.value()), seen, winner.timestamp());
+      return new VersionedRow(winner.dot(), Row.CODEC.decode(winner.value()), seen, winner.timestamp());
     } catch (MalformedFrame _) {
       return null;
     }
   }
 
-  static <T> T await(CompletableFuture<Answer<T>> asked)
+  static <T> T await(CompletableFuture<Answer<T>> future)
       throws KvStoreFailed, InterruptedException {
     try {
-      Answer<T> answer = asked.get();
+      Answer<T> answer = future.get();
       if (!answer.ok()) {
         throw new KvStoreFailed(answer.refusal().code(), answer.refusal().sentence());
       }

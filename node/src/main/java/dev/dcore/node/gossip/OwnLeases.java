@@ -35,7 +35,7 @@ final class OwnLeases {
   /// their deletion has reached all members.
   private static final long PROPAGATION_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private static final class Held {
+  private static final class LeaseState {
     private final NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     private long ttlNanos;
     private long renewedNanos;
@@ -58,10 +58,10 @@ final class OwnLeases {
   }
 
   private final Scheduler scheduler;
-  private final NavigableMap<Long, Held> leases = new TreeMap<>();
+  private final NavigableMap<Long, LeaseState> leases = new TreeMap<>();
 
   /// The inherited leases, by id. The service catalogue's leases are excluded.
-  private final NavigableMap<Long, Held> inherited = new TreeMap<>();
+  private final NavigableMap<Long, LeaseState> inherited = new TreeMap<>();
 
   private long absentNanos;
 
@@ -71,65 +71,65 @@ final class OwnLeases {
 
   /// Grants a lease, and returns its id.
   ///
-  /// @param wanted the requested id, or 0 for a random id that fits into a JSON number
-  synchronized long grant(long wanted, long ttlNanos, boolean implicit) throws KvStoreFailed {
+  /// @param requestedId the requested id, or 0 for a random id that fits into a JSON number
+  synchronized long grant(long requestedId, long ttlNanos, boolean implicit) throws KvStoreFailed {
     if (leases.size() >= LEASES_MAX) {
       throw new KvStoreFailed(
           ErrorCode.LIMIT_EXCEEDED,
           "an agent keeps at most " + LEASES_MAX + " leases; revoke some, or use another agent");
     }
-    long id = wanted != 0 ? wanted : scheduler.random().nextLong(1, 1L << 53);
+    long id = requestedId != 0 ? requestedId : scheduler.random().nextLong(1, 1L << 53);
     if (leases.containsKey(id)) {
       throw new KvStoreFailed(ErrorCode.CONFLICT, "there is already a lease " + id);
     }
-    resume(id, ttlNanos).implicit = implicit;
+    restartTimer(id, ttlNanos).implicit = implicit;
     return id;
   }
 
   /// Renews a lease, and creates it if it is unknown.
-  synchronized void follow(long id, long ttlNanos) {
-    resume(id, ttlNanos).ended = false;
+  synchronized void renewOrCreate(long id, long ttlNanos) {
+    restartTimer(id, ttlNanos).ended = false;
   }
 
-  private Held resume(long id, long ttlNanos) {
-    Held held = leases.computeIfAbsent(id, _ -> new Held());
+  private LeaseState restartTimer(long id, long ttlNanos) {
+    LeaseState lease = leases.computeIfAbsent(id, _ -> new LeaseState());
     inherited.remove(id);
-    held.ttlNanos = ttlNanos;
-    held.renewedNanos = scheduler.nanoTime();
-    return held;
+    lease.ttlNanos = ttlNanos;
+    lease.renewedNanos = scheduler.nanoTime();
+    return lease;
   }
 
   /// Returns the lease's time to live, or 0 if it does not exist.
   synchronized long ttlNanos(long id) {
-    Held held = leases.get(id);
-    return held == null || held.ended ? 0 : held.ttlNanos;
+    LeaseState lease = leases.get(id);
+    return lease == null || lease.ended ? 0 : lease.ttlNanos;
   }
 
   /// Renews a lease, and returns its time to live, or 0 if it does not exist.
   synchronized long renew(long id) {
     long ttlNanos = ttlNanos(id);
-    return ttlNanos == 0 ? 0 : resume(id, ttlNanos).ttlNanos;
+    return ttlNanos == 0 ? 0 : restartTimer(id, ttlNanos).ttlNanos;
   }
 
   /// Records that a stored row belongs to a lease. If the lease is unknown, it is rebuilt from the
   /// row.
   synchronized void attach(byte[] key, Row row) {
-    Held held = leases.get(row.lease());
+    LeaseState lease = leases.get(row.lease());
     if (DormantMarks.isMark(key)) {
-      if (held == null) {
-        held = resume(row.lease(), row.ttlNanos());
-        inherited.put(row.lease(), held);
+      if (lease == null) {
+        lease = restartTimer(row.lease(), row.ttlNanos());
+        inherited.put(row.lease(), lease);
       }
-      held.mark = key;
-      held.wasMarked = true;
+      lease.mark = key;
+      lease.wasMarked = true;
       return;
     }
-    (held == null ? resume(row.lease(), row.ttlNanos()) : held).keys.add(key);
-    Held resumed = leases.get(row.lease());
-    if (row.expires() && resumed != null) {
-      resumed.implicit = true;
-    } else if (resumed != null && held == null && !CatalogueKeys.ALL.contains(key)) {
-      inherited.put(row.lease(), resumed);
+    (lease == null ? restartTimer(row.lease(), row.ttlNanos()) : lease).keys.add(key);
+    LeaseState attached = leases.get(row.lease());
+    if (row.expires() && attached != null) {
+      attached.implicit = true;
+    } else if (attached != null && lease == null && !CatalogueKeys.ALL.contains(key)) {
+      inherited.put(row.lease(), attached);
     }
   }
 
@@ -140,11 +140,11 @@ final class OwnLeases {
   /// Resets the inherited leases to their full time to live. Called after a restart, at the point
   /// when clients can renew their leases again.
   synchronized void restartInherited() {
-    inherited.values().forEach(held -> held.renewedNanos = scheduler.nanoTime());
+    inherited.values().forEach(lease -> lease.renewedNanos = scheduler.nanoTime());
   }
 
-  /// Records how long another member considered this member absent. The longest report decides
-  /// which leases are dormant.
+  /// Records another member's report of how long this member was absent. An inherited lease is
+  /// dormant if its time to live does not exceed the longest reported absence.
   synchronized void onAbsence(long nanos) {
     absentNanos = Math.max(absentNanos, nanos);
   }
@@ -161,30 +161,30 @@ final class OwnLeases {
 
   /// Returns whether renewing this lease may require a write: either to extend a key's time to
   /// live, or to delete a dormant mark.
-  synchronized boolean renewalWrites(long id) {
-    Held held = leases.get(id);
-    return held != null && (held.implicit || held.mark != null || inherited.containsKey(id));
+  synchronized boolean renewalNeedsWrite(long id) {
+    LeaseState lease = leases.get(id);
+    return lease != null && (lease.implicit || lease.mark != null || inherited.containsKey(id));
   }
 
   synchronized void detach(byte[] key, Row row) {
-    Held held = leases.get(row.lease());
-    if (held != null && DormantMarks.isMark(key)) {
-      held.mark = null;
-    } else if (held != null && held.keys.remove(key) && held.keys.isEmpty() && held.implicit) {
+    LeaseState lease = leases.get(row.lease());
+    if (lease != null && DormantMarks.isMark(key)) {
+      lease.mark = null;
+    } else if (lease != null && lease.keys.remove(key) && lease.keys.isEmpty() && lease.implicit) {
       leases.remove(row.lease());
     }
   }
 
   synchronized List<byte[]> keys(long id) {
-    Held held = leases.get(id);
-    return held == null ? List.of() : List.copyOf(held.keys);
+    LeaseState lease = leases.get(id);
+    return lease == null ? List.of() : List.copyOf(lease.keys);
   }
 
   /// Ends a lease, and returns the keys to delete.
   synchronized List<byte[]> end(long id) {
-    Held held = leases.get(id);
-    if (held != null) {
-      held.ended = true;
+    LeaseState lease = leases.get(id);
+    if (lease != null) {
+      lease.ended = true;
     }
     return keys(id);
   }
@@ -194,22 +194,22 @@ final class OwnLeases {
   synchronized List<byte[]> expire() {
     long now = scheduler.nanoTime();
     List<byte[]> keys = new ArrayList<>();
-    for (Held held : leases.values()) {
-      held.ended |= now - held.renewedNanos >= held.ttlNanos;
-      if (held.ended) {
-        keys.addAll(held.keys);
-        if (held.mark != null) {
-          keys.add(held.mark);
+    for (LeaseState lease : leases.values()) {
+      lease.ended |= now - lease.renewedNanos >= lease.ttlNanos;
+      if (lease.ended) {
+        keys.addAll(lease.keys);
+        if (lease.mark != null) {
+          keys.add(lease.mark);
         }
       }
     }
-    leases.values().removeIf(held -> held.ended && held.keys.isEmpty() && held.mark == null);
+    leases.values().removeIf(lease -> lease.ended && lease.keys.isEmpty() && lease.mark == null);
     inherited
         .values()
         .removeIf(
-            held ->
-                held.keys.isEmpty()
-                    && now - held.renewedNanos - PROPAGATION_NANOS >= held.ttlNanos);
+            lease ->
+                lease.keys.isEmpty()
+                    && now - lease.renewedNanos - PROPAGATION_NANOS >= lease.ttlNanos);
     return keys;
   }
 

@@ -16,12 +16,12 @@ import dev.dcore.kernel.transport.RecordCodec;
 ///   restart
 /// @param run the owner's [run id][Vouch#run] at the time of the write; it changes at each restart
 /// @param expires whether the key was put with its own time to live, which every replica enforces
-@SuppressWarnings("ArrayRecordComponent") // Rows are compared by their dots.
+@SuppressWarnings("ArrayRecordComponent") // Rows are never compared with equals.
 record Row(byte[] value, String owner, long lease, long ttlNanos, long run, boolean expires) {
   static final RecordCodec<Row> CODEC = RecordCodec.plain("gossiped key", Row.class);
 
   /// Returns a row without a lease or a time to live.
-  static Row lasting(byte[] value) {
+  static Row permanent(byte[] value) {
     return new Row(value, "", 0, 0, 0, false);
   }
 

@@ -28,7 +28,7 @@ public record SplitStore(KvStore standalone, GossipStore gossip) implements KvSt
   private static final KeyRange SETTINGS = KeyRange.ofPrefix(Bytes.utf8(GossipStore.SETTINGS));
 
   /// Returns the store that is responsible for these key ranges.
-  private KvStore of(List<KeyRange> ranges) {
+  private KvStore storeFor(List<KeyRange> ranges) {
     return GossipStore.allWithin(ranges, CatalogueKeys.ALL)
             || GossipStore.allWithin(ranges, SETTINGS)
         ? gossip
@@ -42,7 +42,7 @@ public record SplitStore(KvStore standalone, GossipStore gossip) implements KvSt
 
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
-    CompletableFuture<KvAnswer> answer = of(Commands.ranges(command)).execute(command);
+    CompletableFuture<KvAnswer> answer = storeFor(Commands.ranges(command)).execute(command);
     if (command instanceof KvMutation.RevokeLease) {
       return answer.thenCompose(revoked -> gossip.execute(command).handle((_, _) -> revoked));
     }
@@ -51,15 +51,15 @@ public record SplitStore(KvStore standalone, GossipStore gossip) implements KvSt
 
   @Override
   public CompletableFuture<OptionalLong> add(byte[] key, long amount) {
-    return of(List.of(KvOp.only(key))).add(key, amount);
+    return storeFor(List.of(KvOp.only(key))).add(key, amount);
   }
 
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
     KvStore store =
         switch (query) {
-          case KvQuery.Get get -> of(List.of(KvOp.only(get.key())));
-          case KvQuery.Scan scan -> of(List.of(scan.range()));
+          case KvQuery.Get get -> storeFor(List.of(KvOp.only(get.key())));
+          case KvQuery.Scan scan -> storeFor(List.of(scan.range()));
           case KvQuery.Leases _, KvQuery.Predecessor _ -> standalone;
         };
     return store.ask(query, level);
@@ -72,7 +72,7 @@ public record SplitStore(KvStore standalone, GossipStore gossip) implements KvSt
 
   private KvAnswer mirrorLease(KvAnswer answer) {
     if (answer instanceof KvAnswer.Granted granted) {
-      gossip.follow(granted);
+      gossip.mirrorLease(granted);
     }
     return answer;
   }
@@ -89,17 +89,17 @@ public record SplitStore(KvStore standalone, GossipStore gossip) implements KvSt
 
   @Override
   public CompletableFuture<Notices> watch(KvWatch watch) {
-    return of(List.of(watch.range())).watch(watch);
+    return storeFor(List.of(watch.range())).watch(watch);
   }
 
   @Override
   public CompletableFuture<Notices> watchBriefly(KvWatch watch) {
-    return of(List.of(watch.range())).watchBriefly(watch);
+    return storeFor(List.of(watch.range())).watchBriefly(watch);
   }
 
   @Override
   public CompletableFuture<Batches<KvUpdate>> watch(KvWatch watch, WatchOptions options) {
-    return of(List.of(watch.range())).watch(watch, options);
+    return storeFor(List.of(watch.range())).watch(watch, options);
   }
 
   /// Does nothing: the node owns both stores.

@@ -26,12 +26,14 @@ import org.slf4j.LoggerFactory;
 
 /// Exchanges lease confirmations for the [GossipStore]. The member that granted a lease is its
 /// *owner*. A row (store entry) with a lease is visible only while the owner keeps confirming, in a
-/// [Vouch] message, that it still maintains its leases. A lease is *dormant* if it ran out while
+/// [Vouch] message, that it still maintains its leases. A lease is *dormant* if it expired while
 /// its owner was down, and its rows are then hidden.
 ///
-/// This class answers other members' requests for confirmation as long as the local replica works.
-/// It also queries the other owners in rounds, and passes their replies to [Liveness]. It then
-/// tells the *mirror*, the local copy of the store, whose rows to show.
+/// This class has two tasks:
+///
+/// - It answers other members' requests for confirmation, as long as the local replica works.
+/// - It queries the other owners in rounds. From their replies, [Liveness] decides which owners to
+///   trust. The `Mirror`, which is the local copy of the store, then shows only their leased rows.
 ///
 /// It writes nothing and has its own thread, so a full or stalled disk cannot delay it.
 /// Thread-safe.
@@ -52,10 +54,10 @@ final class Witness {
   private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
 
   /// A disk that takes this long for one write has stalled.
-  private static final Duration STALL = Duration.ofSeconds(10);
+  private static final Duration STALL_THRESHOLD = Duration.ofSeconds(10);
 
   /// Maximum time that the store's first read waits for the owners' confirmations.
-  private static final Duration FIRST_ANSWERS = Duration.ofSeconds(3);
+  private static final Duration FIRST_CONFIRMATIONS_TIMEOUT = Duration.ofSeconds(3);
 
   /// Timeout of the replica query in [#isCutOff]. It is short, so that a replica that is still
   /// loading does not delay the agent's status response.
@@ -113,7 +115,7 @@ final class Witness {
     loaded = true;
     Set<String> owners = new TreeSet<>(mirror.digests().keySet());
     owners.remove(context.name());
-    boolean _ = scheduler.await(this, FIRST_ANSWERS.toNanos(), () -> hasResolved(owners));
+    boolean _ = scheduler.await(this, FIRST_CONFIRMATIONS_TIMEOUT.toNanos(), () -> hasResolved(owners));
     if (leases.hasInherited()) {
       // Some leases predate this member's restart, and may have run out. Wait for another member's
       // request, which says how long this member was absent.
@@ -129,7 +131,7 @@ final class Witness {
 
   /// Schedules a prompt query of these owners, because rows have arrived that they have not
   /// confirmed.
-  synchronized void doubt(Set<String> owners) {
+  synchronized void querySoon(Set<String> owners) {
     if (urgentOwners.addAll(owners)) {
       wake();
     }
@@ -144,11 +146,12 @@ final class Witness {
       }
     }
     Status status = Mirror.await(context.ask(new Questions.AskStatus(), STATUS_TIMEOUT));
-    Liveness.Census census = Liveness.Census.of(context.members(), status);
-    Liveness first = new Liveness(context.name(), 0);
+    Liveness.MemberSets membership = Liveness.MemberSets.of(context.members(), status);
+    // Run one round without queries on a throwaway instance.
+    Liveness scratch = new Liveness(context.name(), 0);
     Set<String> none = new TreeSet<>();
-    first.end(first.begin(0, census, none, none), new TreeMap<>(), new TreeMap<>());
-    return first.cutOff();
+    scratch.end(scratch.begin(0, membership, none, none), new TreeMap<>(), new TreeMap<>());
+    return scratch.cutOff();
   }
 
   private Vouch vouch(byte[] request) {
@@ -170,14 +173,14 @@ final class Witness {
     return wakeRequested;
   }
 
-  private synchronized Set<String> takeDoubted() {
+  private synchronized Set<String> takeUrgentOwners() {
     Set<String> taken = urgentOwners;
     urgentOwners = new TreeSet<>();
     wakeRequested = false;
     return taken;
   }
 
-  // ----------------------------------------------------------------------------------- the thread
+  // Background thread.
 
   private void run() {
     Subscription members = null;
@@ -187,7 +190,7 @@ final class Witness {
           if (members == null) {
             members = context.subscribe(context.memberChanges(), _ -> wake());
           }
-          Set<String> urgent = takeDoubted();
+          Set<String> urgent = takeUrgentOwners();
           checkReplica();
           round(urgent);
         } catch (KvStoreFailed | IllegalStateException e) {
@@ -212,12 +215,12 @@ final class Witness {
   /// check needs no write. It times a size query, which the replica answers only after it has saved
   /// everything that it has received.
   private void checkReplica() {
-    boolean late = scheduler.nanoTime() - probedNanos >= STALL.toNanos();
+    boolean late = scheduler.nanoTime() - probedNanos >= STALL_THRESHOLD.toNanos();
     if (probe != null && !probe.isDone()) {
       if (loaded && late) {
         mirror.freeze(
             "%s has waited over %d s for its disk, so its shared data is stale; use another agent"
-                .formatted(context.name(), STALL.toSeconds()));
+                .formatted(context.name(), STALL_THRESHOLD.toSeconds()));
       }
       return;
     }
@@ -235,14 +238,14 @@ final class Witness {
   }
 
   private void round(Set<String> urgent) throws KvStoreFailed, InterruptedException {
-    Liveness.Census census = Liveness.Census.of(context.members(), mirror.status());
+    Liveness.MemberSets membership = Liveness.MemberSets.of(context.members(), mirror.status());
     Set<String> owners = mirror.digests().keySet();
     urgent.addAll(mirror.ownersOfDormant());
-    Liveness.Round round = liveness.begin(scheduler.nanoTime(), census, owners, urgent);
+    Liveness.Round round = liveness.begin(scheduler.nanoTime(), membership, owners, urgent);
     // Show the leased rows of only those owners that have confirmed recently. runs() maps each such
     // owner to an id that changes when it restarts.
-    mirror.believe(liveness.runs());
-    Map<String, Vouch> answers = ask(round.asked());
+    mirror.setTrustedOwners(liveness.runs());
+    Map<String, Vouch> answers = ask(round.targets());
     answers.forEach(
         (name, vouch) -> {
           if (vouch.given()) {
@@ -258,10 +261,10 @@ final class Witness {
     liveness.end(round, answers, mirror.digests());
     cutOff = liveness.cutOff();
     Map<String, Long> runs = liveness.runs();
-    mirror.believe(runs);
+    mirror.setTrustedOwners(runs);
     Set<String> known = new TreeSet<>(runs.keySet());
     if (!cutOff && context.phase().compareTo(Phase.UP) >= 0) {
-      owners.stream().filter(name -> !census.running().contains(name)).forEach(known::add);
+      owners.stream().filter(name -> !membership.running().contains(name)).forEach(known::add);
     }
     synchronized (this) {
       resolved = known;

@@ -51,13 +51,13 @@ public abstract class CheckedFormat {
     return (_, _, _) -> false;
   }
 
-  /// Writes a value that will be read as this type.
+  /// Encodes a value, and checks that it decodes to an equal value of the given type.
   public final byte[] encode(Object value, Class<?> type) throws IOException {
     if (leavesClassToReader(type)) {
       return encode(value);
     }
     byte[] bytes = write(value, type);
-    requireReadBack(value, type, bytes);
+    requireRoundTrip(value, type, bytes);
     return bytes;
   }
 
@@ -68,7 +68,7 @@ public abstract class CheckedFormat {
     Class<?> type = classOf(message);
     byte[] bytes = write(message, WRITTEN_AS.get(type));
     if (message != null && hasOwnType(message)) {
-      requireReadBack(message, type, bytes);
+      requireRoundTrip(message, type, bytes);
     } else {
       for (Object item : itemsOf(message)) {
         if (!isExact(classOf(item))) {
@@ -110,7 +110,7 @@ public abstract class CheckedFormat {
             || (!message.getClass().isArray() && isOfJdk(message.getClass())));
   }
 
-  private void requireReadBack(Object value, Class<?> type, byte[] bytes) throws IOException {
+  private void requireRoundTrip(Object value, Class<?> type, byte[] bytes) throws IOException {
     if (type.isInstance(value) && isExact(type)) {
       return;
     }
@@ -118,8 +118,8 @@ public abstract class CheckedFormat {
     try {
       copy = decode(bytes, type);
     } catch (IOException | RuntimeException | StackOverflowError e) {
-      String why = e instanceof IOException ? e.getMessage() : e.toString();
-      throw new IOException("it could not be read back as " + type.getSimpleName() + ": " + why, e);
+      String reason = e instanceof IOException ? e.getMessage() : e.toString();
+      throw new IOException("it could not be read back as " + type.getSimpleName() + ": " + reason, e);
     }
     try {
       new Comparison(rules(), this).requireEqual(value, copy);

@@ -51,8 +51,9 @@ public final class Comparison {
       return Set.of();
     }
 
-    /// Returns whether the format supports classes that the default format does not. If so, an
-    /// untyped value that fails the default comparison is checked again with this format.
+    /// Returns whether the format supports classes that the default JSON format does not. This
+    /// matters for a value in a field of type `Object`: if the default format cannot verify the
+    /// value, it is encoded and compared again with this format.
     default boolean mapsOtherClasses() {
       return false;
     }
@@ -78,25 +79,24 @@ public final class Comparison {
   ///
   /// @param name the description of the location in error messages
   /// @param exempt the names of the fields to skip here; see [Rules#exemptInside]
-  private record Place(String name, Set<String> exempt) {
-    Place item() {
-      return new Place("an item of " + name, exempt);
+  private record Location(String name, Set<String> exempt) {
+    Location item() {
+      return new Location("an item of " + name, exempt);
     }
 
-    String wouldBe(String how, String remedy) {
+    String mismatch(String how, String remedy) {
       return name + " would be read back " + how + "; " + remedy;
     }
 
     String changed() {
-      return wouldBe("with another value", MAP_OR_EXCLUDE);
+      return mismatch("with a different value", MAP_OR_EXCLUDE);
     }
   }
 
   private record Pair(Object value, Object copy) {
     @Override
-    @SuppressWarnings("ReferenceEquality") // The pair of objects, not of values, marks a cycle.
-    public boolean equals(Object other) {
-      return other instanceof Pair pair && pair.value == value && pair.copy == copy;
+    @SuppressWarnings("ReferenceEquality") // Cycles are detected by object identity.
+    public boolean equals(Object other) { return other instanceof Pair pair && pair.value == value && pair.copy == copy;
     }
 
     @Override
@@ -106,17 +106,17 @@ public final class Comparison {
   }
 
   private static final String MAP_OR_EXCLUDE =
-      "have it written and read in full, or exclude it with transient or Jackson's @JsonIgnore";
+      "make sure it is fully serialized, or exclude it with transient or Jackson's @JsonIgnore";
 
   private final Rules rules;
   private final @Nullable CheckedFormat format;
 
   /// The pairs that are known to be equal or are still being compared, oldest first. A pair that is
   /// met again is assumed equal, which ends the recursion in cyclic objects.
-  private final SequencedSet<Pair> assumed = new LinkedHashSet<>();
+  private final SequencedSet<Pair> assumedEqual = new LinkedHashSet<>();
 
   /// The objects whose lazy fields have been computed.
-  private final Set<Object> computed = Collections.newSetFromMap(new IdentityHashMap<>(2));
+  private final Set<Object> lazyInitialized = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
   /// Whether items can be matched by hash. It becomes false once a `hashCode` throws, for example
   /// by overflowing the stack on a cyclic object.
@@ -140,15 +140,15 @@ public final class Comparison {
   }
 
   void requireEqual(Object value, @Nullable Object copy) throws IOException {
-    String difference = difference(value, copy, new Place("it", Set.of()));
+    String difference = difference(value, copy, new Location("it", Set.of()));
     if (difference != null) {
       throw new IOException(difference);
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // A shared object, such as a logger, is not entered.
+  @SuppressWarnings("ReferenceEquality") // Skips shared objects, such as loggers.
   private @Nullable String difference(
-      @Nullable Object written, @Nullable Object read, Place where) {
+      @Nullable Object written, @Nullable Object read, Location where) {
     if (written == read || (written instanceof String && written.equals(read))) {
       return null;
     }
@@ -158,7 +158,7 @@ public final class Comparison {
         && copy != null
         && copy.getClass() == ArrayList.class) {
       return compareOrdered(
-          items, (List<?>) copy, where); // Also a set that is declared as a Collection.
+          items, (List<?>) copy, where); // A set declared as Collection decodes to a list.
     } else if (value == null || copy == null || kind(value) != kind(copy)) {
       return compareKinds(value, copy, where);
     } else if (value instanceof Map || value instanceof Collection) {
@@ -178,28 +178,28 @@ public final class Comparison {
 
   /// Compares a value with its copy when their classes differ or one of them is null.
   private @Nullable String compareKinds(
-      @Nullable Object value, @Nullable Object copy, Place where) {
+      @Nullable Object value, @Nullable Object copy, Location where) {
     if (Proxies.isUnloaded(value)) {
-      return where.wouldBe("without its contents", "load it first, or exclude it with @JsonIgnore");
-    } else if (sameInstant(value, copy) || Untyped.standsFor(copy, value)) {
+      return where.mismatch("without its contents", "load it first, or exclude it with @JsonIgnore");
+    } else if (sameInstant(value, copy) || Untyped.hasSameJson(copy, value)) {
       return null;
     }
     String how = "as " + name(copy) + " instead of " + name(value);
     if (value == null || copy == null) {
-      return where.wouldBe(how, MAP_OR_EXCLUDE);
+      return where.mismatch(how, MAP_OR_EXCLUDE);
     }
     Object target = Proxies.targetOf(value);
     if (target != null) {
       return difference(target, copy, where);
-    } else if (Proxies.standsFor(value, copy.getClass())) {
+    } else if (Proxies.isTrivialSubclass(value, copy.getClass())) {
       return compareObjects(value, copy, where);
     } else if (isOtherImplementation(value, copy)) {
       return null;
     } else if (value instanceof Collection) {
-      return where.wouldBe(how, "use a list");
+      return where.mismatch(how, "use a list");
     } else if (!Untyped.isPlain(copy)) {
-      return where.wouldBe(
-          how, "declare its own class, a sealed type, or one with Jackson's @JsonTypeInfo");
+      return where.mismatch(
+          how, "declare it as its actual class, a sealed type, or a type with Jackson's @JsonTypeInfo");
     } else if (value instanceof Optional<?> optional) {
       return difference(optional.orElse(null), copy, where);
     } else if (value instanceof Object[] && copy instanceof List<?> list) {
@@ -208,9 +208,9 @@ public final class Comparison {
     Object typed =
         format == null || !rules.mapsOtherClasses()
             ? null
-            : Untyped.asOwnClass(copy, value, format);
+            : Untyped.decodeAsActualClass(copy, value, format);
     return typed == null
-        ? where.wouldBe(how, "keep it in a field that declares its class")
+        ? where.mismatch(how, "store it in a field that is declared with its actual class")
         : difference(value, typed, where);
   }
 
@@ -267,9 +267,9 @@ public final class Comparison {
   @SuppressWarnings("JavaUtilDate") // Users declare such fields.
   private static boolean sameInstant(@Nullable Object value, @Nullable Object copy) {
     return value instanceof Date date
-        && copy instanceof Date other
+        && copy instanceof Date decoded
         && CheckedFormat.isOfJdk(date.getClass())
-        && date.getTime() == other.getTime()
+        && date.getTime() == decoded.getTime()
         && (!date.getClass().getName().equals("java.sql.Timestamp")
             || date.toInstant().equals(Instant.ofEpochMilli(date.getTime())));
   }
@@ -277,12 +277,12 @@ public final class Comparison {
   /// Compares two enum constants or instances of a JDK class. Reflection cannot read the JDK's
   /// fields, so objects that do not override `equals` are compared by `toString`.
   private static boolean sameScalar(Object value, Object copy) {
-    if (value instanceof Calendar one && copy instanceof Calendar other) {
-      long millis = one.getTimeInMillis();
-      return millis == other.getTimeInMillis()
-          && one.getTimeZone().getOffset(millis) == other.getTimeZone().getOffset(millis);
-    } else if (value instanceof Pattern one && copy instanceof Pattern other) {
-      return one.pattern().equals(other.pattern()) && one.flags() == other.flags();
+    if (value instanceof Calendar original && copy instanceof Calendar decoded) {
+      long millis = original.getTimeInMillis();
+      return millis == decoded.getTimeInMillis()
+          && original.getTimeZone().getOffset(millis) == decoded.getTimeZone().getOffset(millis);
+    } else if (value instanceof Pattern original && copy instanceof Pattern decoded) {
+      return original.pattern().equals(decoded.pattern()) && original.flags() == decoded.flags();
     }
     return Objects.deepEquals(value, copy)
         || (!value.getClass().isArray() && !hasEquals(value) && text(value).equals(text(copy)));
@@ -300,7 +300,7 @@ public final class Comparison {
     }
   }
 
-  private @Nullable String compareContainers(Object value, Object copy, Place where) {
+  private @Nullable String compareContainers(Object value, Object copy, Location where) {
     String difference =
         switch (value) {
           case Map<?, ?> map -> compareUnordered(entries(map), entries((Map<?, ?>) copy), where);
@@ -332,23 +332,23 @@ public final class Comparison {
   }
 
   private @Nullable String compareEntries(
-      Map.Entry<?, ?> entry, Map.Entry<?, ?> copy, Place where) {
-    String ofKey =
-        Untyped.standsForKey(copy.getKey(), entry.getKey())
+      Map.Entry<?, ?> entry, Map.Entry<?, ?> copy, Location where) {
+    String keyDifference =
+        Untyped.isEncodedKey(copy.getKey(), entry.getKey())
             ? null
             : difference(
-                entry.getKey(), copy.getKey(), new Place("a key of " + where.name, Set.of()));
-    return ofKey != null ? ofKey : difference(entry.getValue(), copy.getValue(), where.item());
+                entry.getKey(), copy.getKey(), new Location("a key of " + where.name, Set.of()));
+    return keyDifference != null ? keyDifference : difference(entry.getValue(), copy.getValue(), where.item());
   }
 
-  private @Nullable String compareOrdered(Collection<?> items, Collection<?> copy, Place where) {
+  private @Nullable String compareOrdered(Collection<?> items, Collection<?> copy, Location where) {
     if (items.size() != copy.size()) {
       return where.changed();
     }
-    Place item = where.item();
-    Iterator<?> others = copy.iterator();
+    Location item = where.item();
+    Iterator<?> copyItems = copy.iterator();
     for (Object each : items) {
-      String difference = difference(each, others.next(), item);
+      String difference = difference(each, copyItems.next(), item);
       if (difference != null) {
         return difference;
       }
@@ -358,28 +358,29 @@ public final class Comparison {
 
   /// Compares two collections regardless of order, by pairing each item with an item of the copy.
   /// This takes linear time if the pairs can be found by `equals`, or if the order is unchanged.
-  private @Nullable String compareUnordered(List<?> items, List<?> copy, Place where) {
+  private @Nullable String compareUnordered(List<?> items, List<?> copy, Location where) {
     if (items.size() != copy.size()) {
-      return where.wouldBe(
+      return where.mismatch(
           "as a duplicate, or not at all",
           copy.isEmpty() ? MAP_OR_EXCLUDE : "use a list, or keys that differ as JSON");
     }
     int[] likely = likelyPositions(items, copy);
-    BitSet taken = new BitSet();
+    BitSet matched = new BitSet();
     int firstFree = 0;
     for (int i = 0; i < items.size(); i++) {
-      firstFree = taken.nextClearBit(firstFree);
-      int guess = taken.get(likely[i]) ? firstFree : likely[i];
+      firstFree = matched.nextClearBit(firstFree);
+      // Try the likely position first, and then every other unmatched item of the copy.
+      int guess = matched.get(likely[i]) ? firstFree : likely[i];
       String difference = difference(items.get(i), copy.get(guess), where);
-      int at = difference == null ? guess : firstFree;
+      int candidate = difference == null ? guess : firstFree;
       while (difference != null
-          && (at == guess || difference(items.get(i), copy.get(at), where) != null)) {
-        at = taken.nextClearBit(at + 1);
-        if (at == copy.size()) {
+          && (candidate == guess || difference(items.get(i), copy.get(candidate), where) != null)) {
+        candidate = matched.nextClearBit(candidate + 1);
+        if (candidate == copy.size()) {
           return difference;
         }
       }
-      taken.set(at);
+      matched.set(candidate);
     }
     return null;
   }
@@ -390,6 +391,7 @@ public final class Comparison {
     if (hashable && likely.length > 1) {
       try {
         Map<@Nullable Object, Integer> positions = HashMap.newHashMap(likely.length);
+        // Links each position to the next that holds an equal item, to pair duplicates in order.
         int[] nextEqual = new int[likely.length];
         for (int i = likely.length - 1; i >= 0; i--) {
           nextEqual[i] = Objects.requireNonNullElse(positions.put(keyOf(copy.get(i)), i), 0);
@@ -412,43 +414,45 @@ public final class Comparison {
     return item instanceof Map.Entry<?, ?> entry ? entry.getKey() : item;
   }
 
-  private @Nullable String compareObjects(Object value, Object copy, Place where) {
+  private @Nullable String compareObjects(Object value, Object copy, Location where) {
     if (value instanceof Record) {
       return compareFields(value, copy, where);
     }
-    int assumedCount = assumed.size();
-    if (!assumed.add(new Pair(value, copy))) {
+    int assumedCount = assumedEqual.size();
+    if (!assumedEqual.add(new Pair(value, copy))) {
       return null;
     }
     String difference = compareFields(value, copy, where);
-    if (difference != null && Collections.addAll(computed, value, copy)) {
+    // The difference may be a lazily computed field. Initialize such fields once, and retry.
+    if (difference != null && Collections.addAll(lazyInitialized, value, copy)) {
       Fields.computeLazy(value, copy, field -> !rules.exempts(copy.getClass(), field, value));
       difference = compareFields(value, copy, where);
     }
-    while (difference != null && assumed.size() > assumedCount) {
-      assumed.removeLast(); // These may have relied on this pair.
+    while (difference != null && assumedEqual.size() > assumedCount) {
+      assumedEqual.removeLast(); // Later pairs may have matched only because of this assumption.
     }
     return difference;
   }
 
-  private @Nullable String compareFields(Object value, Object copy, Place where) {
+  private @Nullable String compareFields(Object value, Object copy, Location where) {
     Class<?> type = copy.getClass();
-    for (Fields.State state : Fields.of(type)) {
-      String name = state.field().getName();
+    for (Fields.InstanceField member : Fields.of(type)) {
+      String name = member.field().getName();
+      // Prefer reading the field directly. A proxy's fields may be empty, so use its getter.
       boolean direct =
-          rules.open(state.field()) && (value.getClass() == type || !state.hasGetter());
-      Object one = direct ? state.read(value) : state.get(value);
-      if (where.exempt.contains(name) || rules.exempts(type, name, one)) {
+          rules.open(member.field()) && (value.getClass() == type || !member.hasGetter());
+      Object original = direct ? member.read(value) : member.callGetter(value);
+      if (where.exempt.contains(name) || rules.exempts(type, name, original)) {
         continue;
       }
-      Object other = direct ? state.read(copy) : state.get(copy);
-      Place place = new Place(name, rules.exemptInside(type, name));
-      String difference = difference(one, other, place);
-      if (difference != null && one == null && state.hasGetter()) {
+      Object decoded = direct ? member.read(copy) : member.callGetter(copy);
+      Location location = new Location(name, rules.exemptInside(type, name));
+      String difference = difference(original, decoded, location);
+      if (difference != null && original == null && member.hasGetter()) {
         // The getter may replace null with a default.
-        difference = difference(state.get(value), other, place);
+        difference = difference(member.callGetter(value), decoded, location);
       }
-      if (difference != null && !isDisposable(state, value, copy, one == null || other == null)) {
+      if (difference != null && !isIgnorable(member, value, copy, original == null || decoded == null)) {
         return difference;
       }
     }
@@ -459,16 +463,16 @@ public final class Comparison {
   /// or a similar internal detail.
   ///
   /// @param unset whether the field is null in the value or in the copy
-  private boolean isDisposable(Fields.State state, Object value, Object copy, boolean unset) {
-    if (state.isLockOrReference()) {
+  private boolean isIgnorable(Fields.InstanceField member, Object value, Object copy, boolean unset) {
+    if (member.isLockOrReference()) {
       return true;
-    } else if (state.isNamedAsCache()) {
-      return state.isHidden() && value.equals(copy);
+    } else if (member.isNamedAsCache()) {
+      return member.isHidden() && value.equals(copy);
     }
-    int modifiers = state.field().getModifiers();
-    return (unset || state.field().getType().isPrimitive())
+    int modifiers = member.field().getModifiers();
+    return (unset || member.field().getType().isPrimitive())
         && (Modifier.isPrivate(modifiers) || Modifier.isProtected(modifiers))
         && sameOpaqueValue(value, copy)
-        && state.isHidden();
+        && member.isHidden();
   }
 }

@@ -44,10 +44,10 @@ final class Containers {
   static Object collection(Class<?> type, Class<?> item, List<@Nullable Object> items, String where)
       throws IOException {
     try {
-      Collection filled =
+      Collection container =
           type == EnumSet.class ? EnumSet.noneOf((Class) item) : (Collection) empty(type);
-      filled.addAll(items);
-      return filled;
+      container.addAll(items);
+      return container;
     } catch (ReflectiveOperationException | RuntimeException e) {
       throw new IOException(where + " is a list, which is not a valid " + type.getSimpleName(), e);
     }
@@ -61,9 +61,9 @@ final class Containers {
       Class<?> type, Class<?> key, Map<@Nullable Object, @Nullable Object> entries, String where)
       throws IOException {
     try {
-      Map filled = type == EnumMap.class ? new EnumMap(key) : (Map) empty(type);
-      filled.putAll(entries);
-      return filled;
+      Map container = type == EnumMap.class ? new EnumMap(key) : (Map) empty(type);
+      container.putAll(entries);
+      return container;
     } catch (ReflectiveOperationException | RuntimeException e) {
       throw new IOException(
           where + " is an object, which is not a valid " + type.getSimpleName(), e);

@@ -49,7 +49,8 @@ public final class Declared {
     return argument != null ? argument : of(((TypeVariable<?>) type).getBounds()[0], variables);
   }
 
-  /// Checks the superclass instead of calling `Class.isRecord`, which is a slow native call.
+  /// Returns whether the type is a record. This checks the superclass, because `Class.isRecord` is
+  /// a slow native call.
   boolean isRecord() {
     return raw.getSuperclass() == Record.class;
   }

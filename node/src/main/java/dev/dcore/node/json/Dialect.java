@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The parameter `where` identifies the value in error messages.
 public interface Dialect {
+  /// Returns how the components of a record class map to JSON fields.
   Shape shape(Class<?> record);
 
   /// Whether an error inside a list or map names the offending item or key. If false, it names only
@@ -42,9 +43,9 @@ public interface Dialect {
   /// @param present true if the field is explicitly null, and false if it is missing
   @Nullable Object absent(Part part, boolean present) throws IOException;
 
-  /// Returns the error for a record whose accessor or constructor failed. A dialect for our own
-  /// records may throw instead, because the failure is then a bug.
+  /// Returns the error for a record whose accessor or constructor failed. A dialect for the
+  /// library's internal records may throw instead, because the failure is then a bug.
   ///
-  /// @param what the beginning of the message, such as "it is not a valid Order"
-  IOException failure(String what, Exception cause);
+  /// @param prefix the beginning of the message, such as "it is not a valid Order"
+  IOException failure(String prefix, Exception cause);
 }

@@ -22,9 +22,10 @@ public final class EncodedBytes {
     json.put(encoding, text == null ? "base64" : "utf-8");
   }
 
-  /// Converts `text` back to bytes. The name `field` is used only in error messages.
+  /// Converts `text` back to bytes.
   ///
-  /// @param encoding the value of the encoding field; null stands for `utf-8`
+  /// @param field the name of the field, for error messages
+  /// @param encoding the value of the encoding field, or null for `utf-8`
   public static byte[] decode(String field, String text, @Nullable String encoding)
       throws IOException {
     String kind = encoding == null ? "utf-8" : encoding;
@@ -32,7 +33,7 @@ public final class EncodedBytes {
       return text.getBytes(StandardCharsets.UTF_8);
     }
     if (!kind.equalsIgnoreCase("base64")) {
-      throw new IOException("the " + field + " is neither in utf-8 nor in base64");
+      throw new IOException("the " + field + " must be encoded as utf-8 or base64");
     }
     try {
       return Base64.getDecoder().decode(text);

@@ -79,6 +79,7 @@ public final class ExactTypes extends ClassValue<Boolean> {
 
   private ExactTypes() {}
 
+  /// Returns whether the type is exact.
   public static boolean has(Class<?> type) {
     return CACHE.get(type);
   }
@@ -88,7 +89,7 @@ public final class ExactTypes extends ClassValue<Boolean> {
     try {
       return isExact(Declared.of(type), new ArrayList<>());
     } catch (RuntimeException _) {
-      return false; // A record is not accessible, which writing it reports.
+      return false; // A record is inaccessible. The encoder reports that error.
     }
   }
 
@@ -97,7 +98,7 @@ public final class ExactTypes extends ClassValue<Boolean> {
   /// @param outer the enclosing record types, which are tracked to detect recursion
   private static boolean isExact(Declared type, List<Class<?>> outer) {
     Class<?> raw = type.raw;
-    Declared[] of = type.arguments();
+    Declared[] arguments = type.arguments();
     if (raw.isArray()) {
       return isExact(type.component(), outer);
     } else if (type.isRecord()) {
@@ -106,9 +107,9 @@ public final class ExactTypes extends ClassValue<Boolean> {
       return Variants.of(raw).values().stream()
           .allMatch(each -> each.isRecord() && isExact(type.narrowedTo(each), outer));
     } else if (COLLECTIONS.contains(raw)) {
-      return of.length == 1 && isExact(of[0], outer);
+      return arguments.length == 1 && isExact(arguments[0], outer);
     } else if (MAPS.contains(raw)) {
-      return of.length == 2 && isKey(of[0].raw) && isExact(of[1], outer);
+      return arguments.length == 2 && isKey(arguments[0].raw) && isExact(arguments[1], outer);
     }
     return raw.isPrimitive() || isKey(raw) || OTHER_SCALARS.contains(raw);
   }

@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/// Writes JSON as the admin API sends it.
+/// Writes JSON in the format of the admin API's responses: one line, including null fields.
 public final class JsonLine {
   private JsonLine() {}
 

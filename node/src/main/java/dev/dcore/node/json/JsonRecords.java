@@ -132,7 +132,7 @@ public final class JsonRecords implements Dialect {
   }
 
   /// Reads a message of a type that may be generic.
-  @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"}) // T is that type.
+  @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"}) // T matches `type`.
   public <T> T decodeAs(byte[] bytes, Type type) throws IOException {
     try (JsonParser parser = new SignedZeros(EXACT.createParser(bytes))) {
       return (T) mapper.read(EXACT.anyFrom(parser), Declared.of(type));
@@ -167,9 +167,9 @@ public final class JsonRecords implements Dialect {
   }
 
   @Override
-  public IOException failure(String what, Exception cause) {
+  public IOException failure(String prefix, Exception cause) {
     return new IOException(
-        what + ": " + (cause.getCause() == null ? cause : cause.getCause()), cause);
+        prefix + ": " + (cause.getCause() == null ? cause : cause.getCause()), cause);
   }
 
   // --------------------------------------------------------------------------------------- writing
@@ -201,7 +201,7 @@ public final class JsonRecords implements Dialect {
         || isText(scalar.getClass())) {
       return textOf(scalar, where);
     }
-    throw unsendable(scalar, where, "a string, a number or a record");
+    throw unsupportedType(scalar, where, "a string, a number or a record");
   }
 
   private static String textOf(Object scalar, String where) throws IOException {
@@ -220,7 +220,7 @@ public final class JsonRecords implements Dialect {
           case Enum<?> constant -> constant.name();
           case String _, Number _, Boolean _, Character _ -> String.valueOf(key);
           case Object other when isText(other.getClass()) -> textOf(other, "a key of " + where);
-          case null, default -> throw unsendable(key, "a key of " + where, "a string or a number");
+          case null, default -> throw unsupportedType(key, "a key of " + where, "a string or a number");
         };
     try {
       if (Texts.utf8(text).length > LIMITS.getMaxNameLength()) {
@@ -235,14 +235,14 @@ public final class JsonRecords implements Dialect {
 
   private static IOException tooLong(String where) {
     return new IOException(
-        "%s is too long: a number can have %d digits, and a key %d bytes"
+        "%s is too long: the limit is %d digits for a number and %d bytes for a key"
             .formatted(where, LIMITS.getMaxNumberLength(), LIMITS.getMaxNameLength()));
   }
 
-  private static IOException unsendable(@Nullable Object value, String where, String supported) {
+  private static IOException unsupportedType(@Nullable Object value, String where, String supported) {
     String type = value == null ? "null" : "of type " + value.getClass().getName();
     return new IOException(
-        where + " is " + type + "; use " + supported + ", or the codec for Jackson");
+        where + " is " + type + "; use " + supported + ", or the Jackson codec");
   }
 
   // --------------------------------------------------------------------------------------- reading
@@ -347,7 +347,7 @@ public final class JsonRecords implements Dialect {
     throw typeMismatch(text, type, where);
   }
 
-  /// An empty string means the root locale, as in Jackson.
+  /// Parses a locale. An empty string means the root locale, as in Jackson.
   private static Locale locale(String text) {
     String tag = text.contains("_") ? languageTag(text) : text;
     return tag.isEmpty() ? Locale.ROOT : new Locale.Builder().setLanguageTag(tag).build();

@@ -146,7 +146,7 @@ public final class Mapper {
     String item = itemOf(where);
     List<@Nullable Object> list = new ArrayList<>(length);
     for (int i = 0; i < length; i++) {
-      list.add(write(array instanceof Object[] all ? all[i] : Array.get(array, i), items, item));
+      list.add(write(array instanceof Object[] objects ? objects[i] : Array.get(array, i), items, item));
     }
     return list;
   }
@@ -198,16 +198,18 @@ public final class Mapper {
       }
       if (Iterable.class.isAssignableFrom(raw) && !type.isRecord() && isContainer(type, 1, json)) {
         Declared item = type.argument(0);
-        List<@Nullable Object> read = readItems(items, item, where);
-        return raw.isInstance(read) ? read : Containers.collection(raw, item.raw, read, where);
+        List<@Nullable Object> result = readItems(items, item, where);
+        return raw.isInstance(result) ? result : Containers.collection(raw, item.raw, result, where);
       }
     }
     return dialect.read(json, raw, where);
   }
 
-  /// Returns whether to read the JSON element by element, as a generic container with this many
-  /// type parameters. Returns false for a raw `List` or `Map`: the parsed JSON already has that
-  /// type, and goes to the dialect as a whole.
+  /// Returns whether the type is a generic container whose elements must be converted one by one. A
+  /// raw `List` or `Map` is not: the parsed JSON already has that type, and is passed to the
+  /// dialect as a whole.
+  ///
+  /// @param parameters the expected number of type parameters: 1 for a collection, 2 for a map
   private static boolean isContainer(Declared type, int parameters, Object json) {
     return type.arguments().length == parameters
         || (!type.raw.isInstance(json) && type.raw.getTypeParameters().length == parameters);
@@ -266,16 +268,16 @@ public final class Mapper {
     if (json == null && !isOptional(type.raw)) {
       return dialect.absent(part, fields.containsKey(name));
     } else if (json instanceof String text && part.encoding != null) {
-      Object given = fields.get(part.encoding);
-      Object encoding = given == null ? null : dialect.read(given, String.class, part.encoding);
+      Object encodingJson = fields.get(part.encoding);
+      Object encoding = encodingJson == null ? null : dialect.read(encodingJson, String.class, part.encoding);
       return EncodedBytes.decode(part.name, text, (String) encoding);
     }
     return read(json, type, part.name);
   }
 
-  /// Returns whether the object contains a flattened record, one whose fields are inlined into its
-  /// parent. The object must have at least one of the record's fields, and all of the required
-  /// ones.
+  /// Returns whether the JSON object contains a flattened record, which is a record whose fields
+  /// are inlined into its parent. At least one of the record's fields must be present, and no
+  /// required field may be missing.
   private boolean containsFlattened(Map<?, ?> fields, Part flat) {
     boolean any = false;
     for (Part part : dialect.shape(flat.type).parts) {
@@ -291,18 +293,18 @@ public final class Mapper {
 
   private Object readMap(Map<?, ?> fields, Class<?> raw, Declared key, Declared value, String where)
       throws IOException {
-    boolean nullStays = dialect.keepsNullEntries() && !isOptional(value.raw);
-    Map<@Nullable Object, @Nullable Object> read = new LinkedHashMap<>();
+    boolean keepNulls = dialect.keepsNullEntries() && !isOptional(value.raw);
+    Map<@Nullable Object, @Nullable Object> result = new LinkedHashMap<>();
     for (Map.Entry<?, ?> field : fields.entrySet()) {
       String name = String.valueOf(field.getKey());
       Object json = field.getValue();
-      read.put(
+      result.put(
           key.raw == String.class ? name : readKey(name, key, where),
-          json == null && nullStays
+          json == null && keepNulls
               ? null
               : read(json, value, dialect.namesItems() ? name : where));
     }
-    return raw.isInstance(read) ? read : Containers.map(raw, key.raw, read, where);
+    return raw.isInstance(result) ? result : Containers.map(raw, key.raw, result, where);
   }
 
   /// Parses a map key, which is always a string in JSON.
@@ -320,18 +322,18 @@ public final class Mapper {
   private List<@Nullable Object> readItems(List<?> items, Declared type, String where)
       throws IOException {
     String item = itemOf(where);
-    List<@Nullable Object> read = new ArrayList<>(items.size());
+    List<@Nullable Object> result = new ArrayList<>(items.size());
     for (Object json : items) {
-      read.add(read(json, type, item));
+      result.add(read(json, type, item));
     }
-    return read;
+    return result;
   }
 
   private Object readArray(List<?> items, Declared type, String where) throws IOException {
-    List<@Nullable Object> read = readItems(items, type, where);
-    Object array = Array.newInstance(type.raw, read.size());
-    for (int i = 0; i < read.size(); i++) {
-      Array.set(array, i, read.get(i));
+    List<@Nullable Object> result = readItems(items, type, where);
+    Object array = Array.newInstance(type.raw, result.size());
+    for (int i = 0; i < result.size(); i++) {
+      Array.set(array, i, result.get(i));
     }
     return array;
   }

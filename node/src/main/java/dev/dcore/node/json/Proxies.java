@@ -39,7 +39,7 @@ final class Proxies {
 
   /// Returns whether the value can be treated as a plain instance of `type`. Its class must be a
   /// direct subclass that adds no fields, and must be either generated or an empty anonymous class.
-  static boolean standsFor(Object value, Class<?> type) {
+  static boolean isTrivialSubclass(Object value, Class<?> type) {
     Class<?> actualClass = value.getClass();
     return actualClass.getSuperclass() == type
         && !CheckedFormat.isOfJdk(type)

@@ -45,10 +45,10 @@ public final class SealedArguments {
   public static Type infer(Object value, Class<?> type) {
     return type != Object.class && type.getTypeParameters().length == 0
         ? Object.class
-        : generic(List.of(value), 0);
+        : inferGeneric(List.of(value), 0);
   }
 
-  private static Type generic(List<?> values, int depth) {
+  private static Type inferGeneric(List<?> values, int depth) {
     Class<?> raw = rawTypeOf(values.getFirst());
     if (depth == DEPTH_MAX
         || raw.getTypeParameters().length == 0
@@ -85,7 +85,7 @@ public final class SealedArguments {
         return sealed;
       }
     }
-    return generic(values, depth + 1);
+    return inferGeneric(values, depth + 1);
   }
 
   /// Returns the values inside `owner` whose declared type is the given type variable.
@@ -95,14 +95,14 @@ public final class SealedArguments {
     }
     return Fields.of(raw).stream()
         .flatMap(
-            state ->
-                declaredAs(
+            member ->
+                valuesDeclaredAs(
                     variable,
-                    state.field().getGenericType(),
-                    state.field().trySetAccessible() ? state.read(owner) : state.get(owner)));
+                    member.field().getGenericType(),
+                    member.field().trySetAccessible() ? member.read(owner) : member.callGetter(owner)));
   }
 
-  private static Stream<?> declaredAs(Type variable, Type type, @Nullable Object value) {
+  private static Stream<?> valuesDeclaredAs(Type variable, Type type, @Nullable Object value) {
     if (type instanceof ParameterizedType generic) {
       return items(value, generic.getActualTypeArguments(), variable);
     }
@@ -113,7 +113,7 @@ public final class SealedArguments {
   /// type argument is taken as its item type, as in `List<T>` and `Map<K, V>`.
   private static Stream<?> items(@Nullable Object container, Type[] arguments, Type variable) {
     return CheckedFormat.itemsOf(container).stream()
-        .flatMap(item -> declaredAs(variable, Arrays.asList(arguments).getLast(), item));
+        .flatMap(item -> valuesDeclaredAs(variable, Arrays.asList(arguments).getLast(), item));
   }
 
   /// Returns whether the JSON with type tags (`tagged`) differs from the JSON without them

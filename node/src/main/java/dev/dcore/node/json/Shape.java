@@ -92,6 +92,7 @@ public final class Shape {
     /// The description for the API reference.
     public final @Nullable String sentence;
 
+    /// Whether the component is a record whose fields are inlined into the parent's JSON object.
     public final boolean flat;
     public final boolean optional;
     public final @Nullable String since;
@@ -144,13 +145,13 @@ public final class Shape {
     }
 
     public boolean isNullable() {
-      Boolean known = nullable;
-      if (known == null) {
-        known =
+      Boolean cached = nullable;
+      if (cached == null) {
+        cached =
             !type.isPrimitive() && component.getAnnotatedType().isAnnotationPresent(Nullable.class);
-        nullable = known;
+        nullable = cached;
       }
-      return known;
+      return cached;
     }
 
     /// Returns the name under which to look up this field in a JSON object. If the object lacks the

@@ -18,14 +18,14 @@ final class Untyped {
 
   /// Returns whether the copy is plain data with the same JSON as the value. Null and an empty
   /// `Optional` count as equal.
-  static boolean standsFor(@Nullable Object copy, @Nullable Object value) {
+  static boolean hasSameJson(@Nullable Object copy, @Nullable Object value) {
     if (value instanceof Long number && copy instanceof Integer other) {
-      return number.longValue() == other.longValue(); // The commonest case needs no JSON.
+      return number.longValue() == other.longValue(); // Fast path for the most common case.
     }
     try {
-      return isPlain(copy) && same(treeOf(value), treeOf(copy));
+      return isPlain(copy) && treesEqual(treeOf(value), treeOf(copy));
     } catch (IOException _) {
-      return false; // Only another codec can write this value, and may lose some of it.
+      return false; // The default codec cannot encode this value, so it cannot be verified here.
     }
   }
 
@@ -41,14 +41,14 @@ final class Untyped {
   /// Encodes the value and decodes it as its actual class, to check that the JSON loses nothing.
   /// Returns the decoded value. Returns null if decoding fails, or if `copy` and `value` have
   /// different JSON.
-  static @Nullable Object asOwnClass(Object copy, Object value, CheckedFormat format) {
+  static @Nullable Object decodeAsActualClass(Object copy, Object value, CheckedFormat format) {
     Class<?> type =
         value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     try {
       // Wrap the value and the copy in an array, so that both are encoded as if declared as Object.
       byte[] bytes = format.write(new Object[] {value, copy}, Object[].class);
       if (!(JsonRecords.EXACT.anyFrom(bytes) instanceof List<?> both)
-          || !same(both.getFirst(), both.getLast())) {
+          || !treesEqual(both.getFirst(), both.getLast())) {
         return null;
       }
       Object typed = format.decode(format.write(value, type), type);
@@ -59,7 +59,7 @@ final class Untyped {
   }
 
   /// Whether the copy is the JSON string for this map key.
-  static boolean standsForKey(@Nullable Object copy, @Nullable Object key) {
+  static boolean isEncodedKey(@Nullable Object copy, @Nullable Object key) {
     try {
       return copy instanceof String text && text.equals(JSON.writeKey(key, "it"));
     } catch (IOException _) {
@@ -73,14 +73,14 @@ final class Untyped {
 
   /// Compares two JSON trees. A null field equals a missing field, as it does when a record is
   /// decoded.
-  private static boolean same(@Nullable Object one, @Nullable Object other) {
+  private static boolean treesEqual(@Nullable Object one, @Nullable Object other) {
     if (one instanceof Number a && other instanceof Number b) {
       return new BigDecimal(a.toString()).compareTo(new BigDecimal(b.toString())) == 0;
     } else if (one instanceof List<?> a && other instanceof List<?> b) {
       return a.size() == b.size()
-          && IntStream.range(0, a.size()).allMatch(i -> same(a.get(i), b.get(i)));
+          && IntStream.range(0, a.size()).allMatch(i -> treesEqual(a.get(i), b.get(i)));
     } else if (one instanceof Map<?, ?> a && other instanceof Map<?, ?> b) {
-      return a.keySet().stream().allMatch(name -> same(a.get(name), b.get(name)))
+      return a.keySet().stream().allMatch(name -> treesEqual(a.get(name), b.get(name)))
           && b.keySet().stream().allMatch(name -> a.containsKey(name) || b.get(name) == null);
     }
     return one == null ? other == null : one.equals(other);

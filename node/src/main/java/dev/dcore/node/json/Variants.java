@@ -57,9 +57,9 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
   /// Returns whether the type tag `name` denotes a different variant than `type`.
   ///
   /// An unknown tag may be either a variant added by a newer program, or a former name of `type`.
-  /// It is taken as a former name if the object's fields fit `type`.
+  /// It is treated as a former name if the JSON object's fields match those of `type`.
   ///
-  /// @param fits the result of [#fits] for the object
+  /// @param fits whether the fields match, as determined by [#fits]
   public static boolean namesAnother(String name, Class<?> type, boolean fits) {
     if (name.equals(type.getSimpleName())) {
       return false;
@@ -79,7 +79,7 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
   /// missing, because writers omit nulls.
   public static <P> boolean fits(
       int fieldCount, List<P> properties, Predicate<P> isPresent, Predicate<P> isPrimitive) {
-    int matchedFields = 1; // The type's name.
+    int matchedFields = 1; // Counts the type tag.
     for (P property : properties) {
       if (isPresent.test(property)) {
         matchedFields++;
@@ -101,21 +101,21 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
   @Override
   protected Map<String, Class<?>> computeValue(Class<?> type) {
     Map<String, Class<?>> variants = new LinkedHashMap<>();
-    boolean named =
+    boolean hasVariants =
         Modifier.isAbstract(type.getModifiers())
             && type.isSealed()
             && !type.isEnum()
             && !CheckedFormat.isOfJdk(type)
             && addPermitted(type, variants);
-    return named ? Collections.unmodifiableMap(variants) : Map.of();
+    return hasVariants ? Collections.unmodifiableMap(variants) : Map.of();
   }
 
   /// Adds the concrete subclasses recursively. Returns false if two have the same simple name.
   private static boolean addPermitted(Class<?> sealed, Map<String, Class<?>> variants) {
     for (Class<?> each : sealed.getPermittedSubclasses()) {
       if (each.isEnum() || !Modifier.isAbstract(each.getModifiers())) {
-        Class<?> namesake = variants.put(each.getSimpleName(), each);
-        if (namesake != null && namesake != each) {
+        Class<?> previous = variants.put(each.getSimpleName(), each);
+        if (previous != null && previous != each) {
           return false;
         }
       }

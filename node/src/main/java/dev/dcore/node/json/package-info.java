@@ -1,8 +1,8 @@
-/// Maps records to JSON and back. Start at [Mapper]; a [Dialect] holds what differs between users'
-/// values and the admin API. Jackson parses and prints the text. [CheckedFormat] refuses a user's
-/// value that would not be read back equal.
+/// Maps records to JSON and back, using Jackson to parse and print the text. Start with [Mapper].
+/// Users' values and the admin API follow different JSON conventions, each defined by a [Dialect].
+/// [CheckedFormat] rejects a user's value if encoding and decoding would change it.
 ///
-/// Invariant: this package never names a package of this module other than `base`.
+/// Invariant: this package never depends on a package of this module other than `base`.
 @NullMarked
 package dev.dcore.node.json;
 

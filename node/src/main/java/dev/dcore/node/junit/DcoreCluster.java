@@ -49,7 +49,7 @@ public @interface DcoreCluster {
 
   /// The default for [DcoreCluster#settings], which changes nothing.
   final class Unchanged implements Consumer<NodeBuilder> {
-    /// The extension calls this by reflection, as it does for any class of settings.
+    /// Creates an instance. The JUnit extension calls this constructor by reflection.
     public Unchanged() {}
 
     @Override

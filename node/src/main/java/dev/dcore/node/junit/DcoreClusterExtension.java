@@ -95,11 +95,11 @@ public final class DcoreClusterExtension
 
   /// Returns the context of the annotated method, or else of the innermost annotated class.
   private static ExtensionContext owner(ExtensionContext context) {
-    boolean owns =
+    boolean annotated =
         context
             .getElement()
             .filter(each -> each.isAnnotationPresent(DcoreCluster.class))
             .isPresent();
-    return owns ? context : owner(context.getParent().orElseThrow());
+    return annotated ? context : owner(context.getParent().orElseThrow());
   }
 }

@@ -34,6 +34,8 @@ public final class LegacyCalls implements KeyCalls {
   private final Duration timeout;
   private volatile Semaphore permits = newPermits();
 
+  /// Adds the HTTP fallback to a pipelined connection.
+  ///
   /// @param pipeline the pipelined connection. Each call tries it first, and falls back to HTTP if
   ///   the agent does not support it
   public LegacyCalls(KeyCalls pipeline, Remote remote, Duration timeout) {
@@ -43,7 +45,7 @@ public final class LegacyCalls implements KeyCalls {
     this.timeout = timeout;
   }
 
-  /// As [Remote#connect], for agents of any release.
+  /// Connects like [Remote#connect], but also supports agents of release 0.2.
   public static RemoteKvStore connect(Remote remote, Duration timeout) {
     return remote.connect(timeout, pipeline -> new LegacyCalls(pipeline, remote, timeout));
   }
@@ -55,7 +57,7 @@ public final class LegacyCalls implements KeyCalls {
         .exceptionallyCompose(
             failure ->
                 ErrorCode.of(failure) == ErrorCode.UNSUPPORTED
-                    ? scheduler.supply(() -> call(call))
+                    ? scheduler.supply(() -> sendOverHttp(call))
                     : CompletableFuture.failedFuture(failure));
   }
 
@@ -72,7 +74,7 @@ public final class LegacyCalls implements KeyCalls {
 
   /// Sends one call over HTTP, and returns the response in the format that the pipeline would have
   /// used.
-  private byte[] call(Call call) throws IOException, DcoreException, InterruptedException {
+  private byte[] sendOverHttp(Call call) throws IOException, DcoreException, InterruptedException {
     Semaphore semaphore = permits;
     if (!semaphore.tryAcquire(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
       throw new DcoreException(ErrorCode.OVERLOADED, TOO_MANY);
@@ -90,6 +92,8 @@ public final class LegacyCalls implements KeyCalls {
     }
   }
 
+  /// Sends an atomic increment, and returns the new value. An empty result tells the caller to use
+  /// compare-and-set instead.
   private byte[] add(Command addition) throws IOException {
     try {
       String sum = agents.call(RemoteApi.EXECUTE, addition).sum();

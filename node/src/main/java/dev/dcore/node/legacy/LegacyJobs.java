@@ -25,8 +25,8 @@ public final class LegacyJobs implements JobPort {
 
   private final AgentJobs httpJobs;
 
-  /// @param preferred the implementation to try first. If the agent does not support it, the call
-  ///   falls back on HTTP
+  /// Creates an instance that tries `preferred` first, and falls back to HTTP if the agent does not
+  /// support it.
   public LegacyJobs(JobPort preferred, StoreAgents agents) {
     this.preferred = preferred;
     this.httpJobs = new AgentJobs(agents);
@@ -65,7 +65,7 @@ public final class LegacyJobs implements JobPort {
     }
     Polled polled = preferred.ackAndPoll(queue, receipt, visibility);
     return new Polled(
-        orElse(
+        withFallback(
             polled.acked().thenApply(_ -> true),
             ErrorCode.UNSUPPORTED,
             () -> httpJobs.ack(queue, receipt)),
@@ -85,21 +85,22 @@ public final class LegacyJobs implements JobPort {
     return call(
         port -> port.release(queue, receipt, delay, failure),
         () ->
-            orElse(
+            withFallback(
                 httpJobs.release(queue, receipt, delay, failure),
                 ErrorCode.INVALID_ARGUMENT,
                 () -> httpJobs.release(queue, receipt, delay, null)));
   }
 
   /// Returns a job to its queue without counting the attempt. Agents of release 0.2 cannot do that,
-  /// so the fallback releases the job normally. That may use up the job's last attempt, so the
-  /// fallback also sends a retry request, which revives a dead job.
+  /// so the fallback releases the job normally, which counts as an attempt. If that was the last
+  /// allowed attempt, the job is now dead, so the fallback also sends a retry request to requeue
+  /// it.
   @Override
   public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
     return call(
         port -> port.giveBack(queue, receipt, delay),
         () ->
-            orElse(
+            withFallback(
                 httpJobs.giveBack(queue, receipt, delay),
                 ErrorCode.INVALID_ARGUMENT,
                 () -> releaseAndRetry(queue, receipt, delay)));
@@ -111,8 +112,8 @@ public final class LegacyJobs implements JobPort {
     return httpJobs
         .release(queue, receipt, delay, null)
         .thenCompose(
-            held ->
-                held
+            released ->
+                released
                     ? httpJobs.agents().submit(QueueApi.RETRY, retry).thenApply(_ -> true)
                     : CompletableFuture.completedFuture(false));
   }
@@ -130,14 +131,14 @@ public final class LegacyJobs implements JobPort {
       Function<JobPort, CompletableFuture<T>> call, Supplier<CompletableFuture<T>> fallback) {
     return preferred == null
         ? fallback.get()
-        : orElse(call.apply(preferred), ErrorCode.UNSUPPORTED, fallback);
+        : withFallback(call.apply(preferred), ErrorCode.UNSUPPORTED, fallback);
   }
 
-  private static <T> CompletableFuture<T> orElse(
-      CompletableFuture<T> first, ErrorCode refusal, Supplier<CompletableFuture<T>> fallback) {
+  private static <T> CompletableFuture<T> withFallback(
+      CompletableFuture<T> first, ErrorCode fallbackOn, Supplier<CompletableFuture<T>> fallback) {
     return first.exceptionallyCompose(
         failure ->
-            ErrorCode.of(failure) == refusal
+            ErrorCode.of(failure) == fallbackOn
                 ? fallback.get()
                 : CompletableFuture.failedFuture(failure));
   }

@@ -57,8 +57,8 @@ public final class LegacyRequests {
     }
   }
 
-  /// Has an agent check that etcd or ZooKeeper accepts a write in time. An agent of release 0.2 has
-  /// no such check, so it is asked to read a key instead.
+  /// Asks an agent to check that etcd or ZooKeeper accepts a write in time. An agent of release 0.2
+  /// has no such check, so it is asked to read a key instead.
   ///
   /// @param coordinator the name of the external system, for use in the error message
   /// @return the problem, or null if there is none
@@ -77,7 +77,7 @@ public final class LegacyRequests {
       var _ = caller.call(KvApi.LIST, new KvApi.ListKeys(null, null, 1, ReadLevel.LINEARIZABLE));
       return null;
     } catch (IOException e) {
-      return "%s does not answer %s (%s): look at its servers"
+      return "%s does not answer %s (%s): check that its servers are running"
           .formatted(coordinator, agent.name(), e.getMessage());
     }
   }

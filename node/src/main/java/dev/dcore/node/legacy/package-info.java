@@ -1,21 +1,22 @@
-/// The fallbacks of clients and commands for agents of earlier releases. Each fallback first makes
-/// the current call, and wraps a port or a request, so no other package of `node` but the assembly
-/// names this one. To drop a release, delete its rows.
+/// Fallbacks that let clients and commands work with agents of earlier releases. Each fallback
+/// tries the current API first. It wraps an existing interface or request, so within `node` only
+/// the `assembly` package depends on this package. To drop support for a release, delete the
+/// fallbacks that the table lists for it.
 ///
-/// | agents up to | lack | fallback |
+/// | agents up to | missing feature | fallback |
 /// |---|---|---|
-/// | 0.2 | the connection that carries all calls to the store | [LegacyCalls] for keys, [LegacyJobs] for queues |
-/// | 0.2 | atomic additions | [LegacyCalls] reports that it did not add, so the caller uses compare-and-set |
-/// | 0.2 | giving a job back without counting the attempt | [LegacyJobs#giveBack] |
-/// | 0.2 | confirmations of the inbox's messages | [LegacyRequests#subscribe] |
-/// | 0.2 | the check of etcd and ZooKeeper | [LegacyRequests#coordinatorProblem] |
+/// | 0.2 | pipelining of store calls on one connection | [LegacyCalls] for keys, [LegacyJobs] for queues |
+/// | 0.2 | atomic increments | [LegacyCalls] reports them as unsupported, so the caller uses compare-and-set |
+/// | 0.2 | returning a job without counting the attempt | [LegacyJobs#giveBack] |
+/// | 0.2 | confirming the messages of a subscription | [LegacyRequests#subscribe] |
+/// | 0.2 | the health check of etcd and ZooKeeper | [LegacyRequests#coordinatorProblem] |
 /// | 0.2 | replicated data types | [LegacyRequests#explainCrdts] |
 /// | 0.2 | waiting for a new voter's snapshot | [LegacyRequests#receivers] |
 /// | 0.3 | complete backups | [LegacyRequests#backup] |
 ///
-/// The connection lies below this package, and itself tolerates agents of 0.2: they prove no
-/// identity (`AgentProof`), send no error codes (`Response`), and lack the route of `CallPipeline`,
-/// which reports that as `UNSUPPORTED`.
+/// Three more differences of release 0.2 are handled in the connection layer, outside this package.
+/// Its agents do not prove their identity (see `AgentProof`), do not send error codes (see
+/// `Response`), and lack the pipelining route (`CallPipeline` reports this as `UNSUPPORTED`).
 ///
 /// Invariant: this package never falls back unless the agent has refused the call.
 @NullMarked

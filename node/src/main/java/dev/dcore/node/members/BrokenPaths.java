@@ -20,8 +20,8 @@ final class BrokenPaths {
   /// paths, because the number of paths grows quadratically.
   static final int ALL_PATHS_MEMBERS_MAX = 64;
 
-  /// The tolerance when comparing how long ago two events happened, if different members reported
-  /// them. It also covers the time between sending a ping and its timeout.
+  /// The tolerance when comparing the ages of two events that different members reported. It also
+  /// covers the time between sending a ping and its timeout.
   private static final long SLACK_NANOS = Duration.ofSeconds(1).toNanos();
 
   private BrokenPaths() {}
@@ -29,7 +29,7 @@ final class BrokenPaths {
   static Reachability reachability(String observer, List<Delivery.Surveyed.Reply> replies) {
     Map<String, Map<String, PeerReport.Row>> rows = new LinkedHashMap<>();
     List<Member> members = new ArrayList<>();
-    Map<String, String> silent = new LinkedHashMap<>();
+    Map<String, String> unresponsive = new LinkedHashMap<>();
     for (Delivery.Surveyed.Reply reply : replies) {
       Member member = reply.member();
       if (!member.state().participates()) {
@@ -38,14 +38,14 @@ final class BrokenPaths {
       members.add(member);
       PeerReport report = reply.report();
       if (report == null) {
-        silent.put(member.name(), reply.error());
+        unresponsive.put(member.name(), reply.error());
       } else {
         rows.put(member.name(), byName(report, replies));
       }
     }
     List<Path> paths = new ArrayList<>();
     rows.forEach((from, row) -> row.forEach((to, each) -> paths.add(new Path(from, to, each))));
-    return new Reachability(observer, members, paths, broken(rows), silent);
+    return new Reachability(observer, members, paths, broken(rows), unresponsive);
   }
 
   private static Map<String, PeerReport.Row> byName(
@@ -68,8 +68,8 @@ final class BrokenPaths {
         (from, row) ->
             row.forEach(
                 (to, each) -> {
-                  Map<String, PeerReport.Row> other = rows.get(to);
-                  Broken found = broken(from, to, each, other == null ? null : other.get(from));
+                  Map<String, PeerReport.Row> targetRows = rows.get(to);
+                  Broken found = broken(from, to, each, targetRows == null ? null : targetRows.get(from));
                   boolean reverseReported =
                       found != null && broken.containsKey(found.to() + " " + found.from());
                   if (found != null && !(reverseReported && found.bothWays())) {
@@ -79,12 +79,15 @@ final class BrokenPaths {
     return List.copyOf(broken.values());
   }
 
-  /// Diagnoses the path between two members, or returns null if it works. If a ping from `from`
-  /// went unanswered, then either the ping or its acknowledgement was lost. If `to` heard from
-  /// `from` at about that time, it must have been the acknowledgement.
+  /// Diagnoses the path between two members, or returns null if it works. If a ping went
+  /// unanswered, then either the ping or its acknowledgement was lost. If the target received
+  /// something from the sender at about that time, the forward path works, so the acknowledgement
+  /// was lost.
   ///
-  /// @param senderReport what `from` reports about `to`
-  /// @param targetReport what `to` reports about `from`, or null if `to` sent no report
+  /// @param from the name of the ping's sender
+  /// @param to the name of the ping's target
+  /// @param senderReport what the sender reports about the target
+  /// @param targetReport what the target reports about the sender, or null if it sent no report
   static @Nullable Broken broken(
       String from, String to, PeerReport.Row senderReport, PeerReport.@Nullable Row targetReport) {
     if (!senderReport.missed()) {
@@ -100,17 +103,19 @@ final class BrokenPaths {
     if (recoveredSince) {
       return null;
     }
-    boolean heard = within(targetReport.heardAgoNanos(), senderReport.missedAgoNanos());
-    if (heard) {
+    boolean pingArrived = receivedSince(targetReport.heardAgoNanos(), senderReport.missedAgoNanos());
+    if (pingArrived) {
       return new Broken(to, from, false, true);
     }
-    boolean heardBack =
+    boolean reversePingArrived =
         targetReport.missed()
-            && within(senderReport.heardAgoNanos(), targetReport.missedAgoNanos());
-    return new Broken(from, to, targetReport.missed() && !heardBack, true);
+            && receivedSince(senderReport.heardAgoNanos(), targetReport.missedAgoNanos());
+    return new Broken(from, to, targetReport.missed() && !reversePingArrived, true);
   }
 
-  private static boolean within(long heardAgo, long missedAgo) {
-    return heardAgo >= 0 && heardAgo <= missedAgo + SLACK_NANOS;
+  /// Returns whether a datagram was received at about the time of a missed ping, or later. Both
+  /// arguments are ages in nanoseconds, and a negative age means never.
+  private static boolean receivedSince(long receivedAgo, long missedAgo) {
+    return receivedAgo >= 0 && receivedAgo <= missedAgo + SLACK_NANOS;
   }
 }

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One member's values for the options that should be equal on all members, but are not checked
-/// when a member joins. Null values are not compared.
+/// One member's values for the options that should be the same on all members. A mismatch does not
+/// prevent a member from joining. Null values are not compared.
 ///
 /// @param coordinator null if the member has no coordinator; such a member is compatible with any
 ///   cluster
@@ -24,12 +24,12 @@ public record CommonOptions(
     boolean sharedKeys,
     long probePeriodMillis,
     @Nullable String history) {
-  /// How to compare one option. `splits` is true if members with different values cannot see each
+  /// How to compare one option. `splitsData` is true if members that disagree on it cannot see each
   /// other's data.
   private record Rule(
-      String what,
+      String option,
       Function<CommonOptions, @Nullable Object> value,
-      boolean splits,
+      boolean splitsData,
       String remedy) {}
 
   private static final List<Rule> RULES =
@@ -38,23 +38,22 @@ public record CommonOptions(
               "the coordinator",
               CommonOptions::coordinator,
               true,
-              "they do not see each other's keys and services; start all with the same --coordinator"),
+              "they do not see each other's keys and services; start all members with the same" + " --coordinator"),
           new Rule(
               "--shared-keys",
               each -> each.sharedKeys ? "on" : "off",
               true,
-              "they do not see each other's keys; start all with --coordinator gossip --shared-keys"
-                  + " (NodeBuilder.sharedKeys), or none"),
+              "they do not see each other's keys; start either all members or none with" + " --coordinator gossip --shared-keys (NodeBuilder.sharedKeys)"),
           new Rule(
               "the probe period",
               each -> TypedSpan.text(each.probePeriodMillis),
               false,
-              "start all with the same --detect-within (NodeBuilder.swim)"),
+              "start all members with the same --detect-within (NodeBuilder.swim)"),
           new Rule(
               "the store's history",
               CommonOptions::history,
               false,
-              "it changes with the leader; start all with the same --history and --history-size"));
+              "the retained history depends on which member leads; start all members with the same" + " --history and --history-size"));
 
   public static CommonOptions of(
       @Nullable String coordinator,
@@ -100,10 +99,10 @@ public record CommonOptions(
             }
           });
       if (names.size() > 1) {
-        String sentence =
+        String message =
             "the members differ in %s (%s): %s"
-                .formatted(rule.what, Conflicts.listed(names), rule.remedy);
-        found.add(new Mismatch(sentence, rule.splits));
+                .formatted(rule.option, Conflicts.formatByValue(names), rule.remedy);
+        found.add(new Mismatch(message, rule.splitsData));
       }
     }
     return found;

@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds inconsistencies between the members' reports for the cluster overview, such as duplicate
-/// names, different versions or leaders, and clock skew. Each finding is one sentence.
+/// names, different versions or leaders, and clock skew.
 final class Conflicts {
   /// Longer lists of names are replaced by a count.
   private static final int NAMES_MAX = 8;
 
-  private final List<String> sentences = new ArrayList<>();
+  private final List<String> messages = new ArrayList<>();
 
   private Conflicts() {}
 
@@ -31,14 +31,14 @@ final class Conflicts {
       List<Member> members, List<MemberReport> reports, Map<String, Long> clockSkewMillis) {
     String observer = members.getFirst().name();
     Conflicts found = new Conflicts();
-    found.names(members);
+    found.checkDuplicateNames(members);
     found.compare("the coordinator", reports, MemberReport::coordinator);
     found.compare("the version", reports, MemberReport::version);
     found.compare("the number of live members", reports, MemberReport::alive);
-    found.stores(reports);
+    found.checkStores(reports);
     clockSkewMillis.forEach(
         (member, millis) ->
-            found.sentences.add(
+            found.messages.add(
                 "the clock of "
                     + member
                     + " is "
@@ -46,10 +46,10 @@ final class Conflicts {
                     + (millis > 0 ? " s ahead of" : " s behind")
                     + " that of "
                     + observer));
-    return found.sentences;
+    return found.messages;
   }
 
-  private void names(List<Member> members) {
+  private void checkDuplicateNames(List<Member> members) {
     Map<String, List<String>> addresses = new TreeMap<>();
     members.stream()
         .filter(member -> member.state().participates())
@@ -59,15 +59,15 @@ final class Conflicts {
                     .computeIfAbsent(member.name(), _ -> new ArrayList<>())
                     .add(member.address().toString()));
     addresses.forEach(
-        (name, all) -> {
-          if (all.size() > 1) {
-            sentences.add("several members are named " + name + ": " + names(all, "addresses"));
+        (name, sameName) -> {
+          if (sameName.size() > 1) {
+            messages.add("several members are named " + name + ": " + listOrCount(sameName, "addresses"));
           }
         });
   }
 
   /// Checks that replicas agree on the leader and, at equal revisions, on the number of keys.
-  private void stores(List<MemberReport> reports) {
+  private void checkStores(List<MemberReport> reports) {
     Map<Long, List<MemberReport>> byRevision = new TreeMap<>();
     for (MemberReport report : reports) {
       MemberReport.Store store = report.store();
@@ -94,7 +94,7 @@ final class Conflicts {
   }
 
   private void compare(
-      String what, List<MemberReport> reports, Function<MemberReport, @Nullable Object> property) {
+      String label, List<MemberReport> reports, Function<MemberReport, @Nullable Object> property) {
     Map<String, List<String>> names = new TreeMap<>();
     for (MemberReport report : reports) {
       names
@@ -102,20 +102,20 @@ final class Conflicts {
           .add(report.name());
     }
     if (names.size() > 1) {
-      sentences.add(what + " differs: " + listed(names));
+      messages.add(label + " differs: " + formatByValue(names));
     }
   }
 
   /// Formats which members have which value, such as `0.3 at n1; 0.4 at n2, n3`.
   ///
   /// @param names a map from each value to the names of the members that have it
-  static String listed(Map<String, List<String>> names) {
+  static String formatByValue(Map<String, List<String>> names) {
     return names.entrySet().stream()
-        .map(each -> each.getKey() + " at " + names(each.getValue(), "members"))
+        .map(each -> each.getKey() + " at " + listOrCount(each.getValue(), "members"))
         .collect(Collectors.joining("; "));
   }
 
-  private static String names(List<String> names, String what) {
-    return names.size() <= NAMES_MAX ? String.join(", ", names) : names.size() + " " + what;
+  private static String listOrCount(List<String> names, String label) {
+    return names.size() <= NAMES_MAX ? String.join(", ", names) : names.size() + " " + label;
   }
 }

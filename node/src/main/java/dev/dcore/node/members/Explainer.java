@@ -24,8 +24,8 @@ final class Explainer {
     Delivery answer = context.command(ticket -> new Command.Explain(ticket, member)).join();
     Delivery.Explained explained = (Delivery.Explained) answer;
     Instant now = context.scheduler().now();
-    Evidence own = explained.own();
-    if (own == null) {
+    Evidence local = explained.own();
+    if (local == null) {
       return context.members().stream()
           .limit(1)
           .filter(self -> self.name().equals(member) || self.id().toString().equals(member))
@@ -35,14 +35,14 @@ final class Explainer {
     Evidence accuser = explained.accuser();
     return Optional.of(
         new Explanation(
-            own.name(),
-            own.target().toString(),
-            own.state(),
-            own.incarnation(),
+            local.name(),
+            local.target().toString(),
+            local.state(),
+            local.incarnation(),
             context.name(),
             now,
-            steps(now, own),
-            own.accuserName(),
+            steps(now, local),
+            local.accuserName(),
             accuser == null ? null : steps(now, accuser),
             explained.note()));
   }
@@ -58,7 +58,7 @@ final class Explainer {
         List.of(),
         "",
         null,
-        "a node has no evidence about itself; ask another one");
+        "a node has no evidence about itself; ask another node");
   }
 
   /// Converts the age of each recorded event to an instant on the local clock. Evidence carries

@@ -113,7 +113,7 @@ public final class MemberRoutes {
     for (String pair : request.set()) {
       int equals = pair.indexOf('=');
       if (equals < 1) {
-        throw new RequestRefused(400, "set must be KEY=VALUE, not \"" + pair + "\"");
+        throw new RequestRefused(400, "the parameter set must be KEY=VALUE, not \"" + pair + "\"");
       }
       set.put(pair.substring(0, equals), pair.substring(equals + 1));
     }

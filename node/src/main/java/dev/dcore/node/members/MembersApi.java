@@ -71,7 +71,7 @@ public final class MembersApi {
           .needs(Role.READ);
 
   public static final Endpoint<None, ViewInfo> STABLE_VIEW =
-      Endpoint.get("/v1/stable-view", "Returns the agent's current stable view.")
+      Endpoint.get("/v1/stable-view", "Returns the agent's stable view: the member list that the cluster has agreed on.")
           .returns(ViewInfo.class)
           .refuses(404, "The agent has no stable view yet.")
           .needs(Role.READ);
@@ -110,8 +110,7 @@ public final class MembersApi {
   public static final Endpoint<None, Leaving> LEAVE =
       Endpoint.post(
               "/v1/leave",
-              "Shuts the agent down gracefully. In-flight requests get up to 15 s to "
-                  + "finish, new writes get 503, and waits for jobs and messages return early.")
+              "Shuts the agent down gracefully. In-flight requests get up to 15 s to " + "finish, and new writes get 503. Long polls for jobs and messages return" + " early.")
           .returns(Leaving.class)
           .accepted()
           .idempotent()
@@ -175,10 +174,10 @@ public final class MembersApi {
           @Nullable Double viewAgreement,
       @Field("The local health score: it rises when the agent itself seems slow. 0 is healthy.")
           @Nullable Integer localHealth,
-      @Field(value = "True if, under gossip, the agent believes itself cut off.", optional = true)
+      @Field(value = "Under gossip, true if the agent reaches less than half of the cluster.", optional = true)
           @Nullable Boolean cutOff,
       @Field(
-              value = "True if, under gossip, the agent's disk has failed or stalls.",
+              value = "Under gossip, true if the agent's disk has failed or stalled.",
               optional = true)
           @Nullable Boolean stale) {
     /// Whether the agent is leaving, down or rejected by its cluster, so clients should avoid it.
@@ -213,7 +212,7 @@ public final class MembersApi {
                       + " version 1.",
               optional = true)
           @Nullable ProtocolRange protocols) {
-    private static final ProtocolRange FIRST = new ProtocolRange(1, 1);
+    private static final ProtocolRange VERSION_1_ONLY = new ProtocolRange(1, 1);
 
     public static MemberInfo of(Member member) {
       return new MemberInfo(
@@ -226,7 +225,7 @@ public final class MembersApi {
           millis(member.rttNanos()),
           Json.orNull(Zone.of(member)),
           member.metadata().asMap(),
-          member.protocol().equals(FIRST) ? null : member.protocol());
+          member.protocol().equals(VERSION_1_ONLY) ? null : member.protocol());
     }
 
     public static List<MemberInfo> listOf(List<Member> members) {
@@ -250,7 +249,7 @@ public final class MembersApi {
           Phase.valueOf(phase.toUpperCase(Locale.ROOT)),
           incarnation,
           Metadata.of(tags),
-          protocols == null ? FIRST : protocols,
+          protocols == null ? VERSION_1_ONLY : protocols,
           rttMillis == null ? -1 : Math.round(rttMillis * 1e6));
     }
   }
@@ -286,14 +285,15 @@ public final class MembersApi {
       };
     }
 
-    /// Returns the members that this change describes: all, one or none.
+    /// Returns the members that this change describes: all members for a `resync`, the affected
+    /// member for a membership event, and otherwise none.
     public List<MemberInfo> described() {
       return changed == null ? members : List.of(changed.member());
     }
   }
 
   public record Changed(
-      @Field("The name of the member whose probe failed.") @Nullable String accuser,
+      @Field("The name of the member that reported the failed probe.") @Nullable String accuser,
       MemberInfo member) {}
 
   public record EventInfo(
@@ -328,7 +328,7 @@ public final class MembersApi {
       List<ViewMember> members = new ArrayList<>();
       for (StableMember each : view.members()) {
         Member member =
-            known.stream().filter(one -> one.id().equals(each.id())).findFirst().orElse(null);
+            known.stream().filter(candidate -> candidate.id().equals(each.id())).findFirst().orElse(null);
         members.add(
             new ViewMember(
                 member == null ? null : member.name(),
@@ -347,7 +347,7 @@ public final class MembersApi {
   }
 
   public record ViewMember(
-      @Field("Null if the agent does not know the member, as are `address` and `state`.")
+      @Field("If the agent does not know the member, `name`, `address` and `state` are null.")
           @Nullable String name,
       String id,
       long boot,
@@ -355,8 +355,11 @@ public final class MembersApi {
       @Nullable String address,
       @Nullable String state) {}
 
+  /// A request that names one member.
   public record OfMember(@Param("The member's name or ID.") String member) {}
 
+  /// The evidence for a member's state. The *observer* is the agent that answers, and the *accuser*
+  /// is the member that reported the failed probe.
   public record Verdict(
       String member,
       String id,
@@ -365,8 +368,8 @@ public final class MembersApi {
       String observer,
       Instant observedAt,
       @Field("What the observer saw, oldest first.") List<Explanation.Step> steps,
-      @Field("The name of the member whose probe failed.") @Nullable String accuser,
-      @Field("The members whose probes also failed.") List<String> confirmedBy,
+      @Field("The name of the member that reported the failed probe.") @Nullable String accuser,
+      @Field("The other members that reported a failed probe.") List<String> confirmedBy,
       @Field("What the accuser saw; null if the accuser is the observer or does not respond.")
           @Nullable List<Explanation.Step> accuserSteps,
       @Nullable String note) {
@@ -403,7 +406,7 @@ public final class MembersApi {
   public record Tags(String name, Map<String, String> tags) {}
 
   public record ChangeTags(
-      @Param("`KEY=VALUE`.") List<String> set,
+      @Param("A tag to set, as `KEY=VALUE`.") List<String> set,
       @Param("The key of a tag to delete.") List<String> delete) {}
 
   public record SendEvent(
@@ -412,7 +415,7 @@ public final class MembersApi {
               value = "Supersedes older events with this name that are still in flight.",
               lenient = true)
           boolean coalesced,
-      @Param(value = "Up to 512 bytes.", body = BODY_BYTES_MAX) byte[] payload) {}
+      @Param(value = "The event's data, up to 512 bytes.", body = BODY_BYTES_MAX) byte[] payload) {}
 
   public record EventSent(@Field("The event's name.") String sent, String origin) {}
 }

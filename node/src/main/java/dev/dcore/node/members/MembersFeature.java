@@ -88,7 +88,7 @@ public final class MembersFeature implements Feature, Served {
             : new TooManyRequests();
       }
     }
-    changed(metadata, context.phase());
+    notifyListeners(metadata, context.phase());
   }
 
   public Map<String, String> changeTags(Map<String, String> set, Collection<String> delete) {
@@ -107,13 +107,13 @@ public final class MembersFeature implements Feature, Served {
         .thenApplyAsync(
             answer -> {
               Phase phase = ((Delivery.Drained) answer).phase();
-              changed(Metadata.of(tags()), phase);
+              notifyListeners(Metadata.of(tags()), phase);
               return phase;
             },
             context.scheduler());
   }
 
-  private void changed(Metadata tags, Phase phase) {
+  private void notifyListeners(Metadata tags, Phase phase) {
     listeners.forEach(listener -> listener.changed(tags, phase == Phase.DRAINING));
   }
 

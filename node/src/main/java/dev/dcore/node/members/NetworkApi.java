@@ -62,7 +62,7 @@ public final class NetworkApi {
       String name,
       @Nullable String zone,
       String state,
-      @Field("In milliseconds.") @Nullable Position coordinate) {
+      @Field("The member's network coordinate, in milliseconds.") @Nullable Position coordinate) {
     static Place of(Topology.Place place) {
       Coordinate coordinate = place.coordinate();
       return new Place(
@@ -90,7 +90,7 @@ public final class NetworkApi {
   public record ZonePair(
       @Field("A zone; null for members without a zone.") @Nullable String from,
       @Nullable String to,
-      @Field("The median over all pairs of members.") double millis,
+      @Field("The median round-trip time over all pairs of members.") double millis,
       int pairs) {
     static ZonePair of(Topology.ZonePair pair) {
       return new ZonePair(
@@ -104,13 +104,13 @@ public final class NetworkApi {
       List<PathInfo> paths,
       @Field("The paths that lose datagrams.") List<Reachability.Broken> broken,
       @Field("The members that did not respond.") List<Silent> silent) {
-    static ReachabilityInfo of(Reachability found) {
+    static ReachabilityInfo of(Reachability reachability) {
       return new ReachabilityInfo(
-          found.observer(),
-          found.members().stream().map(Member::name).toList(),
-          found.paths().stream().map(PathInfo::of).toList(),
-          found.broken(),
-          found.silent().entrySet().stream()
+          reachability.observer(),
+          reachability.members().stream().map(Member::name).toList(),
+          reachability.paths().stream().map(PathInfo::of).toList(),
+          reachability.broken(),
+          reachability.silent().entrySet().stream()
               .map(each -> new Silent(each.getKey(), each.getValue()))
               .toList());
     }
@@ -123,7 +123,7 @@ public final class NetworkApi {
       String state,
       @Field("The result of the last direct ping: `answered`, `missed` or `untried`.") String last,
       @Nullable Double roundTripMillis,
-      @Field("Null means never, as in the other age fields.") @Nullable Double heardAgoMillis,
+      @Field("The time since `from` last heard from `to`. In all age fields, null means never.") @Nullable Double heardAgoMillis,
       @Nullable Double answeredAgoMillis,
       @Nullable Double missedAgoMillis) {
     static PathInfo of(Reachability.Path path) {
@@ -144,14 +144,14 @@ public final class NetworkApi {
   public record Silent(String name, String reason) {}
 
   public record Between(
-      @Param("A member's name or ID.") String from, @Param("Likewise.") String to) {}
+      @Param("The first member's name or ID.") String from, @Param("The second member's name or ID.") String to) {}
 
   public record RoundTripInfo(
       String from,
       String to,
-      @Field("Estimated from network coordinates.") @Nullable Double estimatedMillis,
+      @Field("The round-trip time estimated from network coordinates.") @Nullable Double estimatedMillis,
       @Field("The relative error of the estimate.") @Nullable Double error,
-      @Field("Measured by the last direct ping.") @Nullable Double measuredMillis,
+      @Field("The round-trip time measured by the last direct ping.") @Nullable Double measuredMillis,
       @Field("Why a value is missing.") @Nullable String note) {
     static RoundTripInfo of(RoundTrip trip) {
       return new RoundTripInfo(

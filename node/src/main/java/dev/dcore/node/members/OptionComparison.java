@@ -24,11 +24,11 @@ import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks that this member and the others agree on the [CommonOptions], which should be the same on
-/// all members. On a mismatch both sides only log a warning, so that a rolling restart can change
-/// an option. Thread-safe.
+/// Checks that all members agree on the [CommonOptions]. On a mismatch both sides only log a
+/// warning, so that a rolling restart can change an option. Thread-safe.
 ///
-/// Only a member with non-default options starts a comparison. Releases up to 0.4 do not answer.
+/// Only a member with non-default options starts a comparison, since every mismatch involves such a
+/// member. Members that run release 0.4 or earlier do not answer.
 public final class OptionComparison implements Feature, Served {
   private static final Logger LOG = LoggerFactory.getLogger(OptionComparison.class);
   private static final String NAME = "dcore-options";
@@ -36,12 +36,12 @@ public final class OptionComparison implements Feature, Served {
 
   /// The delay between attempts. Retries are needed because a member can join before it has
   /// registered its message handlers.
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private static final int ATTEMPTS_MAX = 5;
 
   /// About this many members compare options with a new member, however large the cluster is.
-  private static final int WITNESSES = 8;
+  private static final int SAMPLE_SIZE = 8;
 
   /// How many recent warnings are remembered, to avoid repeating them.
   private static final int LOGGED_MAX = 64;
@@ -59,8 +59,8 @@ public final class OptionComparison implements Feature, Served {
     this.localOptions = localOptions;
     messages.onUnordered(
         NAME,
-        (theirs, from) -> {
-          var _ = compare(from, theirs);
+        (remoteOptions, from) -> {
+          var _ = compare(from, remoteOptions);
           return JsonRecords.MESSAGES.encode(localOptions);
         });
   }
@@ -94,12 +94,13 @@ public final class OptionComparison implements Feature, Served {
     }
   }
 
-  /// Compares options with a new member, if a hash selects this node as one of its [#WITNESSES].
+  /// Compares options with a new member, if a hash selects this node as one of the roughly
+  /// [#SAMPLE_SIZE] members that do so.
   ///
   /// @return whether the member answered
   private boolean compareIfSelected(Member member) throws IOException, InterruptedException {
-    int pair = member.id().hashCode() ^ context.name().hashCode();
-    if (Math.floorMod(pair, others().size() + 1) >= WITNESSES) {
+    int pairHash = member.id().hashCode() ^ context.name().hashCode();
+    if (Math.floorMod(pairHash, others().size() + 1) >= SAMPLE_SIZE) {
       return false;
     }
     for (int attempt = 0; attempt < ATTEMPTS_MAX && !context.isStopped(); attempt++) {
@@ -107,7 +108,7 @@ public final class OptionComparison implements Feature, Served {
         var _ = compare(member, ask(member).get());
         return true;
       } catch (ExecutionException _) {
-        context.scheduler().sleep(PAUSE);
+        context.scheduler().sleep(RETRY_DELAY);
       }
     }
     return false;
@@ -141,8 +142,8 @@ public final class OptionComparison implements Feature, Served {
 
   /// Logs the differences, and returns the member's options.
   private synchronized CommonOptions compare(Member member, byte[] message) throws IOException {
-    CommonOptions theirs = JsonRecords.MESSAGES.decode(message, CommonOptions.class);
-    SortedMap<String, CommonOptions> both = new TreeMap<>(Map.of(member.name(), theirs));
+    CommonOptions remoteOptions = JsonRecords.MESSAGES.decode(message, CommonOptions.class);
+    SortedMap<String, CommonOptions> both = new TreeMap<>(Map.of(member.name(), remoteOptions));
     both.put(context.name(), localOptions);
     for (MembersApi.Mismatch each : CommonOptions.mismatches(both)) {
       if (logged.add(member.incarnation() + " " + each.problem())) {
@@ -152,6 +153,6 @@ public final class OptionComparison implements Feature, Served {
         logged.removeFirst();
       }
     }
-    return theirs;
+    return remoteOptions;
   }
 }

@@ -13,8 +13,8 @@ public final class ReportDraft {
 
   ReportDraft() {}
 
-  public void applications(List<ApplicationReport> runs) {
-    applications = runs;
+  public void applications(List<ApplicationReport> reports) {
+    applications = reports;
   }
 
   /// Sets the number of queues and of their unfinished jobs.

@@ -76,25 +76,26 @@ public final class Reports {
   }
 
   /// Adds a section that a feature can fill in without blocking.
-  public void contribute(Consumer<ReportDraft> part) {
-    sections.add(part);
+  public void contribute(Consumer<ReportDraft> section) {
+    sections.add(section);
   }
 
   /// Adds a section that a feature reads from this node's replica. The section is skipped if there
   /// is no replica. If the read fails or times out, the report shows the error instead of the
   /// store's data.
-  public void contributeToStore(Function<ReportDraft, CompletableFuture<?>> part) {
-    storeSections.add(part);
+  public void contributeToStore(Function<ReportDraft, CompletableFuture<?>> section) {
+    storeSections.add(section);
   }
 
-  /// See [dev.dcore.node.Cluster#report].
+  /// Registers a named value to include in this node's reports. See
+  /// [dev.dcore.node.Cluster#report].
   public Subscription add(String name, Supplier<?> statement) {
     MemberName.require("the name of a statement", name);
     if (statements.size() >= STATEMENTS_MAX) {
-      throw new IllegalArgumentException("a node makes at most " + STATEMENTS_MAX + " statements");
+      throw new IllegalArgumentException("a node can report at most " + STATEMENTS_MAX + " statements");
     }
     if (statements.putIfAbsent(name, statement) != null) {
-      throw new IllegalArgumentException("there is a statement \"" + name + "\" already");
+      throw new IllegalArgumentException("a statement named \"" + name + "\" already exists");
     }
     return () -> statements.remove(name, statement);
   }
@@ -105,11 +106,11 @@ public final class Reports {
 
   private MemberReport report() {
     ReportDraft draft = new ReportDraft();
-    sections.forEach(part -> part.accept(draft));
-    CompletableFuture<MemberReport.@Nullable Store> store = ask(() -> store(draft));
+    sections.forEach(section -> section.accept(draft));
+    CompletableFuture<MemberReport.@Nullable Store> store = runWithTimeout(() -> store(draft));
     Map<String, CompletableFuture<Optional<Object>>> pendingValues = new TreeMap<>();
     statements.forEach(
-        (name, statement) -> pendingValues.put(name, ask(() -> read(name, statement))));
+        (name, statement) -> pendingValues.put(name, runWithTimeout(() -> read(name, statement))));
     Map<String, Object> reported = new TreeMap<>();
     pendingValues.forEach(
         (name, statement) ->
@@ -118,7 +119,7 @@ public final class Reports {
                 .join()
                 .ifPresent(value -> reported.put(name, value)));
     List<Member> members = context.members();
-    Runtime heap = Runtime.getRuntime();
+    Runtime runtime = Runtime.getRuntime();
     return new MemberReport(
         context.name(),
         members.getFirst().id().toString(),
@@ -126,9 +127,9 @@ public final class Reports {
         Release.VERSION,
         stores.coordinator(),
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
-        heap.availableProcessors(),
-        heap.totalMemory() - heap.freeMemory(),
-        heap.maxMemory(),
+        runtime.availableProcessors(),
+        runtime.totalMemory() - runtime.freeMemory(),
+        runtime.maxMemory(),
         (int) members.stream().filter(Member::alive).count(),
         store.exceptionally(_ -> null).join(),
         store.isCompletedExceptionally() ? describe(store.exceptionNow()) : "",
@@ -143,7 +144,7 @@ public final class Reports {
         : Optional.empty();
   }
 
-  private <T extends @Nullable Object> CompletableFuture<T> ask(Callable<T> statement) {
+  private <T extends @Nullable Object> CompletableFuture<T> runWithTimeout(Callable<T> statement) {
     Scheduler scheduler = context.scheduler();
     return scheduler.timeout(scheduler.supply(statement), STATEMENT_TIMEOUT);
   }
@@ -180,8 +181,8 @@ public final class Reports {
     }
     boolean replicated = stores.group().isPresent();
     GroupAnswer.Status status = stores.home().status().get();
-    for (var part : storeSections) {
-      var _ = part.apply(draft).get();
+    for (var section : storeSections) {
+      var _ = section.apply(draft).get();
     }
     NodeId leader = status.raft().leader();
     try (StateView state = stores.homeReplica().snapshot()) {

@@ -61,7 +61,7 @@ public final class StoppingMembers implements Feature {
     Group group = store.group().orElse(null);
     finished = true;
     try {
-      if (group == null || stop.isOverdue() || !votes(group)) {
+      if (group == null || stop.isOverdue() || !isVoter(group)) {
         return;
       }
       // More members may begin to stop during the wait.
@@ -78,7 +78,7 @@ public final class StoppingMembers implements Feature {
     }
   }
 
-  private boolean votes(Group group)
+  private boolean isVoter(Group group)
       throws InterruptedException, ExecutionException, TimeoutException {
     var raft = group.status().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).raft();
     // The first member in the list is this node.

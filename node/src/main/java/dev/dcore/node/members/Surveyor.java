@@ -41,8 +41,9 @@ public final class Surveyor {
   /// Clock skew above this is reported. Synchronized clocks differ by less.
   private static final long SKEW_MILLIS_MAX = 1_000;
 
-  /// An id that no member has. A query about it returns only the responder's network coordinate.
-  private static final NodeId NOBODY = new NodeId(0, 1);
+  /// An id that no member has. A query normally returns the responder's network coordinate and its
+  /// ping results for the listed members. Listing only this id fetches just the coordinate.
+  private static final NodeId UNUSED_ID = new NodeId(0, 1);
 
   private final NodeContext context;
   private final Messages messages;
@@ -53,7 +54,7 @@ public final class Surveyor {
   }
 
   public CompletableFuture<Topology> topology() {
-    return survey(List.of(), new PeerReport.Query(List.of(NOBODY), false))
+    return survey(List.of(), new PeerReport.Query(List.of(UNUSED_ID), false))
         .thenApply(
             replies ->
                 Zones.topology(
@@ -74,18 +75,19 @@ public final class Surveyor {
         .thenApply(replies -> BrokenPaths.reachability(context.name(), replies));
   }
 
-  /// Asks all members at once. A member that is frozen or slow does not hold up the others.
+  /// Requests a report from all members in parallel, so that a frozen or slow member does not hold
+  /// up the others.
   public CompletableFuture<Overview> overview() {
     return members().thenCompose(this::overview);
   }
 
   private CompletableFuture<Overview> overview(List<Member> members) {
     Map<String, Long> clockOffsets = new ConcurrentSkipListMap<>();
-    Map<Member, CompletableFuture<MemberReport>> asked = new LinkedHashMap<>();
+    Map<Member, CompletableFuture<MemberReport>> pending = new LinkedHashMap<>();
     for (Member member : members) {
       if (member.state().participates()) {
         long sentMillis = context.scheduler().currentMillis();
-        asked.put(
+        pending.put(
             member,
             messages
                 .request(
@@ -93,45 +95,45 @@ public final class Surveyor {
                 .thenApply(answer -> report(answer, sentMillis, clockOffsets)));
       }
     }
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
         .handle(
             (_, _) -> {
               List<MemberReport> reports = new ArrayList<>();
-              Map<String, String> silent = new TreeMap<>();
-              asked.forEach(
+              Map<String, String> errors = new TreeMap<>();
+              pending.forEach(
                   (member, answer) -> {
                     if (answer.isCompletedExceptionally()) {
-                      Throwable why = Failures.causeOf(answer.exceptionNow());
-                      silent.put(member.name(), String.valueOf(why.getMessage()));
+                      Throwable cause = Failures.causeOf(answer.exceptionNow());
+                      errors.put(member.name(), String.valueOf(cause.getMessage()));
                     } else {
                       reports.add(answer.join());
                     }
                   });
               members.stream()
                   .filter(member -> member.state() == MemberState.DEAD)
-                  .forEach(member -> silent.putIfAbsent(member.name(), "it is dead"));
+                  .forEach(member -> errors.putIfAbsent(member.name(), "it is dead"));
               return new Overview(
-                  context.name(), reports, silent, Conflicts.of(members, reports, clockOffsets));
+                  context.name(), reports, errors, Conflicts.of(members, reports, clockOffsets));
             });
   }
 
   /// Decodes a member's report, and checks the member's clock for skew.
   ///
   /// @param sentMillis when the request was sent, in wall-clock milliseconds
-  /// @param clockOffsets clock offsets by member name. This member is added if its offset is too
-  ///   large to be explained by the round-trip time
+  /// @param clockOffsets collects clock offsets by member name. The responder is added if its
+  ///   offset is too large to be explained by the round-trip time
   private MemberReport report(byte[] answer, long sentMillis, Map<String, Long> clockOffsets) {
     try {
-      Reports.Answer read = JsonRecords.MESSAGES.decode(answer, Reports.Answer.class);
-      long clock = read.clockMillis();
+      Reports.Answer decoded = JsonRecords.MESSAGES.decode(answer, Reports.Answer.class);
+      long clock = decoded.clockMillis();
       long offsetMillis =
           clock
               - Math.clamp(
                   clock, sentMillis, Math.max(sentMillis, context.scheduler().currentMillis()));
       if (Math.abs(offsetMillis) > SKEW_MILLIS_MAX) {
-        clockOffsets.put(read.report().name(), offsetMillis);
+        clockOffsets.put(decoded.report().name(), offsetMillis);
       }
-      return read.report();
+      return decoded.report();
     } catch (IOException e) {
       throw new CompletionException(e);
     }
@@ -144,11 +146,11 @@ public final class Surveyor {
     return members()
         .thenCompose(
             members -> {
-              Member one = find(members, from);
-              Member other = find(members, to);
-              List<NodeId> both = List.of(one.id(), other.id());
+              Member first = find(members, from);
+              Member second = find(members, to);
+              List<NodeId> both = List.of(first.id(), second.id());
               return survey(both, new PeerReport.Query(both, false))
-                  .thenApply(replies -> roundTrip(one, other, replies));
+                  .thenApply(replies -> roundTrip(first, second, replies));
             });
   }
 
@@ -156,25 +158,25 @@ public final class Surveyor {
       Member from, Member to, List<Delivery.Surveyed.Reply> replies) {
     Map<NodeId, Delivery.Surveyed.Reply> byId = new LinkedHashMap<>();
     replies.forEach(reply -> byId.put(reply.member().id(), reply));
-    Delivery.Surveyed.Reply one = byId.get(from.id());
-    Delivery.Surveyed.Reply other = byId.get(to.id());
-    Coordinate here = one == null ? null : coordinate(one);
-    Coordinate there = other == null ? null : coordinate(other);
-    Double estimated = here == null || there == null ? null : here.roundTripMillis(there);
-    Double error = here == null || there == null ? null : (here.error() + there.error()) / 2;
+    Delivery.Surveyed.Reply first = byId.get(from.id());
+    Delivery.Surveyed.Reply second = byId.get(to.id());
+    Coordinate fromCoordinate = first == null ? null : coordinate(first);
+    Coordinate toCoordinate = second == null ? null : coordinate(second);
+    Double estimated = fromCoordinate == null || toCoordinate == null ? null : fromCoordinate.roundTripMillis(toCoordinate);
+    Double error = fromCoordinate == null || toCoordinate == null ? null : (fromCoordinate.error() + toCoordinate.error()) / 2;
     return new RoundTrip(
         from.name(),
         to.name(),
         from.id().equals(to.id()) ? Double.valueOf(0) : estimated,
         error,
-        measured(one, to.id()),
-        note(one) + note(other));
+        measured(first, to.id()),
+        note(first) + note(second));
   }
 
   private CompletableFuture<List<Delivery.Surveyed.Reply>> survey(
-      List<NodeId> asked, PeerReport.Query query) {
+      List<NodeId> targets, PeerReport.Query query) {
     return context
-        .command(requestId -> new Command.Survey(requestId, asked, query))
+        .command(requestId -> new Command.Survey(requestId, targets, query))
         .thenApply(
             answer -> {
               Delivery.Surveyed surveyed = (Delivery.Surveyed) answer;

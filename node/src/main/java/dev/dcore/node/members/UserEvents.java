@@ -30,6 +30,7 @@ public final class UserEvents extends ClusterEvents {
         case null -> {
           return null;
         }
+        // A `Told` change carries an application's event.
         case MemberChange.Told(var _, ClusterEvent event) -> {
           return event;
         }

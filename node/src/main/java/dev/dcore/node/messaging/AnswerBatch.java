@@ -38,15 +38,15 @@ record AnswerBatch(List<Answer> answers, boolean ended, String failure) {
   /// Requests the next batch. Repeating a request returns the same batch again, so retries are
   /// safe.
   ///
-  /// @param turn the number of the requested batch, starting at 1, or 0 to close the stream
+  /// @param batchNumber the number of the requested batch, starting at 1, or 0 to close the stream
   /// @param waitNanos how long to wait for the batch's first element
-  record Next(long stream, long turn, long waitNanos) {
+  record Next(long stream, long batchNumber, long waitNanos) {
     static final String NAME = "dcore-stream-next";
 
     static final RecordCodec<Next> CODEC =
         RecordCodec.<Next>of("next")
             .fixed(1, Next::stream)
-            .number(2, Next::turn)
+            .number(2, Next::batchNumber)
             .number(3, Next::waitNanos)
             .build(in -> new Next(in.number(1), in.number(2), in.number(3)));
   }

@@ -24,7 +24,7 @@ final class AnswerReader<A> implements Iterator<A> {
   private final Class<A> type;
   private final Duration timeout;
   private final long stream;
-  private final Deque<AnswerBatch.Answer> read = new ArrayDeque<>();
+  private final Deque<AnswerBatch.Answer> buffered = new ArrayDeque<>();
   private final Backoff backoff;
 
   /// The number of the batch being requested. Repeating a number returns the same batch, so retries
@@ -54,11 +54,13 @@ final class AnswerReader<A> implements Iterator<A> {
         member, AnswerBatch.Next.NAME, AnswerBatch.Next.CODEC.encode(next), byte[].class, timeout);
   }
 
+  /// Returns whether the stream has another element, waiting for the next batch if necessary.
+  ///
   /// @throws CompletionException wrapping a [MessageFailed], if the stream fails or the member
   ///   stays unreachable for the whole timeout
   @Override
   public boolean hasNext() {
-    while (read.isEmpty() && !ended) {
+    while (buffered.isEmpty() && !ended) {
       try {
         onBatch(Payloads.read(AnswerBatch.CODEC, nextBatch.join()));
       } catch (CompletionException e) {
@@ -78,16 +80,16 @@ final class AnswerReader<A> implements Iterator<A> {
         throw MessageBus.failed(ErrorCode.INDETERMINATE, String.valueOf(e.getMessage()));
       }
     }
-    if (read.isEmpty() && failure != null) {
+    if (buffered.isEmpty() && failure != null) {
       throw MessageBus.failed(ErrorCode.INDETERMINATE, failure);
     }
-    return !read.isEmpty();
+    return !buffered.isEmpty();
   }
 
   private void onBatch(AnswerBatch batch) {
     lastReplyNanos = bus.scheduler().nanoTime();
     backoff.reset();
-    read.addAll(batch.answers());
+    buffered.addAll(batch.answers());
     ended = batch.ended();
     failure = batch.failure().isEmpty() ? null : batch.failure();
     if (ended) {
@@ -103,7 +105,7 @@ final class AnswerReader<A> implements Iterator<A> {
       throw new NoSuchElementException();
     }
     try {
-      return bus.payloads().decode(read.remove().body(), type);
+      return bus.payloads().decode(buffered.remove().body(), type);
     } catch (IOException | RuntimeException e) {
       throw MessageBus.failed(
           ErrorCode.INDETERMINATE,

@@ -46,8 +46,7 @@ final class AnswerSource {
 
   /// Creates the source for one receiver.
   ///
-  /// @param idleTimeout the idle timeout. The stream is aborted if the receiver pulls nothing for
-  ///   this long
+  /// @param idleTimeout how long the receiver may go without pulling before the stream is aborted
   AnswerSource(
       Scheduler scheduler,
       Payloads payloads,
@@ -89,7 +88,7 @@ final class AnswerSource {
       notifyAll();
       boolean _ = scheduler.await(this, idleTimeout.toNanos(), () -> closed);
     }
-    close("it was not read to its end");
+    close("the receiver did not read the stream to its end");
   }
 
   private synchronized boolean isClosed() {
@@ -101,7 +100,7 @@ final class AnswerSource {
         this,
         idleTimeout.toNanos(),
         () -> closed || bytes == 0 || bytes + answer.length <= BYTES_MAX)) {
-      throw new IOException("its reader read nothing for " + idleTimeout.toSeconds() + " s");
+      throw new IOException("the receiver read nothing for " + idleTimeout.toSeconds() + " s");
     }
     ready.add(new AnswerBatch.Answer(answer));
     bytes += answer.length + OVERHEAD_BYTES;

@@ -58,12 +58,12 @@ final class AnswerSources {
   byte[] offer(NodeId receiver, byte[] message) throws IOException {
     if (offeredBytes.addAndGet(message.length) > OFFERED_BYTES_MAX) {
       offeredBytes.addAndGet(-message.length);
-      throw new IOException("other large messages still wait for their receivers");
+      throw new IOException("too many large messages are waiting to be fetched by their receivers");
     }
     Stream<byte[]> chunks =
-        IntStream.iterate(0, at -> at < message.length, at -> at + CHUNK_BYTES)
+        IntStream.iterate(0, offset -> offset < message.length, offset -> offset + CHUNK_BYTES)
             .mapToObj(
-                at -> Arrays.copyOfRange(message, at, Math.min(message.length, at + CHUNK_BYTES)));
+                offset -> Arrays.copyOfRange(message, offset, Math.min(message.length, offset + CHUNK_BYTES)));
     AnswerSource source =
         new AnswerSource(bus.scheduler(), bus.payloads(), receiver, chunks, MESSAGE_IDLE);
     var _ = source.done().whenComplete((_, _) -> offeredBytes.addAndGet(-message.length));
@@ -72,7 +72,7 @@ final class AnswerSources {
 
   private byte[] add(AnswerSource source) throws IOException {
     if (open.size() >= STREAMS_MAX) {
-      source.close("there is no room for it");
+      source.close("too many streams are open");
       throw new IOException(STREAMS_MAX + " streams are already open, which is a node's limit");
     }
     long id = bus.scheduler().random().nextLong();
@@ -98,11 +98,12 @@ final class AnswerSources {
       if (source == null || !source.isFor(from.id())) {
         return new Outcome.Rejected(ErrorCode.NOT_FOUND, "the sender has closed the stream");
       }
-      if (next.turn() == 0) {
+      // Batch number 0 is a request to close the stream.
+      if (next.batchNumber() == 0) {
         source.close(null);
         return new Outcome.Ok(new byte[0]);
       }
-      return new Outcome.Ok(AnswerBatch.CODEC.encode(source.next(next.turn(), next.waitNanos())));
+      return new Outcome.Ok(AnswerBatch.CODEC.encode(source.next(next.batchNumber(), next.waitNanos())));
     } catch (IOException e) {
       return new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {
@@ -124,10 +125,10 @@ final class AnswerSources {
   /// Aborts a stream that will not be read.
   ///
   /// @param handle the stream's handle
-  void withdraw(byte[] handle) {
+  void abort(byte[] handle) {
     AnswerSource source = source(handle);
     if (source != null) {
-      source.close("it was withdrawn");
+      source.close("the sender cancelled the stream");
     }
   }
 
@@ -142,7 +143,7 @@ final class AnswerSources {
   void onGone(NodeId member) {
     for (AnswerSource source : open.values()) {
       if (source.isFor(member)) {
-        source.close("its receiver is gone");
+        source.close("the stream's receiver is gone");
       }
     }
   }

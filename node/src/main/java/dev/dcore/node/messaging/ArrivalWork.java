@@ -44,7 +44,7 @@ final class ArrivalWork implements Runnable {
 
   /// Maximum attempts to tell the event loop that a batch has failed. With backoff they span about
   /// a minute, to outlast an overload.
-  private static final int GIVE_BACK_ATTEMPTS_MAX = 600;
+  private static final int ABORT_ATTEMPTS_MAX = 600;
 
   /// Pending writes are saved once they exceed this size. The threshold leaves room for one more
   /// handler's writes in the same disk write.
@@ -78,21 +78,23 @@ final class ArrivalWork implements Runnable {
     try (OrderlyStop.Work work = bus.context().orderlyStop().track()) {
       handleAll(work);
     } catch (Throwable e) {
-      // If the node is stopping or its disk has failed, the rest is redelivered after a restart.
-      LOG.debug("Messages on \"{}\" are not handled", arrival.channel(), e);
+      // If the node is stopping or its disk has failed, the remaining messages are redelivered
+      // after a restart.
+      LOG.debug("Failed to handle messages on \"{}\"", arrival.channel(), e);
       failure = "the receiving node failed: " + e;
     } finally {
       releaseStateLock();
     }
     if (!failure.isEmpty()) {
-      giveBack(failure);
+      abortBatch(failure);
     }
   }
 
-  /// Ends the batch, so that the sender redelivers the rest instead of waiting forever.
-  private void giveBack(String reason) {
+  /// Ends the batch, so that the sender redelivers the remaining messages instead of waiting
+  /// forever.
+  private void abortBatch(String reason) {
     Backoff backoff = bus.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
-    for (int i = 0; i < GIVE_BACK_ATTEMPTS_MAX && !bus.isDown(); i++) {
+    for (int i = 0; i < ABORT_ATTEMPTS_MAX && !bus.isDown(); i++) {
       try {
         bus.context()
             .ask(new Courier.Handled(arrival.ticket(), 0, List.of(), true, 0, reason))
@@ -110,13 +112,13 @@ final class ArrivalWork implements Runnable {
         save(true, 0, MessageBus.STOPPING);
         return;
       }
-      Channel.Handling<?> handling = channel.handlers.get(item.name());
-      if (handling == null || !handling.run.enter()) {
+      Channel.Registration<?> registration = channel.handlers.get(item.name());
+      if (registration == null || !registration.run.enter()) {
         save(true, 0, noHandler(item));
         return;
       }
       try {
-        handle(handling, item);
+        handle(registration, item);
       } catch (NotReady e) {
         save(true, 0, String.valueOf(e.getMessage()));
         return;
@@ -129,7 +131,7 @@ final class ArrivalWork implements Runnable {
         save(true, item.number(), "the handler for \"" + item.name() + "\" failed: " + e);
         return;
       } finally {
-        handling.run.exit();
+        registration.run.exit();
       }
       lastHandledNumber = item.number();
       boolean saveDue = bus.scheduler().nanoTime() - savedNanos > SAVE_NANOS;
@@ -140,32 +142,34 @@ final class ArrivalWork implements Runnable {
     save(true, 0, "");
   }
 
-  private <M> void handle(Channel.Handling<M> handling, Item item) throws Exception {
+  private <M> void handle(Channel.Registration<M> registration, Item item) throws Exception {
     Values values = new Values(item);
-    M message = bus.payloads().decode(item.body(), handling.type);
-    if (!handling.equals(channel.handlers.get(item.name()))) {
-      throw new NotReady(noHandler(item)); // It was closed while the message was decoded.
+    M message = bus.payloads().decode(item.body(), registration.type);
+    if (!registration.equals(channel.handlers.get(item.name()))) {
+      throw new NotReady(noHandler(item)); // The handler was closed during decoding.
     }
     try {
-      handling.handler.handle(message, values);
+      registration.handler.handle(message, values);
     } finally {
       values.end();
     }
-    values.keep();
+    values.commit();
   }
 
   private static String noHandler(Item item) {
     return "it has no handler for \"" + item.name() + "\"";
   }
 
-  /// Saves the progress and the pending writes. `ended` also finishes the batch. `failed` is the
-  /// number of the message whose handler threw, or 0 if none did. `reason` says why the batch ends
-  /// early, and is otherwise empty.
-  private void save(boolean ended, long failed, String reason) {
+  /// Saves the progress and the pending writes.
+  ///
+  /// @param ended whether this also finishes the batch
+  /// @param failedNumber the number of the message whose handler threw, or 0 if none did
+  /// @param reason why the batch ends early, or an empty string if it does not
+  private void save(boolean ended, long failedNumber, String reason) {
     List<Edit> edits = new ArrayList<>();
     unsavedWrites.forEach((key, value) -> edits.add(new Edit(Bytes.utf8(key), value)));
     String failure =
-        ask(new Courier.Handled(arrival.ticket(), lastHandledNumber, edits, ended, failed, reason));
+        ask(new Courier.Handled(arrival.ticket(), lastHandledNumber, edits, ended, failedNumber, reason));
     if (!failure.isEmpty()) {
       throw new IllegalStateException(failure);
     }
@@ -178,7 +182,7 @@ final class ArrivalWork implements Runnable {
   private void releaseStateLock() {
     if (holdsStateLock) {
       holdsStateLock = false;
-      channel.values.release();
+      channel.stateLock.release();
     }
   }
 
@@ -211,7 +215,7 @@ final class ArrivalWork implements Runnable {
   private final class Values implements Received {
     private final Item item;
     private final TreeMap<String, byte @Nullable []> handlerWrites = new TreeMap<>();
-    private final Map<String, Read> read = new TreeMap<>();
+    private final Map<String, Read> lastReads = new TreeMap<>();
     private boolean ended;
 
     Values(Item item) {
@@ -223,7 +227,7 @@ final class ArrivalWork implements Runnable {
     }
 
     /// Adds the handler's writes to the next save, after it has returned normally.
-    void keep() {
+    void commit() {
       if (handlerWrites.isEmpty()) {
         return;
       }
@@ -236,7 +240,7 @@ final class ArrivalWork implements Runnable {
       }
       if (bytes > Courier.BODY_BYTES_MAX) {
         throw new IllegalStateException(
-            "it wrote " + bytes + " bytes; the limit is " + Courier.BODY_BYTES_MAX);
+            "the handler wrote " + bytes + " bytes; the limit is " + Courier.BODY_BYTES_MAX);
       }
       unsavedWrites.putAll(handlerWrites);
       unsavedBytes += bytes;
@@ -269,7 +273,7 @@ final class ArrivalWork implements Runnable {
       }
       try {
         V decoded = bus.payloads().decode(value, type);
-        read.put(key, new Read(value, type));
+        lastReads.put(key, new Read(value, type));
         return decoded;
       } catch (IOException e) {
         throw new UncheckedIOException(
@@ -306,7 +310,7 @@ final class ArrivalWork implements Runnable {
       lock();
       try {
         byte[] bytes = bus.payloads().encode(value, Courier.BODY_BYTES_MAX);
-        Read lastRead = read.get(key);
+        Read lastRead = lastReads.get(key);
         if (lastRead != null && lastRead.type.isInstance(value)) {
           bytes =
               UnknownFields.carry(
@@ -326,7 +330,7 @@ final class ArrivalWork implements Runnable {
     @Override
     public synchronized void delete(String key) {
       lock();
-      read.remove(key);
+      lastReads.remove(key);
       handlerWrites.put(key, null);
     }
 
@@ -336,7 +340,7 @@ final class ArrivalWork implements Runnable {
             "the handler of this message has returned: use its values only while it runs");
       }
       if (!holdsStateLock) {
-        channel.values.acquireUninterruptibly();
+        channel.stateLock.acquireUninterruptibly();
         holdsStateLock = true;
       }
     }

@@ -37,13 +37,12 @@ public final class BusMessages extends Messages {
 
   @Override
   public CompletableFuture<Void> send(String member, Object message) {
-    // `false` means that the name refers to a handler, not to a topic.
-    return bus.send(member, Names.ofMessage(message), false, message);
+    return bus.send(member, Names.ofMessage(message), /* topic= */ false, message);
   }
 
   @Override
   public CompletableFuture<Void> send(String member, String name, Object message) {
-    return bus.send(member, name, false, message);
+    return bus.send(member, name, /* topic= */ false, message);
   }
 
   @Override

@@ -27,18 +27,17 @@ public final class BusTopic<T> extends Topic<T> {
 
   @Override
   public CompletableFuture<Integer> publish(T message) {
-    return encoded(message, body -> bus.publish(name, body));
+    return encodeAndSend(message, body -> bus.publish(name, body));
   }
 
   @Override
   public CompletableFuture<Void> send(String member, T message) {
-    // `true` says that the name is that of a topic, not of a handler.
-    return encoded(message, body -> bus.send(member, name, true, body));
+    return encodeAndSend(message, body -> bus.send(member, name, /* topic= */ true, body));
   }
 
   /// Encodes the message for the topic's type, and passes the bytes to `post`, which sends them
   /// unchanged. Returns a failed future if the message cannot be encoded.
-  private <A> CompletableFuture<A> encoded(T message, Function<Object, CompletableFuture<A>> post) {
+  private <A> CompletableFuture<A> encodeAndSend(T message, Function<Object, CompletableFuture<A>> post) {
     try {
       return post.apply(
           type == byte[].class
@@ -57,8 +56,8 @@ public final class BusTopic<T> extends Topic<T> {
   private HandlerRun listen(Backlog<T> backlog, Consumer<? super T> listener) {
     OrderlyStop stop = bus.context().orderlyStop();
     stop.requireRunning();
-    var calls = new TopicListener<T>(stop, name, bus.watch(name, type, backlog), listener);
-    return new HandlerRun(stop, calls::close, calls).start("dcore-subscriber", calls);
+    var dispatcher = new TopicListener<T>(stop, name, bus.watch(name, type, backlog), listener);
+    return new HandlerRun(stop, dispatcher::close, dispatcher).start("dcore-subscriber", dispatcher);
   }
 
   @Override

@@ -18,12 +18,13 @@ import java.util.concurrent.Semaphore;
 /// messages. Thread-safe.
 public final class Channel {
   /// The registration of one handler.
-  final class Handling<M> {
+  final class Registration<M> {
     final Class<M> type;
     final ReliableHandler<? super M> handler;
+    /// Tracks the handler's calls in progress, so that closing it can wait for them.
     final HandlerRun run;
 
-    private Handling(String kind, Class<M> type, ReliableHandler<? super M> handler) {
+    private Registration(String kind, Class<M> type, ReliableHandler<? super M> handler) {
       this.type = type;
       this.handler = handler;
       Subscription remove = () -> handlers.remove(kind, this);
@@ -31,12 +32,12 @@ public final class Channel {
     }
   }
 
-  final Map<String, Handling<?>> handlers = new ConcurrentHashMap<>();
+  final Map<String, Registration<?>> handlers = new ConcurrentHashMap<>();
 
   /// Guards the values that handlers store in the channel. A handler holds it from its first access
   /// until its writes are saved. It is a semaphore rather than a lock, because it may be acquired
   /// and released on different threads.
-  final Semaphore values = new Semaphore(1, true);
+  final Semaphore stateLock = new Semaphore(1, true);
 
   private final MessageBus bus;
   private final ReliableSends sends;
@@ -52,11 +53,11 @@ public final class Channel {
   }
 
   private <M> HandlerRun register(String kind, Class<M> type, ReliableHandler<? super M> handler) {
-    var handling = new Handling<M>(kind, type, handler);
-    if (handlers.putIfAbsent(kind, handling) != null) {
-      throw new IllegalArgumentException("there is a handler for \"" + kind + "\" already");
+    var registration = new Registration<M>(kind, type, handler);
+    if (handlers.putIfAbsent(kind, registration) != null) {
+      throw new IllegalArgumentException("a handler for \"" + kind + "\" is already registered");
     }
-    return handling.run;
+    return registration.run;
   }
 
   public CompletableFuture<Long> send(

@@ -19,10 +19,10 @@ final class ConfirmedMessages {
   /// The upper bound for receipts, chosen so that JSON numbers represent them exactly.
   private static final long RECEIPT_MAX = 1L << 53;
 
-  private record Awaited(Stream stream, Runnable confirmation) {}
+  private record PendingConfirmation(Stream stream, Runnable confirmation) {}
 
   /// The unconfirmed messages, by receipt. Each stream has at most one per sender.
-  private final Map<Long, Awaited> unconfirmed = new ConcurrentHashMap<>();
+  private final Map<Long, PendingConfirmation> unconfirmed = new ConcurrentHashMap<>();
 
   private final Scheduler scheduler;
 
@@ -32,10 +32,10 @@ final class ConfirmedMessages {
 
   /// Opens a stream of the topic's messages for one client.
   ///
-  /// @param confirms whether the client confirms messages. If not, a message counts as confirmed
+  /// @param clientConfirms whether the client confirms messages. If not, each counts as confirmed
   ///   once it has been written to the stream
-  Watch<Notice> stream(String topic, TopicBuffer<byte[]> watch, boolean confirms) {
-    return new Stream(topic, watch, confirms);
+  Watch<Notice> stream(String topic, TopicBuffer<byte[]> watch, boolean clientConfirms) {
+    return new Stream(topic, watch, clientConfirms);
   }
 
   /// Confirms the message with this receipt.
@@ -43,26 +43,26 @@ final class ConfirmedMessages {
   /// @return false if the receipt is unknown, the message's stream has ended, or the caller may not
   ///   read the topic
   boolean confirm(long receipt) {
-    Awaited found = unconfirmed.get(receipt);
-    if (found == null
-        || !Pass.current().mayRead(Kind.TOPICS, found.stream().topic)
-        || !unconfirmed.remove(receipt, found)) {
+    PendingConfirmation pending = unconfirmed.get(receipt);
+    if (pending == null
+        || !Pass.current().mayRead(Kind.TOPICS, pending.stream().topic)
+        || !unconfirmed.remove(receipt, pending)) {
       return false;
     }
-    found.confirmation().run();
+    pending.confirmation().run();
     return true;
   }
 
   private final class Stream implements Watch<Notice> {
     private final String topic;
     private final TopicBuffer<byte[]> watch;
-    private final boolean confirms;
+    private final boolean clientConfirms;
     private TopicBuffer.@Nullable Unconfirmed<byte[]> confirmOnNextPoll;
 
-    Stream(String topic, TopicBuffer<byte[]> watch, boolean confirms) {
+    Stream(String topic, TopicBuffer<byte[]> watch, boolean clientConfirms) {
       this.topic = topic;
       this.watch = watch;
-      this.confirms = confirms;
+      this.clientConfirms = clientConfirms;
     }
 
     @Override
@@ -71,15 +71,15 @@ final class ConfirmedMessages {
         confirmOnNextPoll.confirm();
       }
       TopicBuffer.Unconfirmed<byte[]> next = watch.pollUnconfirmed(timeout);
-      confirmOnNextPoll = confirms ? null : next;
+      confirmOnNextPoll = clientConfirms ? null : next;
       if (next == null) {
         return null;
       }
       Runnable confirmation = next.confirmation();
       Long receipt = null;
-      if (confirms && confirmation != null) {
+      if (clientConfirms && confirmation != null) {
         receipt = scheduler.random().nextLong(1, RECEIPT_MAX);
-        unconfirmed.put(receipt, new Awaited(this, confirmation));
+        unconfirmed.put(receipt, new PendingConfirmation(this, confirmation));
       }
       Published<byte[]> published = next.published();
       Message message = new Message(published.from().name(), published.message(), published.lost());

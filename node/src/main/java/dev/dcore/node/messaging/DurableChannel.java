@@ -37,7 +37,7 @@ public final class DurableChannel extends ReliableChannel {
   @Override
   public ReliableChannel within(Duration time) {
     if (time.isNegative() || time.isZero()) {
-      throw new IllegalArgumentException("the time must be positive");
+      throw new IllegalArgumentException("the timeout must be positive");
     }
     return new DurableChannel(bus, name, time);
   }

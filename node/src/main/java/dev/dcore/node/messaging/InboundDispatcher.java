@@ -34,7 +34,7 @@ public final class InboundDispatcher implements Messenger.Application {
   private static final byte[] NOTHING = {};
 
   /// The name prefix of internal requests between nodes. These are served even during shutdown.
-  static final String OWN_PREFIX = "dcore-";
+  static final String INTERNAL_PREFIX = "dcore-";
 
   /// Encodes a handler's result as the reply.
   @FunctionalInterface
@@ -42,18 +42,19 @@ public final class InboundDispatcher implements Messenger.Application {
     byte[] encode(@Nullable Object answer) throws IOException;
   }
 
-  private record Handling<M>(Class<M> type, MessageHandler<? super M> handler) {}
+  private record Registration<M>(Class<M> type, MessageHandler<? super M> handler) {}
 
   private final MessageBus bus;
-  private final Map<String, Handling<?>> handlers = new ConcurrentHashMap<>();
+  private final Map<String, Registration<?>> handlers = new ConcurrentHashMap<>();
   private final Set<String> unordered = ConcurrentHashMap.newKeySet();
   private final Map<String, List<TopicBuffer<?>>> watches = new ConcurrentHashMap<>();
   private final Mailboxes mailboxes;
   private final AnswerSources sources;
   private volatile boolean ended;
 
-  /// For each sender's message stream ("lane"), the offset that we last reported as handled. The
-  /// sender uses these reports for flow control.
+  /// For each *lane*, the offset that this node last reported as handled. A lane is one sender's
+  /// stream of either topic messages or handler messages. The sender uses the reports for flow
+  /// control.
   private final Map<Messenger.Lane, Long> reportedOffsets = new ConcurrentHashMap<>();
 
   InboundDispatcher(MessageBus bus) {
@@ -65,13 +66,13 @@ public final class InboundDispatcher implements Messenger.Application {
   /// Registers a handler that runs as soon as a request arrives, without waiting for earlier
   /// messages from the same sender.
   void onUnordered(String name, MessageHandler<byte[]> handler) {
-    handlers.put(name, new Handling<>(byte[].class, handler));
+    handlers.put(name, new Registration<>(byte[].class, handler));
     unordered.add(name);
   }
 
   /// If the calling thread is running a handler from a sender's mailbox, returns that sender.
   /// Otherwise returns null.
-  @Nullable NodeId senderInTurn() {
+  @Nullable NodeId currentSender() {
     return mailboxes.sender();
   }
 
@@ -83,32 +84,32 @@ public final class InboundDispatcher implements Messenger.Application {
   ///
   /// @throws IllegalArgumentException if the name already has a handler
   <M> Subscription on(String name, Class<M> type, MessageHandler<? super M> handler) {
-    Handling<M> handling = new Handling<>(type, handler);
-    if (handlers.putIfAbsent(name, handling) != null) {
-      throw new IllegalArgumentException("there is a handler for \"" + name + "\" already");
+    Registration<M> registration = new Registration<>(type, handler);
+    if (handlers.putIfAbsent(name, registration) != null) {
+      throw new IllegalArgumentException("a handler for \"" + name + "\" is already registered");
     }
-    return () -> handlers.remove(name, handling);
+    return () -> handlers.remove(name, registration);
   }
 
   <T> TopicBuffer<T> watch(String topic, Backlog<T> backlog, TopicBuffer.Reader<T> reader) {
     TopicBuffer<T> watch =
-        new TopicBuffer<>(bus.scheduler(), backlog, reader, closed -> forget(topic, closed));
+        new TopicBuffer<>(bus.scheduler(), backlog, reader, closed -> removeWatch(topic, closed));
     watches.compute(
         topic,
         (_, others) -> {
-          List<TopicBuffer<?>> all = others == null ? new CopyOnWriteArrayList<>() : others;
-          all.add(watch);
-          return all;
+          List<TopicBuffer<?>> buffers = others == null ? new CopyOnWriteArrayList<>() : others;
+          buffers.add(watch);
+          return buffers;
         });
     return watch;
   }
 
-  private void forget(String topic, TopicBuffer<?> closed) {
+  private void removeWatch(String topic, TopicBuffer<?> closed) {
     watches.computeIfPresent(
         topic,
-        (_, all) -> {
-          all.remove(closed);
-          return all.isEmpty() ? null : all;
+        (_, buffers) -> {
+          buffers.remove(closed);
+          return buffers.isEmpty() ? null : buffers;
         });
   }
 
@@ -123,7 +124,7 @@ public final class InboundDispatcher implements Messenger.Application {
 
   /// Closes all watches, mailboxes and streams, because the node has stopped.
   void end() {
-    watches.values().forEach(all -> all.forEach(TopicBuffer::close));
+    watches.values().forEach(buffers -> buffers.forEach(TopicBuffer::close));
     ended = true;
     mailboxes.end();
     sources.end();
@@ -131,7 +132,7 @@ public final class InboundDispatcher implements Messenger.Application {
 
   @Override
   public void onChange(MemberEvent event) {
-    bus.onMembers();
+    bus.onMembersChanged();
     if (event.kind() == MemberEvent.Kind.RESTARTED || !event.member().state().participates()) {
       sources.onGone(event.member().id());
     }
@@ -167,7 +168,7 @@ public final class InboundDispatcher implements Messenger.Application {
   private void receive(Member from, Letter letter, long answerTo, boolean streamed) {
     String name = LargeMessage.name(letter);
     if (!handlers.containsKey(name)) {
-      answer(answerTo, unknown(name));
+      answer(answerTo, noHandler(name));
       return;
     }
     long arrived = bus.scheduler().nanoTime();
@@ -184,14 +185,14 @@ public final class InboundDispatcher implements Messenger.Application {
       answer(
           answerTo,
           new Outcome.Rejected(
-              ErrorCode.OVERLOADED, "too many messages from this member are queued there"));
+              ErrorCode.OVERLOADED, "too many messages from this member are queued at the receiver"));
     }
   }
 
   private byte[] encode(@Nullable Object answer) throws IOException {
     if (answer instanceof Stream<?> answers) {
       answers.close();
-      throw new IOException("it answers with a stream: use Messages.stream to read it");
+      throw new IOException("the handler returns a stream: use Messages.stream to read it");
     }
     return bus.payloads().encode(answer);
   }
@@ -227,11 +228,11 @@ public final class InboundDispatcher implements Messenger.Application {
   ///   returned
   private void handle(Member from, Letter letter, Encoder encoder, Consumer<Outcome> onOutcome) {
     String name = LargeMessage.name(letter);
-    Handling<?> handling = handlers.get(name);
-    if (handling == null) {
-      refuse(from, letter, unknown(name), onOutcome);
-    } else if (name.startsWith(OWN_PREFIX)) {
-      onOutcome.accept(handle(handling, from, letter, encoder));
+    Registration<?> registration = handlers.get(name);
+    if (registration == null) {
+      refuse(from, letter, noHandler(name), onOutcome);
+    } else if (name.startsWith(INTERNAL_PREFIX)) {
+      onOutcome.accept(handle(registration, from, letter, encoder));
     } else {
       try (OrderlyStop.Work work = bus.context().orderlyStop().admit()) {
         if (work == null) {
@@ -241,20 +242,22 @@ public final class InboundDispatcher implements Messenger.Application {
               new Outcome.Rejected(ErrorCode.UNAVAILABLE, MessageBus.STOPPING),
               onOutcome);
         } else {
-          onOutcome.accept(handle(handling, from, letter, encoder));
+          onOutcome.accept(handle(registration, from, letter, encoder));
         }
       }
     }
   }
 
-  private void refuse(Member from, Letter letter, Outcome why, Consumer<Outcome> onOutcome) {
-    onOutcome.accept(why);
-    if (LargeMessage.is(letter)) {
+  private void refuse(Member from, Letter letter, Outcome rejection, Consumer<Outcome> onOutcome) {
+    onOutcome.accept(rejection);
+    if (LargeMessage.isHandle(letter)) {
       LargeMessage.refuse(bus, from, letter);
     }
   }
 
-  private static Outcome unknown(String name) {
+  /// Returns the rejection for a message without a handler. In its text, "it" is the receiver. The
+  /// wording is part of the protocol with earlier releases, and must not change.
+  private static Outcome noHandler(String name) {
     return new Outcome.Rejected(ErrorCode.UNSUPPORTED, "it has no handler for \"" + name + "\"");
   }
 
@@ -265,28 +268,29 @@ public final class InboundDispatcher implements Messenger.Application {
     long reported = reportedOffsets.getOrDefault(lane, 0L);
     boolean restarted = letter.position() < reported;
     boolean reportRequested = letter.name().equals(Messenger.SETTLE);
+    // To save traffic, progress is normally reported only in steps of HANDLED_COST.
     if (reportRequested || restarted || letter.position() - reported >= Messenger.HANDLED_COST) {
       reportedOffsets.put(lane, letter.position());
       boolean _ = bus.context().tell(new Messenger.Handled(lane, letter.position()), _ -> {});
     }
   }
 
-  private <M> Outcome handle(Handling<M> handling, Member from, Letter letter, Encoder encoder) {
+  private <M> Outcome handle(Registration<M> registration, Member from, Letter letter, Encoder encoder) {
     M message;
     try {
-      message = bus.payloads().decode(LargeMessage.body(bus, from, letter), handling.type());
+      message = bus.payloads().decode(LargeMessage.body(bus, from, letter), registration.type());
     } catch (Throwable e) {
       return new Outcome.Rejected(
           ErrorCode.INVALID_ARGUMENT,
-          "the message is not a valid " + handling.type().getSimpleName() + Payloads.detailText(e));
+          "the message is not a valid " + registration.type().getSimpleName() + Payloads.detailText(e));
     }
     // The handler may have been unregistered while the message was fetched and decoded.
     String name = LargeMessage.name(letter);
-    if (!handling.equals(handlers.get(name))) {
-      return unknown(name);
+    if (!registration.equals(handlers.get(name))) {
+      return noHandler(name);
     }
     try {
-      return new Outcome.Ok(encoder.encode(handling.handler().handle(message, from)));
+      return new Outcome.Ok(encoder.encode(registration.handler().handle(message, from)));
     } catch (Throwable e) {
       LOG.warn("The handler for \"{}\" failed", name, e);
       return new Outcome.Indeterminate("the handler for \"" + name + "\" failed: " + e);
@@ -302,7 +306,7 @@ public final class InboundDispatcher implements Messenger.Application {
   ///
   /// @param streamed whether the outcome opens a streamed response
   private void answer(long answerTo, Outcome outcome, boolean streamed) {
-    if (!streamed || !(outcome instanceof Outcome.Ok(byte[] first))) {
+    if (!streamed || !(outcome instanceof Outcome.Ok(byte[] streamHandle))) {
       answer(answerTo, outcome);
       return;
     }
@@ -312,7 +316,7 @@ public final class InboundDispatcher implements Messenger.Application {
                 new Messenger.Answer(answerTo, outcome),
                 requesterIsWaiting -> {
                   if (!requesterIsWaiting) {
-                    sources.withdraw(first);
+                    sources.abort(streamHandle);
                   }
                 });
   }

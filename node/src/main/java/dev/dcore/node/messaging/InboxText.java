@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Tracks the delivery of one message that arrived on the reliable channel [Messages#INBOX]. The
-/// message is passed to the local watchers of the topic that has the same name as the channel. The
+/// message is passed to this node's subscribers (*watchers*) of the topic with the same name. The
 /// sender keeps the message until a watcher has confirmed it.
 final class InboxText {
   /// Delivery pauses while any watcher has this many unread messages, so that none is dropped.
@@ -36,10 +36,10 @@ final class InboxText {
         return; // Checked first, because the confirming watcher may have closed since.
       }
       if (watchers.isEmpty()) {
-        throw new NotReady("nothing reads the topic \"" + Messages.INBOX + "\" there");
+        throw new NotReady("the topic \"" + Messages.INBOX + "\" has no subscriber on the receiver");
       }
       if (droppedBy.containsAll(watchers)) {
-        throw new IllegalStateException("its subscribers expect another type, or are full");
+        throw new IllegalStateException("every subscriber dropped the message, because it expects another type or is full");
       }
       if (context.orderlyStop().hasBegun() && watchers.stream().noneMatch(takenBy::contains)) {
         throw new NotReady(MessageBus.STOPPING);

@@ -21,23 +21,23 @@ final class LargeMessage {
 
   private LargeMessage() {}
 
-  static Letter letter(String name, byte[] chunks, long timeoutNanos) {
-    return new Letter(PREFIX + name, false, chunks, timeoutNanos);
+  static Letter letter(String name, byte[] handle, long timeoutNanos) {
+    return new Letter(PREFIX + name, false, handle, timeoutNanos);
   }
 
   /// Returns whether the letter is the handle of a large message.
-  static boolean is(Letter letter) {
+  static boolean isHandle(Letter letter) {
     return letter.name().startsWith(PREFIX);
   }
 
   /// Returns the message's original name.
   static String name(Letter letter) {
-    return is(letter) ? letter.name().substring(PREFIX.length()) : letter.name();
+    return isHandle(letter) ? letter.name().substring(PREFIX.length()) : letter.name();
   }
 
   /// Returns a letter's body. For a large message, this blocks while it fetches the chunks.
   static byte[] body(MessageBus bus, Member from, Letter letter) throws IOException {
-    if (!is(letter)) {
+    if (!isHandle(letter)) {
       return letter.body();
     }
     AnswerReader<byte[]> chunks = chunks(bus, from, letter);
@@ -47,12 +47,12 @@ final class LargeMessage {
         assembled.writeBytes(chunks.next());
         if (assembled.size() > BYTES_MAX) {
           chunks.close();
-          throw new IOException("it has more than " + BYTES_MAX + " bytes");
+          throw new IOException("the message has more than " + BYTES_MAX + " bytes");
         }
       }
     } catch (CompletionException e) {
       chunks.close();
-      throw new IOException("its body cannot be fetched: " + Failures.causeOf(e).getMessage(), e);
+      throw new IOException("the message's body cannot be fetched: " + Failures.causeOf(e).getMessage(), e);
     }
     return assembled.toByteArray();
   }

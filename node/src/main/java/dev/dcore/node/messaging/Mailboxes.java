@@ -62,7 +62,7 @@ final class Mailboxes {
         busy.put(from, box);
       }
     }
-    if (idle) { // Outside the lock, which is the first thing that the new thread needs.
+    if (idle) { // Start the thread outside the lock, or it would block at once.
       threads.execute(() -> ScopedValue.where(sender, from).run(() -> drain(from, box)));
     }
     return true;
@@ -84,7 +84,7 @@ final class Mailboxes {
       try {
         next.task().run();
       } catch (Throwable e) {
-        LOG.warn("A message of {} was not handled", from, e);
+        LOG.warn("Failed to handle a message from {}", from, e);
       }
     }
   }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// public API, and documents the guarantees. Thread-safe.
 public final class MessageBus {
   /// The reason with which incoming messages are refused while this node is shutting down.
-  static final String STOPPING = "it is stopping";
+  static final String STOPPING = "the receiver is stopping";
 
   private static final Duration YEAR = Duration.ofDays(365);
 
@@ -45,16 +45,16 @@ public final class MessageBus {
   private final Map<String, Channel> channels = new ConcurrentHashMap<>();
   private final SendQueue sendQueue;
   private final InboundDispatcher inbound;
-  private final SendCycles cycles;
+  private final SendCycles deadlockDetector;
 
   MessageBus(NodeContext context, Payloads payloads) {
     this.context = context;
     this.payloads = payloads;
     this.sendQueue = new SendQueue(this);
     this.inbound = new InboundDispatcher(this);
-    this.cycles = new SendCycles(this);
+    this.deadlockDetector = new SendCycles(this);
     var _ = channel(Messages.INBOX).on(Messages.INBOX, byte[].class, this::toInbox);
-    onUnordered(SendCycles.NAME, (sender, _) -> cycles.awaitedFor(sender));
+    onUnordered(SendCycles.NAME, (sender, _) -> deadlockDetector.answerWaitQuery(sender));
     var _ = context.whenDown().whenComplete((_, failure) -> end(failure));
   }
 
@@ -85,13 +85,13 @@ public final class MessageBus {
   }
 
   /// Called when a member has changed.
-  void onMembers() {
-    sendQueue.onMembers();
+  void onMembersChanged() {
+    sendQueue.onMembersChanged();
   }
 
   public <M> Subscription on(String name, Class<M> type, MessageHandler<? super M> handler) {
     Letter.requireName(name);
-    return inbound.on(name, type, Objects.requireNonNull(handler, "no handler"));
+    return inbound.on(name, type, Objects.requireNonNull(handler, "the handler must not be null"));
   }
 
   public void onUnordered(String name, MessageHandler<byte[]> handler) {
@@ -113,15 +113,15 @@ public final class MessageBus {
       String to, String name, boolean topic, Object message, IntFunction<A> answer) {
     try {
       Letter letter = letter(to, name, topic, message, 0);
-      // If a message handler is making this call, find out whose messages it handles. Handlers that
-      // wait for sends to each other can deadlock, so `cycles` watches their sends.
-      NodeId sender = topic ? null : inbound.senderInTurn();
+      // Handlers on different nodes can deadlock if each waits for its send to the other. So if the
+      // caller is a handler (`sender` is not null), register the send with the deadlock detector.
+      NodeId sender = topic ? null : inbound.currentSender();
       CompletableFuture<@Nullable Void> queued = sender == null ? null : new CompletableFuture<>();
       CompletableFuture<A> sent = sendQueue.post(to, letter, answer, queued);
-      CompletableFuture<A> done = LargeMessage.is(letter) ? whenFetched(letter, sent) : sent;
+      CompletableFuture<A> done = LargeMessage.isHandle(letter) ? whenFetched(letter, sent) : sent;
       return sender == null || queued == null || done.isDone()
           ? done
-          : cycles.watch(sender, to, done, queued.thenApply(_ -> answer.apply(1)));
+          : deadlockDetector.watch(sender, to, done, queued.thenApply(_ -> answer.apply(1)));
     } catch (IOException | IllegalArgumentException e) {
       return CompletableFuture.failedFuture(Payloads.unsendable(name, e));
     }
@@ -134,7 +134,7 @@ public final class MessageBus {
     return sent.whenComplete(
             (_, failure) -> {
               if (failure != null) {
-                sources.withdraw(letter.body());
+                sources.abort(letter.body());
               }
             })
         .thenCompose(answer -> done.thenApply(_ -> answer));
@@ -169,9 +169,9 @@ public final class MessageBus {
         context.expect(
             done -> sendQueue.post(new Messenger.Request(ask, done)),
             outcome -> read(outcome, answer),
-            MessageBus::ofWrite);
-    if (LargeMessage.is(letter)) {
-      var _ = answered.whenComplete((_, _) -> inbound.sources().withdraw(letter.body()));
+            MessageBus::toWriteFailure);
+    if (LargeMessage.isHandle(letter)) {
+      var _ = answered.whenComplete((_, _) -> inbound.sources().abort(letter.body()));
     }
     return answered;
   }
@@ -184,7 +184,7 @@ public final class MessageBus {
   private <A> A read(Outcome outcome, Class<A> type) {
     return switch (outcome) {
       case Outcome.Ok(byte[] body) -> payloads.decodeAnswer(body, type);
-      case Outcome.Rejected why -> throw failed(why.code(), why.reason());
+      case Outcome.Rejected rejected -> throw failed(rejected.code(), rejected.reason());
       case Outcome.Indeterminate(String reason) -> throw failed(ErrorCode.INDETERMINATE, reason);
     };
   }
@@ -248,16 +248,16 @@ public final class MessageBus {
   /// Submits a call that writes to disk. If the node stops while the call is in flight, it fails as
   /// indeterminate.
   public <A> CompletableFuture<A> write(Question<A> question) {
-    return context.ask(question, answer -> answer, MessageBus::ofWrite);
+    return context.ask(question, answer -> answer, MessageBus::toWriteFailure);
   }
 
-  private static Throwable ofWrite(Throwable failure) {
-    return Failures.ofWrite(failure, why -> new MessageFailed(ErrorCode.INDETERMINATE, why));
+  private static Throwable toWriteFailure(Throwable failure) {
+    return Failures.ofWrite(failure, reason -> new MessageFailed(ErrorCode.INDETERMINATE, reason));
   }
 
   /// Converts a timeout to nanoseconds, clamped to between 1 ns and a year.
   public static long nanos(Duration timeout) {
-    Duration shorter = timeout.compareTo(YEAR) < 0 ? timeout : YEAR;
-    return Math.max(1, shorter.toNanos());
+    Duration capped = timeout.compareTo(YEAR) < 0 ? timeout : YEAR;
+    return Math.max(1, capped.toNanos());
   }
 }

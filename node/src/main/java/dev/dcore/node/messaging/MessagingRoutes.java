@@ -72,12 +72,13 @@ final class MessagingRoutes {
     server.serve(MessagingApi.DISCARD, this::discard);
   }
 
-  /// Returns the request's name, and throws if it is reserved for internal requests. Those need
-  /// more rights than these routes check for.
+  /// Returns the request's name, and throws if it is reserved for internal requests. Allowing such
+  /// names would bypass permission checks, because internal requests need more rights than these
+  /// routes require.
   private static String name(Question question) {
-    if (question.name().startsWith(InboundDispatcher.OWN_PREFIX)) {
+    if (question.name().startsWith(InboundDispatcher.INTERNAL_PREFIX)) {
       throw new IllegalArgumentException(
-          "names that begin with dcore- are reserved for internal requests: choose another");
+          "names that begin with dcore- are reserved for internal requests: choose another name");
     }
     return question.name();
   }

@@ -35,7 +35,8 @@ public final class Payloads {
     this.codec = codec;
   }
 
-  /// See [Codec#forType].
+  /// Returns an instance whose codec knows the type arguments of a generic type. See
+  /// [Codec#forType].
   public Payloads forType(Type type) {
     return type instanceof Class ? this : new Payloads(codec.forType(type));
   }
@@ -118,14 +119,14 @@ public final class Payloads {
       return decode(body, type);
     } catch (IOException e) {
       boolean other =
-          Variants.sealedAbove(type).stream().anyMatch(each -> isOther(body, each, type));
+          Variants.sealedAbove(type).stream().anyMatch(each -> isOtherVariant(body, each, type));
       throw other ? new OtherVariant(e) : e;
     }
   }
 
   /// Whether the body is a variant of `sealed` other than `type`. This needs a trial decoding,
   /// because only the codec knows how variants are named.
-  private boolean isOther(byte[] body, Class<?> sealed, Class<?> type) {
+  private boolean isOtherVariant(byte[] body, Class<?> sealed, Class<?> type) {
     try {
       Object message = decode(body, sealed);
       return sealed.isInstance(message) && !type.isInstance(message);
@@ -153,6 +154,8 @@ public final class Payloads {
     }
   }
 
+  /// Decodes the reply to a request.
+  ///
   /// @throws CompletionException wrapping a [MessageFailed], if the reply is not of this type
   public <A> A decodeAnswer(byte[] body, Class<A> type) {
     try {
@@ -165,9 +168,9 @@ public final class Payloads {
   }
 
   /// Returns the error for a message that cannot be encoded or has an invalid name.
-  public static MessageFailed unsendable(String name, Exception why) {
+  public static MessageFailed unsendable(String name, Exception cause) {
     return new MessageFailed(
-        ErrorCode.INVALID_ARGUMENT, "\"" + name + "\" cannot be sent" + detailText(why));
+        ErrorCode.INVALID_ARGUMENT, "\"" + name + "\" cannot be sent" + detailText(cause));
   }
 
   static String detailText(Throwable e) {

@@ -58,23 +58,23 @@ final class ReliableSends {
       openBatches.clear();
     }
     Batch batch = openBatches.get(member);
-    boolean first =
+    boolean needsNewBatch =
         batch == null || batch.timeoutNanos != timeoutNanos || batch.bytes + bytes > BYTES_MAX;
-    if (batch == null || first) {
+    if (batch == null || needsNewBatch) {
       batch = new Batch(timeoutNanos);
     }
     CompletableFuture<Long> number = new CompletableFuture<>();
     batch.items.add(message);
     batch.numbers.add(number);
     batch.bytes += bytes;
-    if (first) {
+    if (needsNewBatch) {
       openBatches.put(member, batch);
-      callLoop(member, batch);
+      submit(member, batch);
     }
     return number;
   }
 
-  private void callLoop(String member, Batch batch) {
+  private void submit(String member, Batch batch) {
     var _ =
         bus.write(new Courier.Send(channel, member, batch.timeoutNanos, () -> take(member, batch)))
             .whenComplete(
@@ -85,10 +85,10 @@ final class ReliableSends {
                           : sent.refusal().isEmpty()
                               ? null
                               : new MessageFailed(sent.code(), sent.refusal());
-                  long first = refusal == null ? sent.number() : 0;
+                  long firstNumber = refusal == null ? sent.number() : 0;
                   int count = take(member, batch).size();
                   for (int i = 0; i < count; i++) {
-                    complete(batch.numbers.get(i), first + i, refusal);
+                    complete(batch.numbers.get(i), firstNumber + i, refusal);
                   }
                 });
   }

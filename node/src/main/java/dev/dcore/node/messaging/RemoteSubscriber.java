@@ -12,8 +12,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Subscribes to a non-durable topic through an agent's admin API. If the topic is the agent's
-/// inbox, reliably sent messages arrive too. Each of them carries a receipt, which is confirmed to
-/// the agent once the handler has returned.
+/// inbox, reliable messages arrive too. Each of those carries an id, its *receipt*. Once the
+/// handler has returned, the subscriber acknowledges the message by sending the receipt to the
+/// agent.
 ///
 /// One thread reads the messages, and any thread may stop the subscriber.
 public final class RemoteSubscriber {
@@ -33,7 +34,7 @@ public final class RemoteSubscriber {
   private final Subscribe request;
   private final Opener opener;
 
-  // Guarded by this.
+  // The open stream. This field and the next two are guarded by `this`.
   private @Nullable Events<Notice> events;
   private @Nullable Thread handlerThread;
   private boolean stopped;
@@ -54,7 +55,7 @@ public final class RemoteSubscriber {
       }
       while (!isStopped()) {
         Notice notice = lines.next(Long.MAX_VALUE);
-        if (notice != null && begin()) {
+        if (notice != null && tryBeginHandling()) {
           handle(agent, notice, handler);
         }
       }
@@ -81,7 +82,7 @@ public final class RemoteSubscriber {
     }
   }
 
-  private synchronized boolean begin() {
+  private synchronized boolean tryBeginHandling() {
     handlerThread = stopped ? null : Thread.currentThread();
     return !stopped;
   }
@@ -101,14 +102,14 @@ public final class RemoteSubscriber {
   /// Prevents further handler calls. If the handler is running on another thread, waits for it to
   /// return. The handler is interrupted if the timeout expires, or if the waiting thread is itself
   /// interrupted.
-  public synchronized void stop(Duration time) {
+  public synchronized void stop(Duration timeout) {
     stopped = true;
     if (Thread.currentThread().equals(handlerThread)) {
       return;
     }
     boolean interrupted = Thread.interrupted();
     try {
-      boolean _ = scheduler.await(this, time.toNanos(), () -> handlerThread == null);
+      boolean _ = scheduler.await(this, timeout.toNanos(), () -> handlerThread == null);
     } catch (InterruptedException _) {
       interrupted = true;
     }

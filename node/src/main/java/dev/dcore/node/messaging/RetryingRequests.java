@@ -46,7 +46,7 @@ public final class RetryingRequests extends GuardedRequests {
 
     // Takes a token from the rate limit and checks the circuit breaker. Returns null if a request
     // may be sent, and otherwise the error to fail it with.
-    synchronized @Nullable MessageFailed refusal(String member) {
+    synchronized @Nullable MessageFailed checkAdmission(String member) {
       long now = scheduler.nanoTime();
       if (!rate.take(now)) {
         return new MessageFailed(ErrorCode.OVERLOADED, "too many requests per second to " + member);
@@ -58,7 +58,7 @@ public final class RetryingRequests extends GuardedRequests {
     }
 
     // Reports the outcome of a request to the circuit breaker.
-    synchronized void ended(boolean failed) {
+    synchronized void recordOutcome(boolean failed) {
       if (failed) {
         breaker.failed(scheduler.nanoTime());
       } else {
@@ -67,7 +67,7 @@ public final class RetryingRequests extends GuardedRequests {
     }
 
     // Opens the circuit breaker at once, because the cluster reports the member as suspect or gone.
-    synchronized void accused() {
+    synchronized void trip() {
       breaker.accused(scheduler.nanoTime());
     }
   }
@@ -94,9 +94,9 @@ public final class RetryingRequests extends GuardedRequests {
       for (String name : new String[] {member.name(), member.id().toString()}) {
         Target target = targets.get(name);
         if (target != null && member.alive()) {
-          target.ended(false);
+          target.recordOutcome(false);
         } else if (target != null) {
-          target.accused();
+          target.trip();
         }
       }
     }
@@ -121,13 +121,13 @@ public final class RetryingRequests extends GuardedRequests {
       Class<A> answer,
       long untilNanos) {
     Target target = targets.computeIfAbsent(member, _ -> new Target());
-    MessageFailed refusal = target.refusal(member);
+    MessageFailed refusal = target.checkAdmission(member);
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
-    Duration left = Duration.ofNanos(Math.max(1, untilNanos - scheduler.nanoTime()));
-    return bus.request(member, Names.ofMessage(message), message, answer, left)
-        .whenComplete((_, failure) -> target.ended(failure != null))
+    Duration remaining = Duration.ofNanos(Math.max(1, untilNanos - scheduler.nanoTime()));
+    return bus.request(member, Names.ofMessage(message), message, answer, remaining)
+        .whenComplete((_, failure) -> target.recordOutcome(failure != null))
         .exceptionallyCompose(
             failure -> {
               Throwable cause = Failures.causeOf(failure);

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// Detects and breaks distributed deadlocks between message handlers that send to each other.
 /// Thread-safe.
 ///
-/// Flow control can hold up a send until the receiver has handled earlier messages. A handler that
-/// waits for its send therefore waits for the receiver's handler, which may itself be waiting for a
-/// send. When a handler's sends stall, its node follows these wait-for edges from member to member
-/// (edge chasing; Chandy, Misra and Haas, 1983).
+/// A node handles the messages from each sender one at a time, in a queue called a *mailbox*. Flow
+/// control can hold up a send until the receiver has handled earlier messages. A handler that waits
+/// for its send therefore waits for the receiver's handler, which may itself be waiting for a send.
+/// When a handler's sends stall, its node follows these wait-for edges from member to member (edge
+/// chasing; Chandy, Misra and Haas, 1983).
 ///
 /// If the edges form a cycle, the node breaks it by *releasing* that handler's sends: their futures
 /// complete as soon as the messages are queued, rather than when they are sent. This lasts until
@@ -49,7 +50,7 @@ final class SendCycles {
   private record Send(String to, CompletableFuture<?> done, Runnable release) {}
 
   /// The pending sends of one mailbox's handlers.
-  private static final class Waits {
+  private static final class PendingSends {
     final Set<Send> sends = new LinkedHashSet<>();
 
     /// The oldest stalled send at the time a cycle was found. Until it completes, new sends are
@@ -60,7 +61,7 @@ final class SendCycles {
   private final MessageBus bus;
 
   /// Maps a sender's id to the pending sends of its mailbox. Guarded by this.
-  private final Map<String, Waits> mailboxes = new HashMap<>();
+  private final Map<String, PendingSends> mailboxes = new HashMap<>();
 
   SendCycles(MessageBus bus) {
     this.bus = bus;
@@ -80,49 +81,49 @@ final class SendCycles {
         () -> {
           var _ = queued.thenAcceptAsync(released::complete, bus.scheduler());
         };
-    Waits waits = mailboxes.computeIfAbsent(sender.toString(), this::begin);
-    if (waits.blocked.isDone()) {
+    PendingSends pending = mailboxes.computeIfAbsent(sender.toString(), this::startMonitor);
+    if (pending.blocked.isDone()) {
       Send send = new Send(to, done, release);
-      waits.sends.add(send);
-      var _ = done.whenComplete((_, _) -> forget(waits, send));
+      pending.sends.add(send);
+      var _ = done.whenComplete((_, _) -> forget(pending, send));
     } else {
       release.run();
     }
     return released;
   }
 
-  private synchronized void forget(Waits waits, Send send) {
-    waits.sends.remove(send);
+  private synchronized void forget(PendingSends pending, Send send) {
+    pending.sends.remove(send);
   }
 
-  private Waits begin(String sender) {
-    Waits waits = new Waits();
-    bus.scheduler().execute(() -> chase(sender, waits));
-    return waits;
+  private PendingSends startMonitor(String sender) {
+    PendingSends pending = new PendingSends();
+    bus.scheduler().execute(() -> monitor(sender, pending));
+    return pending;
   }
 
-  private void chase(String sender, Waits waits) {
+  private void monitor(String sender, PendingSends pending) {
     do {
-      Send oldest = oldest(waits);
+      Send oldest = oldest(pending);
       bus.scheduler().pause(STALL_TIMEOUT);
       if (oldest != null && !oldest.done().isDone() && isInCycle(sender)) {
-        release(waits, oldest);
+        release(pending, oldest);
       }
-    } while (!endIfIdle(sender, waits));
+    } while (!endIfIdle(sender, pending));
   }
 
-  private synchronized @Nullable Send oldest(Waits waits) {
-    return waits.sends.stream().findFirst().orElse(null);
+  private synchronized @Nullable Send oldest(PendingSends pending) {
+    return pending.sends.stream().findFirst().orElse(null);
   }
 
-  private synchronized void release(Waits waits, Send oldest) {
-    waits.blocked = oldest.done();
-    waits.sends.forEach(each -> each.release().run());
-    waits.sends.clear();
+  private synchronized void release(PendingSends pending, Send oldest) {
+    pending.blocked = oldest.done();
+    pending.sends.forEach(each -> each.release().run());
+    pending.sends.clear();
   }
 
-  private synchronized boolean endIfIdle(String sender, Waits waits) {
-    return waits.sends.isEmpty() && waits.blocked.isDone() && mailboxes.remove(sender, waits);
+  private synchronized boolean endIfIdle(String sender, PendingSends pending) {
+    return pending.sends.isEmpty() && pending.blocked.isDone() && mailboxes.remove(sender, pending);
   }
 
   private boolean isInCycle(String sender) {
@@ -130,7 +131,7 @@ final class SendCycles {
     try {
       members = bus.context().members();
     } catch (IllegalStateException _) {
-      return false; // The node is overloaded, so this is tried again.
+      return false; // The node is overloaded. The caller will check again later.
     }
     if (members.isEmpty()) {
       return false; // The node is stopped.
@@ -166,12 +167,12 @@ final class SendCycles {
   ///
   /// @param sender the id of the mailbox's sender
   /// @return the ids of the awaited members, one per line
-  byte[] awaitedFor(byte[] sender) {
+  byte[] answerWaitQuery(byte[] sender) {
     List<Send> sends = new ArrayList<>();
     synchronized (this) {
-      Waits waits = mailboxes.get(new String(sender, StandardCharsets.UTF_8));
-      if (waits != null) {
-        sends.addAll(waits.sends);
+      PendingSends pending = mailboxes.get(new String(sender, StandardCharsets.UTF_8));
+      if (pending != null) {
+        sends.addAll(pending.sends);
       }
     }
     return Bytes.utf8(

@@ -45,19 +45,19 @@ final class SendQueue {
   /// changes.
   private final Map<String, Integer> recipientCounts = new ConcurrentHashMap<>();
 
-  private final Set<PendingSend<?>> open = new OrderedSet<>();
+  private final Set<PendingSend<?>> pendingSends = new OrderedSet<>();
 
   private volatile boolean fastPath;
 
-  /// The number of the last batch that the loop was notified of. A sender skips the notification if
-  /// this already is its batch's number.
+  /// The number of the last batch about which the loop was notified. A thread that adds to this
+  /// batch need not notify the loop again.
   ///
-  /// It must be set after the notification. If it were set first, that sender could be preempted
-  /// before notifying. A second sender could then skip the notification and shut the node down, and
-  /// the batch would be lost.
+  /// The field must be set only after notifying. Otherwise thread A could set it and be preempted.
+  /// Thread B could then add a message, skip the notification and shut the node down, and the loop
+  /// would never send the batch.
   private volatile long notifiedBatch = -1;
 
-  // Guarded by this.
+  // The number of the batch being filled. This field and the next three are guarded by `this`.
   private long batchNumber;
   private List<Posted> waiting = new ArrayList<>();
   private long waitingBytes;
@@ -71,29 +71,29 @@ final class SendQueue {
   ///
   /// @param to the destination, as in [Outgoing#to]
   /// @param answer a function that computes the future's result from the number of recipients
-  /// @param taken an optional future to complete once the loop has sent or queued the message. It
+  /// @param accepted an optional future, completed once the loop has sent or queued the message. It
   ///   may be completed on the loop's thread
   /// @return a future that fails with [MessageFailed], or for the same reasons as [NodeContext#ask]
   <A> CompletableFuture<A> post(
       String to,
       Letter letter,
       IntFunction<A> answer,
-      @Nullable CompletableFuture<@Nullable Void> taken) {
+      @Nullable CompletableFuture<@Nullable Void> accepted) {
     Integer members = fastPath ? recipientCounts.get(to) : null;
     if (members != null) {
       Exception refusal = add(new Outgoing(to, letter, NO_CALLBACK));
-      if (refusal == null && taken != null) {
-        taken.complete(null);
+      if (refusal == null && accepted != null) {
+        accepted.complete(null);
       }
       return refusal == null
           ? CompletableFuture.completedFuture(answer.apply(members))
           : CompletableFuture.failedFuture(refusal);
     }
-    PendingSend<A> sending = new PendingSend<>(to, answer, taken);
-    open.add(sending);
+    PendingSend<A> sending = new PendingSend<>(to, answer, accepted);
+    pendingSends.add(sending);
     Exception refusal = add(new Outgoing(to, letter, sending));
     if (refusal != null) {
-      open.remove(sending);
+      pendingSends.remove(sending);
       sending.future.completeExceptionally(refusal);
     }
     return sending.future;
@@ -162,18 +162,18 @@ final class SendQueue {
     }
 
     /// Called once the loop has sent, queued or refused each message.
-    void onPosted(boolean atOnce) {
-      fastPath = atOnce;
+    void onPosted(boolean noBackpressure) {
+      fastPath = noBackpressure;
       for (Posted each : posted) {
         if (each instanceof Outgoing message && message.sent() instanceof PendingSend<?> sending) {
-          sending.onTaken();
+          sending.onAccepted();
         }
       }
     }
   }
 
   /// Called when a member has changed.
-  void onMembers() {
+  void onMembersChanged() {
     recipientCounts.clear();
   }
 
@@ -182,7 +182,7 @@ final class SendQueue {
     synchronized (this) {
       stopReason = reason;
     }
-    open.forEach(each -> each.fail(new MessageFailed(ErrorCode.INDETERMINATE, reason)));
+    pendingSends.forEach(each -> each.fail(new MessageFailed(ErrorCode.INDETERMINATE, reason)));
   }
 
   /// A message whose future is waiting for the loop to send it.
@@ -190,35 +190,35 @@ final class SendQueue {
     final CompletableFuture<A> future = new CompletableFuture<>();
     private final String to;
     private final IntFunction<A> answer;
-    private @Nullable CompletableFuture<@Nullable Void> taken;
+    private @Nullable CompletableFuture<@Nullable Void> accepted;
 
     PendingSend(
-        String to, IntFunction<A> answer, @Nullable CompletableFuture<@Nullable Void> taken) {
-      this.taken = taken;
+        String to, IntFunction<A> answer, @Nullable CompletableFuture<@Nullable Void> accepted) {
+      this.accepted = accepted;
       this.to = to;
       this.answer = answer;
     }
 
-    /// Called once the message is sent. It runs on the loop, so never concurrently with
-    /// [#onMembers].
+    /// Called once the message has been sent to `members` recipients. It runs on the loop, so it
+    /// never races with [#onMembersChanged], which clears the cached counts.
     @Override
     public void told(int members, String refusal) {
-      open.remove(this);
+      pendingSends.remove(this);
       recipientCounts.put(to, members);
       bus.scheduler().execute(() -> future.complete(answer.apply(members)));
     }
 
     @Override
-    public void refused(Refusal why) {
-      open.remove(this);
-      taken = null;
-      fail(new MessageFailed(why.code(), why.sentence()));
+    public void refused(Refusal refusal) {
+      pendingSends.remove(this);
+      accepted = null;
+      fail(new MessageFailed(refusal.code(), refusal.sentence()));
     }
 
     /// Called on the loop once it has sent or queued the message.
-    void onTaken() {
-      if (taken != null) {
-        taken.complete(null);
+    void onAccepted() {
+      if (accepted != null) {
+        accepted.complete(null);
       }
     }
 

@@ -34,9 +34,9 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   /// A buffered message that has not been decoded yet.
   ///
   /// @param skipped the number of messages that were dropped just before this one
-  /// @param text the object that tracks whether the message was confirmed, or null unless the
+  /// @param delivery the object that tracks whether the message was confirmed, or null unless the
   ///   message came through the reliable inbox channel
-  private record Arrived(Member from, byte[] body, long skipped, @Nullable InboxText text) {}
+  private record RawMessage(Member from, byte[] body, long skipped, @Nullable InboxText delivery) {}
 
   /// A message whose receipt the watcher must confirm explicitly.
   ///
@@ -55,7 +55,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   private final Backlog<T> backlog;
   private final Reader<T> reader;
   private final Consumer<TopicBuffer<T>> onClose;
-  private final Deque<Arrived> waiting = new ArrayDeque<>();
+  private final Deque<RawMessage> waiting = new ArrayDeque<>();
 
   /// The latest message for each key, if the backlog has a key function.
   private final SequencedMap<Object, Unconfirmed<T>> latest = new LinkedHashMap<>();
@@ -64,10 +64,13 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   private final long bytesMax;
 
   private long latestBytes;
+  /// The number of messages dropped since the last read of `latest`.
   private long latestLost;
 
   private long bytes;
+  /// The number of messages dropped from the head of `waiting` since the last read.
   private long lost;
+  /// The number of arriving messages dropped since the last message was added to `waiting`.
   private long skipped;
   private boolean closed;
 
@@ -84,28 +87,28 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
     }
   }
 
-  synchronized void add(Member from, byte[] body, @Nullable InboxText text) {
+  synchronized void add(Member from, byte[] body, @Nullable InboxText delivery) {
     boolean full = waiting.size() >= backlog.messagesMax() || bytes + body.length > bytesMax;
     if (full && backlog.dropsNewest()) {
       skipped++;
-      lose(text);
+      reportDropped(delivery);
       return;
     }
-    waiting.add(new Arrived(from, body, skipped, text));
+    waiting.add(new RawMessage(from, body, skipped, delivery));
     skipped = 0;
     bytes += body.length;
     while (waiting.size() > backlog.messagesMax() || (bytes > bytesMax && waiting.size() > 1)) {
-      Arrived oldest = waiting.remove();
+      RawMessage oldest = waiting.remove();
       bytes -= oldest.body().length;
       lost += oldest.skipped() + 1;
-      lose(oldest.text());
+      reportDropped(oldest.delivery());
     }
     notifyAll();
   }
 
-  private void lose(@Nullable InboxText text) {
-    if (text != null) {
-      text.onLost(this);
+  private void reportDropped(@Nullable InboxText delivery) {
+    if (delivery != null) {
+      delivery.onLost(this);
     }
   }
 
@@ -129,22 +132,22 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
     try {
       messageKey = key.apply(next.published().message());
     } catch (Throwable e) {
-      LOG.warn("The key of a message cannot be found", e);
+      LOG.warn("Dropping a message because the backlog's key function failed", e);
       return;
     }
     synchronized (this) {
       latestBytes += next.bytes();
       latestLost += next.published().lost();
-      loseLatest(latest.put(messageKey, next));
+      dropConflated(latest.put(messageKey, next));
       while (latest.size() > backlog.messagesMax()
           || (latestBytes > bytesMax && latest.size() > 1)) {
-        loseLatest(latest.pollFirstEntry().getValue());
+        dropConflated(latest.pollFirstEntry().getValue());
       }
       notifyAll();
     }
   }
 
-  private void loseLatest(@Nullable Unconfirmed<T> message) {
+  private void dropConflated(@Nullable Unconfirmed<T> message) {
     if (message != null) {
       latestBytes -= message.bytes();
       latestLost++;
@@ -182,7 +185,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
 
   private @Nullable Unconfirmed<T> read(Duration timeout) throws InterruptedException {
     long until = scheduler.nanoTime() + timeout.toNanos();
-    for (Arrived next = take(until); next != null; next = take(until)) {
+    for (RawMessage next = take(until); next != null; next = take(until)) {
       // Decode outside the lock, because decoding may be slow and the event loop needs the lock.
       T message;
       try {
@@ -191,36 +194,36 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
         synchronized (this) {
           lost += next.skipped() + (e instanceof Payloads.OtherVariant ? 0 : 1);
         }
-        lose(next.text());
+        reportDropped(next.delivery());
         continue;
       }
-      InboxText text = next.text();
-      if (text != null) {
-        text.onTaken(this);
+      InboxText delivery = next.delivery();
+      if (delivery != null) {
+        delivery.onTaken(this);
       }
       return new Unconfirmed<>(
           new Published<>(next.from(), message, next.skipped()),
           next.body().length,
-          text == null ? null : text::confirm);
+          delivery == null ? null : delivery::confirm);
     }
     return null;
   }
 
   /// Dequeues the next message, with the count of all messages lost before it.
-  private synchronized @Nullable Arrived take(long untilNanos) throws InterruptedException {
+  private synchronized @Nullable RawMessage take(long untilNanos) throws InterruptedException {
     for (long left = untilNanos - scheduler.nanoTime();
         waiting.isEmpty() && !closed && left > 0; ) {
       TimeUnit.NANOSECONDS.timedWait(this, left);
       left = untilNanos - scheduler.nanoTime();
     }
-    Arrived next = waiting.poll();
+    RawMessage next = waiting.poll();
     if (next == null) {
       return null;
     }
     bytes -= next.body().length;
     long lostCount = lost + next.skipped();
     lost = 0;
-    return new Arrived(next.from(), next.body(), lostCount, next.text());
+    return new RawMessage(next.from(), next.body(), lostCount, next.delivery());
   }
 
   /// Returns the number of buffered messages.

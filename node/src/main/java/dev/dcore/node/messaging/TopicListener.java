@@ -18,7 +18,7 @@ public final class TopicListener<T> implements Runnable, Subscription {
   private final TopicBuffer<T> watch;
   private final Consumer<? super T> listener;
 
-  // Guarded by this.
+  // This field and the next are guarded by `this`.
   private boolean closed;
   private boolean calling;
 
@@ -57,7 +57,8 @@ public final class TopicListener<T> implements Runnable, Subscription {
       } catch (Throwable e) {
         LOG.warn("A subscriber of \"{}\" failed", name, e);
       }
-      boolean _ = Thread.interrupted(); // A listener's interrupt does not end its subscription.
+      boolean _ = Thread.interrupted(); // Clear any interrupt that the listener left.
+      // If the shutdown aborted the call, leave the message unconfirmed so that it is redelivered.
       if (!work.isCutShort()) {
         next.confirm();
       }
@@ -66,8 +67,8 @@ public final class TopicListener<T> implements Runnable, Subscription {
   }
 
   /// Records whether a listener call is in progress, and returns whether the subscription is open.
-  private synchronized boolean setCallingAndCheckOpen(boolean calls) {
-    calling = calls;
+  private synchronized boolean setCallingAndCheckOpen(boolean inProgress) {
+    calling = inProgress;
     return !closed;
   }
 

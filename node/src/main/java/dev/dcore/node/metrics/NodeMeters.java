@@ -59,7 +59,7 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
   /// Fewer buckets for HTTP requests, because each route and status has its own histogram.
   private static final Duration[] FEW_BUCKETS = buckets(5_000, 50_000, 500_000, 5_000_000);
 
-  /// The length of one window in a timer's rolling maximum. With [#MAX_WINDOWS] windows, a slow
+  /// A timer reports its maximum over the last [#MAX_WINDOWS] windows of this length, so a slow
   /// operation affects the maximum for at most 45 seconds. A latency
   /// [dev.dcore.node.monitoring.Alert] fires only after a minute, so a single slow operation never
   /// triggers it.
@@ -91,7 +91,7 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
   private final Counter probeFailures;
   private final Timer syncs;
   private final Map<String, Timer> requests = new ConcurrentHashMap<>();
-  private final Set<String> refused = new HashSet<>();
+  private final Set<String> refusalReasons = new HashSet<>();
   private final List<Subscription> subscriptions;
 
   /// All registered meters except the gauges.
@@ -111,8 +111,8 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
         gauges.put(each, gauge(each));
       }
     }
-    Map<Metric, Number> read = totals; // The registry must not keep the node alive.
-    TOTALS.forEach(each -> function(each, _ -> read.getOrDefault(each, 0).doubleValue()));
+    Map<Metric, Number> capturedTotals = totals; // Capturing `this` would leak the node.
+    TOTALS.forEach(each -> registerPolledCounter(each, _ -> capturedTotals.getOrDefault(each, 0).doubleValue()));
     this.probeFailures = track(counter(Metric.PROBE_FAILURES, registry));
     this.syncs = track(timer(Metric.DISK_SYNC, registry));
     traffic("sent", "datagram", Traffic::datagramsSent);
@@ -167,11 +167,11 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
   }
 
   private void traffic(String direction, String kind, Function<Traffic, Traffic.Volume> part) {
-    function(Metric.NETWORK_MESSAGES, of -> part.apply(of.traffic()).messages(), direction, kind);
-    function(Metric.NETWORK_BYTES, of -> part.apply(of.traffic()).bytes(), direction, kind);
+    registerPolledCounter(Metric.NETWORK_MESSAGES, source -> part.apply(source.traffic()).messages(), direction, kind);
+    registerPolledCounter(Metric.NETWORK_BYTES, source -> part.apply(source.traffic()).bytes(), direction, kind);
   }
 
-  private void function(Metric metric, ToDoubleFunction<Node> value, String... labels) {
+  private void registerPolledCounter(Metric metric, ToDoubleFunction<Node> value, String... labels) {
     track(
         FunctionCounter.builder(metric.id(), node, value)
             .description(metric.meaning())
@@ -183,7 +183,7 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
   private <M extends Meter> M track(M meter) {
     registered.add(meter);
     if (removed) {
-      registry.remove(meter); // An event was in flight on the node's loop.
+      registry.remove(meter); // This registration raced with remove().
     }
     return meter;
   }
@@ -206,17 +206,16 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
             value.set(row.value());
             newValues.put(key, value);
             Tags tags = tags(metric, row.labels());
-            rows.add(MultiGauge.Row.of(tags, value, of -> of.get().doubleValue()));
+            rows.add(MultiGauge.Row.of(tags, value, holder -> holder.get().doubleValue()));
           }
           gauge.register(rows);
         });
     values = newValues;
     TOTALS.forEach(each -> readings.of(each).forEach(row -> totals.put(each, row.value())));
     for (String reason : node.refused().keySet()) {
-      if (refused.add(reason)) {
-        function(
-            Metric.NETWORK_REFUSED,
-            of -> of.refused().getOrDefault(reason, 0L).doubleValue(),
+      if (refusalReasons.add(reason)) {
+        registerPolledCounter(Metric.NETWORK_REFUSED,
+            source -> source.refused().getOrDefault(reason, 0L).doubleValue(),
             reason);
       }
     }

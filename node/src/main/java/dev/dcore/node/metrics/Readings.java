@@ -65,7 +65,7 @@ final class Readings {
   /// and a metrics scraper waits only a few seconds.
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private static final double NANOS = 1e9;
+  private static final double NANOS_PER_SECOND = 1e9;
 
   /// One sample of a metric.
   ///
@@ -80,7 +80,7 @@ final class Readings {
     Readings readings = new Readings();
     readings.disk(node);
     readings.memory(ClientMemory.current());
-    readings.choice(Metric.PHASE, Phase.values(), node.phase(), Readings::label);
+    readings.addEnum(Metric.PHASE, Phase.values(), node.phase(), Readings::label);
     readings.add(Metric.BUILD, 1, Release.VERSION);
     long began = System.nanoTime();
     NodeHealth health = awaitOrNull(node.health());
@@ -88,7 +88,7 @@ final class Readings {
       readings.add(Metric.READY, 0);
       return readings; // The node is stuck or stopped, so other queries would fail too.
     }
-    readings.add(Metric.LOOP_DELAY, (System.nanoTime() - began) / NANOS);
+    readings.add(Metric.LOOP_DELAY, (System.nanoTime() - began) / NANOS_PER_SECOND);
     readings.add(Metric.VIEW_AGREEMENT, health.viewAgreement());
     readings.add(Metric.HEALTH_SIGNS, health.localHealth());
     readings.add(Metric.READY, Health.ready(node).ok() ? 1 : 0);
@@ -141,7 +141,7 @@ final class Readings {
   }
 
   /// Adds one row per enum constant: 1 for the chosen constant, and 0 for the others.
-  private <E extends Enum<E>> void choice(
+  private <E extends Enum<E>> void addEnum(
       Metric metric, E[] all, E chosen, Function<E, String> label) {
     for (E each : all) {
       add(metric, each == chosen ? 1 : 0, label.apply(each));
@@ -158,7 +158,7 @@ final class Readings {
     Map<String, Double> roundTripSeconds = new TreeMap<>();
     for (Member each : members) {
       if (each.rttNanos() >= 0 && each.state().participates()) {
-        roundTripSeconds.put(each.name(), each.rttNanos() / NANOS);
+        roundTripSeconds.put(each.name(), each.rttNanos() / NANOS_PER_SECOND);
       }
     }
     addPerMember(Metric.MEMBER_RTT, roundTripSeconds);
@@ -232,7 +232,7 @@ final class Readings {
   }
 
   private void raft(RaftStatus raft, List<Member> members) {
-    choice(Metric.RAFT_ROLE, Role.values(), raft.role(), Role::label);
+    addEnum(Metric.RAFT_ROLE, Role.values(), raft.role(), Role::label);
     add(Metric.RAFT_TERM, raft.term());
     add(Metric.RAFT_LEADER, raft.leader() == null ? 0 : 1);
     add(Metric.RAFT_VOTERS, raft.configuration().all().size());
@@ -244,8 +244,8 @@ final class Readings {
     Map<String, Double> silences = new TreeMap<>();
     for (RaftStatus.Follower each : raft.followers()) {
       String name = names.getOrDefault(each.id(), each.id().toString());
-      silences.put(name, each.heardAgoNanos() / NANOS);
-      if (each.match() > 0) { // The end of its log is not known before it has answered.
+      silences.put(name, each.heardAgoNanos() / NANOS_PER_SECOND);
+      if (each.match() > 0) { // The lag is unknown until the follower has answered.
         lags.put(name, (double) (raft.lastIndex() - each.match()));
       }
     }
@@ -287,16 +287,16 @@ final class Readings {
     }
   }
 
-  private void aggregate(String name, Aggregate of) {
-    add(Metric.AGGREGATE_MEMBERS, of.members(), name);
-    add(Metric.AGGREGATE_AGE, of.age().toNanos() / NANOS, name);
-    add(Metric.AGGREGATE_VALUE, of.count(), name, "count");
-    add(Metric.AGGREGATE_VALUE, of.sum(), name, "sum");
-    add(Metric.AGGREGATE_VALUE, of.min(), name, "min");
-    add(Metric.AGGREGATE_VALUE, of.mean(), name, "mean");
-    add(Metric.AGGREGATE_VALUE, of.max(), name, "max");
+  private void aggregate(String name, Aggregate aggregate) {
+    add(Metric.AGGREGATE_MEMBERS, aggregate.members(), name);
+    add(Metric.AGGREGATE_AGE, aggregate.age().toNanos() / NANOS_PER_SECOND, name);
+    add(Metric.AGGREGATE_VALUE, aggregate.count(), name, "count");
+    add(Metric.AGGREGATE_VALUE, aggregate.sum(), name, "sum");
+    add(Metric.AGGREGATE_VALUE, aggregate.min(), name, "min");
+    add(Metric.AGGREGATE_VALUE, aggregate.mean(), name, "mean");
+    add(Metric.AGGREGATE_VALUE, aggregate.max(), name, "max");
     for (int percent : new int[] {50, 90, 99}) {
-      add(Metric.AGGREGATE_VALUE, of.percentile(percent), name, "p" + percent);
+      add(Metric.AGGREGATE_VALUE, aggregate.percentile(percent), name, "p" + percent);
     }
   }
 

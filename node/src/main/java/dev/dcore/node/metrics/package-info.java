@@ -1,6 +1,6 @@
-/// Measures a node for a Micrometer registry. Start with [NodeMeters].
+/// Publishes a node's metrics to a Micrometer registry. Start with [NodeMeters].
 ///
-/// Invariant: this package never waits without a limit for a node that hangs.
+/// Invariant: this package never blocks indefinitely, even if the node hangs.
 @NullMarked
 package dev.dcore.node.metrics;
 

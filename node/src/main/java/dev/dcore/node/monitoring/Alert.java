@@ -12,8 +12,11 @@ import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The problems that an agent's metrics reveal. The Prometheus alert rules, the table in
+/// The alerts that are defined on an agent's metrics. The Prometheus alert rules, the table in
 /// `docs/reference/alerts.md` and some checks of `dcore doctor` are generated from this enum.
+///
+/// Each constant lists its severity, how many seconds the condition must hold, the condition, the
+/// problem and the remedy.
 @Internal
 public enum Alert {
   NOT_JOINED(
@@ -91,7 +94,7 @@ public enum Alert {
       0,
       of(Metric.STORE_QUOTA_USED).per(Metric.STORE_QUOTA_LIMIT).above(0.9),
       "a quota is more than 90 % full, and a full quota refuses new data",
-      "find it with `dcore quota list`, then delete data under its prefix, or raise it"),
+      "find it with `dcore quota list`, then delete data under its prefix, or raise the quota"),
   STORE_STOPPED(
       CRITICAL,
       0,
@@ -109,7 +112,7 @@ public enum Alert {
       300,
       of(Metric.BACKUP_AGE).above(26 * 3_600),
       "{agent} knows of no backup in the last 26 hours",
-      "run `dcore backup DIRECTORY --keep 7` at least daily, and check that its timer succeeds"),
+      "run `dcore backup DIRECTORY --keep 7` at least daily, and check that the scheduled job" + " succeeds"),
   DISK_FILLS(
       WARNING,
       0,
@@ -133,25 +136,25 @@ public enum Alert {
       0,
       of(Metric.CERTIFICATE_REMAINING).per(Metric.CERTIFICATE_LIFETIME).below(0.2),
       "the certificate of {agent} has less than a fifth of its lifetime left",
-      "run `dcore certs renew` on it for the cause, or replace the files from your own CA"),
+      "run `dcore certs renew` on the agent to see the cause; if you use your own CA, replace the" + " certificate files"),
   CERTIFICATE_EXPIRES(
       CRITICAL,
       0,
       of(Metric.CERTIFICATE_REMAINING).per(Metric.CERTIFICATE_LIFETIME).below(0.04),
       "the certificate of {agent} is about to expire or has expired, which locks the agent out",
-      "run `dcore certs renew` on it for the cause, or replace the files from your own CA"),
+      "run `dcore certs renew` on the agent to see the cause; if you use your own CA, replace the" + " certificate files"),
   CERTIFICATE_LACKS_HOSTS(
       WARNING,
       300,
       of(Metric.CERTIFICATE_MISSING_HOSTS).above(0),
       "the certificate of {agent} lacks names or addresses that clients use ({value})",
-      "run `dcore certs renew` on it for the cause, or issue one with `dcore certs issue --host`"),
+      "run `dcore certs renew` on the agent to see the cause, or issue a new certificate with" + " `dcore certs issue --host`"),
   AUTHORITY_EXPIRES(
       WARNING,
       0,
       of(Metric.AUTHORITY_REMAINING).below(90 * 24 * 60 * 60),
       "the CA's certificate has less than 90 days left",
-      "replace the CA with `dcore certs replace-authority`, or renew your own"),
+      "replace the CA with `dcore certs replace-authority`, or renew it if you run your own CA"),
   AUTHORITY_KEY_MISSING(
       WARNING,
       300,
@@ -163,7 +166,7 @@ public enum Alert {
       300,
       of(Metric.AUTHORITY_STALE).above(0),
       "the authority directory of {agent} does not hold the cluster's CA",
-      "give it the current directory, or finish with `dcore certs replace-authority --authority-dir DIR`"),
+      "give the agent the up-to-date authority directory, or finish replacing the CA with" + " `dcore certs replace-authority --authority-dir DIR`"),
   CRDT_FILLS(
       WARNING,
       0,
@@ -182,19 +185,19 @@ public enum Alert {
       0,
       of(Metric.CRDT_STOPPED).above(0),
       "{agent} has stopped its replica of the replicated data types",
-      "run `dcore crdt status` on it for the cause, then fix its disk and restart it"),
+      "run `dcore crdt status` on the agent to see the cause, then fix its disk and restart it"),
   GOSSIP_CUT_OFF(
       CRITICAL,
       30,
       of(Metric.GOSSIP_CUT_OFF).above(0),
-      "{agent} appears to be cut off, and serves the last known health of instances",
+      "{agent} appears to be cut off, so the service health that it reports may be stale",
       "run `dcore reachability`, or `dcore crdt forget NODE` for members that are gone for good"),
   CRDT_DATA_LOST(
       WARNING,
       0,
       of(Metric.CRDT_LOSSES).above(0),
       "{agent} has had to discard updates of replicated data types",
-      "see its log for which ones; the alert clears when the agent restarts");
+      "see its log for the affected updates; the alert clears when the agent restarts");
 
   /// How urgent an alert is.
   public enum Severity {
@@ -215,12 +218,12 @@ public enum Alert {
       return new Condition(metric, label, other, above, limit);
     }
 
-    Condition above(double most) {
-      return new Condition(metric, label, per, true, most);
+    Condition above(double threshold) {
+      return new Condition(metric, label, per, true, threshold);
     }
 
-    Condition below(double least) {
-      return new Condition(metric, label, per, false, least);
+    Condition below(double threshold) {
+      return new Condition(metric, label, per, false, threshold);
     }
 
     private String series() {

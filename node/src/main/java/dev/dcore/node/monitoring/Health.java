@@ -63,12 +63,12 @@ public record Health(List<String> reasons) {
     if (phase.compareTo(Phase.UP) >= 0) {
       return new Health(List.of());
     }
-    String why = node.phaseDetail();
+    String detail = node.phaseDetail();
     return unhealthy(
         node.name()
             + " is "
             + phase.name().toLowerCase(Locale.ROOT)
-            + (why.isEmpty() ? "" : ": " + why));
+            + (detail.isEmpty() ? "" : ": " + detail));
   }
 
   /// The readiness check: whether the node should receive work. A node is ready if all of these
@@ -120,12 +120,13 @@ public record Health(List<String> reasons) {
       String conflict = await(node.ask(new Founding.AskConflict()));
       return conflict.isEmpty() ? new Health(List.of()) : unhealthy(conflict);
     } catch (CompletionException _) {
-      return new Health(List.of()); // It has no replica, or is not live.
+      return new Health(List.of()); // The node has no replica, or is not responding.
     }
   }
 
-  /// Checks only the applications that run on every node. They have no partition index, so their
-  /// `share()` is -1.
+  /// Checks that the applications which should run on every node are running here. Such an
+  /// application is recognized by a negative `share()`, because it has no partition index. Other
+  /// applications are ignored.
   private static Health applicationsRunning(Node node) {
     return new Health(
         node.applications().list().stream()
@@ -140,8 +141,10 @@ public record Health(List<String> reasons) {
   }
 
   private static Health caughtUp(Group group) {
+    // Check this first. If the local replica has stopped, the leader would answer the read below,
+    // which would hide the failure.
     Health runningCheck =
-        replicaRunning(group); // Otherwise the leader would answer for a stopped replica.
+        replicaRunning(group);
     if (!runningCheck.ok()) {
       return runningCheck;
     }

@@ -128,8 +128,7 @@ public enum Metric {
       GAUGE,
       "dcore.backup.age",
       "seconds",
-      "Time since the last backup through any agent. Without one, time since the metrics were"
-          + " first read."),
+      "Time since the last backup through any agent. If there has been no backup, time since the" + " metrics were first read."),
   BACKUP_TIMESTAMP(
       GAUGE, "dcore.backup.timestamp", "seconds", "Unix time of the last backup, or 0 if none."),
   QUEUE_JOBS(
@@ -157,7 +156,7 @@ public enum Metric {
       "seconds",
       "Time until the agent's certificate expires."),
   CERTIFICATE_LIFETIME(
-      GAUGE, "dcore.certificate.lifetime", "seconds", "Total validity period of that certificate."),
+      GAUGE, "dcore.certificate.lifetime", "seconds", "Total validity period of the agent's certificate."),
   CERTIFICATE_MISSING_HOSTS(
       GAUGE,
       "dcore.certificate.missing.hosts",
@@ -179,18 +178,18 @@ public enum Metric {
       GAUGE,
       "dcore.memory.held",
       "bytes",
-      "Memory of the agent's budget that clients hold, by use, such as `watches`.",
+      "Memory that the agent holds for its clients, by category, such as `watches`.",
       "use"),
   MEMORY_LIMIT(
       GAUGE,
       "dcore.memory.limit",
       "bytes",
-      "Current limit of that use: its guaranteed share plus the spare memory.",
+      "Current limit of a category of client memory: its guaranteed share plus the spare memory.",
       "use"),
   CRDT_ENTRIES(GAUGE, "dcore.crdt.entries", "", "Entries of all replicated data types."),
-  CRDT_HELD(GAUGE, "dcore.crdt.held", "bytes", "Size of those entries, including overhead."),
+  CRDT_HELD(GAUGE, "dcore.crdt.held", "bytes", "Size of all entries of replicated data types, including overhead."),
   CRDT_LIMIT(GAUGE, "dcore.crdt.limit", "bytes", "Size above which new entries are refused."),
-  CRDT_WRITERS(GAUGE, "dcore.crdt.writers", "", "Writers that the version vector lists."),
+  CRDT_WRITERS(GAUGE, "dcore.crdt.writers", "", "Number of writers in the version vector."),
   CRDT_REPLICAS(
       GAUGE,
       "dcore.crdt.replicas",
@@ -214,8 +213,7 @@ public enum Metric {
       COUNTER,
       "dcore.crdt.losses",
       "",
-      "Times that the replica had to discard data: unsent updates after it was forgotten, or"
-          + " concurrent values beyond a key's limit."),
+      "Number of times that the replica discarded data, either because the cluster removed it" + " while it had unsent updates, or because a key had too many concurrent values."),
   GOSSIP_CUT_OFF(
       GAUGE,
       "dcore.gossip.cut.off",
@@ -230,7 +228,7 @@ public enum Metric {
       "aggregate",
       "statistic"),
   AGGREGATE_MEMBERS(
-      GAUGE, "dcore.aggregate.members", "", "Members that an aggregate covers.", "aggregate"),
+      GAUGE, "dcore.aggregate.members", "", "Number of members that an aggregate covers.", "aggregate"),
   AGGREGATE_AGE(
       GAUGE, "dcore.aggregate.age", "seconds", "Age of an aggregate's oldest sample.", "aggregate");
 
@@ -249,7 +247,7 @@ public enum Metric {
   private final String unit;
   private final String meaning;
 
-  @SuppressWarnings("ImmutableEnumChecker") // A list of `List.of` never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // `List.of` returns an immutable list.
   private final List<String> labels;
 
   Metric(Type type, String id, String unit, String meaning, String... labels) {

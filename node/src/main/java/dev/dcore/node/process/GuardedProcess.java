@@ -13,13 +13,15 @@ import java.util.concurrent.TimeUnit;
 /// killed. Thread-safe.
 ///
 /// The command is an ordinary child, in this program's process group, so it can use the terminal. A
-/// second child, the guard, does the stopping. It reads the following lines from its input. If the
-/// input ends early, this program has died, and the guard stops the command on its own.
+/// second child process, the *guard*, is responsible for stopping it. This program controls the
+/// guard by writing the following lines to its standard input. If the input ends early, this
+/// program has died, and the guard stops the command on its own.
 ///
 /// ```text
-/// PID                the command has started
-/// stop | detach      send TERM, and exit when all have ended | exit immediately
-/// kill               the grace period is over: send KILL
+/// line 1: PID      the command has started with this process id
+/// line 2: stop     send TERM, and exit once all processes have ended
+///      or detach   exit immediately, and leave the processes running
+/// line 3: kill     the grace period is over, so send KILL
 /// ```
 ///
 /// The guard is a [ShellGuard], or on Windows a [JvmGuard].
@@ -65,7 +67,7 @@ public final class GuardedProcess {
       switch (System.getProperty("dcore.given." + name)) {
         case null -> {}
         case "" -> builder.environment().remove(name);
-        case String given -> builder.environment().put(name, given);
+        case String original -> builder.environment().put(name, original);
       }
     }
     return builder;
@@ -78,7 +80,7 @@ public final class GuardedProcess {
     return start(command, ORPHAN_GRACE);
   }
 
-  /// As [#start(ProcessBuilder)].
+  /// Starts the command like [#start(ProcessBuilder)], with a custom grace period.
   ///
   /// @param orphanGrace the time between TERM and KILL if this program has died
   public static GuardedProcess start(ProcessBuilder command, Duration orphanGrace)
@@ -127,14 +129,14 @@ public final class GuardedProcess {
   ///
   /// @return the command's exit code
   public int stop(Duration grace) {
-    order("stop");
+    instructOnce("stop");
     guard.onExit().completeOnTimeout(guard, grace.toNanos(), TimeUnit.NANOSECONDS).join();
     if (guard.isAlive()) {
       sendToGuard("kill");
     }
     guard.onExit().join();
-    // Kill the command directly too, in case the guard itself was killed. Unlike Process, the
-    // handle leaves the output streams open.
+    // Kill the command directly too, in case the guard itself was killed. Use the ProcessHandle,
+    // because Process.destroyForcibly would also close the command's output streams.
     boolean _ = process.toHandle().destroyForcibly();
     return process.onExit().join().exitValue();
   }
@@ -142,14 +144,14 @@ public final class GuardedProcess {
   /// Lets the command's remaining descendants keep running. If [#stop] has begun, waits for it
   /// instead.
   public void detach() {
-    order("detach");
+    instructOnce("detach");
     guard.onExit().join();
   }
 
-  private synchronized void order(String order) {
+  private synchronized void instructOnce(String instruction) {
     if (!instructionSent) {
       instructionSent = true;
-      sendToGuard(order);
+      sendToGuard(instruction);
     }
   }
 

@@ -43,7 +43,7 @@ final class JvmGuard {
             JvmGuard.class.getName()));
   }
 
-  public static void main(String[] none) throws IOException, InterruptedException {
+  public static void main(String[] args) throws IOException, InterruptedException {
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
     String pid = lines.readLine();
@@ -57,6 +57,7 @@ final class JvmGuard {
     if ("detach".equals(lines.readLine())) {
       return;
     }
+    // The grace period lasts until this thread exits.
     Thread gracePeriodThread = Thread.ofPlatform().daemon().start(() -> awaitLine(lines));
     for (int kills = 0; kills < KILLS_MAX && refreshLiving(living); Thread.sleep(POLL)) {
       if (!gracePeriodThread.isAlive()) {
@@ -75,9 +76,9 @@ final class JvmGuard {
     }
   }
 
-  /// Forgets the processes that have ended, and adds the descendants of the others.
+  /// Removes the processes that have ended from the set, and adds the descendants of the rest.
   ///
-  /// @return whether any is left
+  /// @return whether any process is still alive
   private static boolean refreshLiving(Set<ProcessHandle> living) {
     living.removeIf(each -> !each.isAlive());
     living.addAll(living.stream().flatMap(ProcessHandle::descendants).toList());

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Checks whether the agent recorded in a data directory is still running. The recorded pid is not
-/// enough: it may have been reused, or the directory may be a copy of a running agent's. The
-/// process must therefore also have a file in that directory open, as an agent always does. If its
-/// open files cannot be listed, its start time is compared with the recorded one instead.
+/// Checks whether the agent recorded in a data directory is still running.
+///
+/// The recorded pid alone does not prove this. The pid may have been reused, or the directory may
+/// have been copied from another agent that is still running. The process must therefore also have
+/// a file in that directory open, as an agent always does. If its open files cannot be listed, its
+/// start time is compared with the recorded start time instead.
 public final class Processes {
   /// The tolerance when comparing start times. The operating system derives them from its boot
   /// time, which shifts a little when the clock is set.
@@ -29,13 +31,15 @@ public final class Processes {
     return using(home, pid, startedAt, hasProc());
   }
 
+  /// Like the public overload, but lets tests simulate a system without procfs.
+  ///
   /// @param proc whether the system has a `/proc`
   static Optional<ProcessHandle> using(Path home, long pid, Instant startedAt, boolean proc) {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
         .filter(_ -> !isZombie(pid))
         .filter(
-            handle -> proc ? uses(home, handle, startedAt) : startTimeMatches(handle, startedAt));
+            handle -> proc ? hasOpenFileIn(home, handle, startedAt) : startTimeMatches(handle, startedAt));
   }
 
   /// Whether procfs is available. On Windows, `/proc` could be an ordinary directory.
@@ -44,7 +48,7 @@ public final class Processes {
         && Files.exists(PROC.resolve("self", "stat"));
   }
 
-  private static boolean uses(Path home, ProcessHandle handle, Instant startedAt) {
+  private static boolean hasOpenFileIn(Path home, ProcessHandle handle, Instant startedAt) {
     try (DirectoryStream<Path> files =
         Files.newDirectoryStream(PROC.resolve(Long.toString(handle.pid()), "fd"))) {
       Path real = home.toRealPath();
@@ -65,7 +69,7 @@ public final class Processes {
     try {
       return Files.readSymbolicLink(link).startsWith(directory);
     } catch (IOException _) {
-      return false; // It was closed meanwhile.
+      return false; // The process has closed the file in the meantime.
     }
   }
 

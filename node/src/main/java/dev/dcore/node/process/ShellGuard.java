@@ -20,11 +20,13 @@ final class ShellGuard {
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM
-      id=$1 proc=$3 over='' asked='' kills=0
+      id=$1 proc=$3 grace_over='' signalled='' kills=0
       read -r living
-      read -r order
-      [[ $order != detach ]] || exit
-      trap 'over=1' USR1
+      read -r instruction
+      [[ $instruction != detach ]] || exit
+      # A background job sends USR1 when the grace period is over: either the third line arrives,
+      # or the input ends and the timeout elapses.
+      trap 'grace_over=1' USR1
       { read -r || sleep "$2"; kill -USR1 $$; } <&0 &
       timer=$!
 
@@ -40,13 +42,16 @@ final class ShellGuard {
         fi
       }
 
-      # Parents first: a shell whose child ends before it would run its next line.
-      search() {
+      # Sets $living to the pids to signal, and fails if there are none. Parents come before their
+      # children, because a shell would run its next line if its child were killed first.
+      find_living() {
+        # Start from the pids found last time, and those with the id in their environment.
         known=" $living "
         for file in $([[ ! $proc ]] || grep -lsF "$id" /proc/[0-9]*/environ); do
           known+="${file//[!0-9]/} "
         done
         table=$(processes) living=' ' before=''
+        # Add children and members of their process groups until the list stops growing.
         while [[ $living != "$before" ]]; do
           before=$living
           for row in $table; do
@@ -60,16 +65,17 @@ final class ShellGuard {
         [[ $living != ' ' ]]
       }
 
-      # A process that starts later may be cleaning up: it gets TERM when the earlier ones are gone.
-      while ((kills < 100)) && search; do
+      # Sends TERM in waves. A process that starts after a wave may be doing cleanup, so it gets
+      # TERM only once that wave has exited. After the grace period, every process gets KILL.
+      while ((kills < 100)) && find_living; do
         waiting=''
-        for pid in $asked; do [[ $living != *" $pid "* ]] || waiting=1; done
-        if [[ $over ]]; then
+        for pid in $signalled; do [[ $living != *" $pid "* ]] || waiting=1; done
+        if [[ $grace_over ]]; then
           kill -KILL $living
           kills=$((kills + 1))
         elif [[ ! $waiting ]]; then
-          asked=$living
-          kill -TERM $asked
+          signalled=$living
+          kill -TERM $signalled
         fi
         sleep 0.05
       done
@@ -78,6 +84,8 @@ final class ShellGuard {
 
   private ShellGuard() {}
 
+  /// Returns a builder for the watchdog process.
+  ///
   /// @param id the unique marker in the command's environment
   /// @param proc whether to read `/proc` instead of running `ps`
   static ProcessBuilder builder(String id, Duration orphanGrace, boolean proc) {

@@ -30,13 +30,13 @@ public final class ClientStart {
 
   private static void requireNoMemberProperties(StartProperties properties) {
     String names =
-        StartProperties.OF_MEMBER.stream()
+        StartProperties.MEMBER_PROPERTIES.stream()
             .filter(properties::isSet)
             .map(name -> "dcore." + name)
             .collect(Collectors.joining(", "));
     if (!names.isEmpty()) {
       throw new Misconfigured(
-          "dcore.client makes this instance a client, but only a member has " + names,
+          "dcore.client makes this instance a client, but only a member can use " + names,
           "remove either dcore.client or " + names);
     }
   }
@@ -50,7 +50,7 @@ public final class ClientStart {
         .anyMatch(properties::isSet)) {
       throw new Misconfigured(
           "dcore.client.directory already supplies the agents and their tokens",
-          "remove either it or the other properties of dcore.client");
+          "remove either dcore.client.directory or the other dcore.client properties");
     }
     try {
       return DcoreClient.connect(directory);

@@ -43,7 +43,7 @@ public final class MemberStart {
 
   /// The settings that must be unique to each instance, even if all instances have the same
   /// properties.
-  private record Place(String bind, String name, Path directory) {}
+  private record InstanceSettings(String bind, String name, Path directory) {}
 
   private final StartProperties properties;
   private final Consumer<NodeBuilder> customizer;
@@ -58,11 +58,11 @@ public final class MemberStart {
   /// @param environment a function that returns the value of an environment variable, or null if it
   ///   is not set
   public MemberStart(
-      StartProperties given,
+      StartProperties configured,
       Function<String, @Nullable String> environment,
       Consumer<NodeBuilder> customizer,
       TemporaryDirectory temporary) {
-    this.properties = AgentVariables.fill(given, environment);
+    this.properties = AgentVariables.fill(configured, environment);
     this.customizer = customizer;
     this.temporary = temporary;
     this.seeds = properties.addresses("seeds");
@@ -78,9 +78,9 @@ public final class MemberStart {
           "dcore.seeds and dcore.expect are not set, so this instance is a cluster of its own");
     }
     for (Iterator<String> binds = listenAddresses().iterator(); ; ) {
-      Place place = place(binds.next());
+      InstanceSettings settings = settingsFor(binds.next());
       try {
-        return builder(place).start();
+        return builder(settings).start();
       } catch (NodeFailed e) {
         // If the port, or the default directory named after it, is in use, try the next port.
         // Checking in advance would race with instances that start concurrently.
@@ -89,10 +89,10 @@ public final class MemberStart {
             causedBy(e, BindException.class)
                 || (usesDefaultDirectory && causedBy(e, DirectoryInUse.class));
         if (!inUse || !binds.hasNext()) {
-          throw explained(e, place);
+          throw withAdvice(e, settings);
         }
       } catch (IllegalArgumentException e) {
-        throw refused(e, "correct the dcore properties, or the code that customizes the node");
+        throw cannotStart(e, "correct the dcore properties, or the code that customizes the node");
       }
     }
   }
@@ -127,7 +127,7 @@ public final class MemberStart {
         && (credentials != null || properties.text("join-token") != null)) {
       throw new Misconfigured(
           "dcore.insecure contradicts dcore.credentials and dcore.join-token",
-          "remove dcore.insecure, or the other two");
+          "remove dcore.insecure, or remove dcore.credentials and dcore.join-token");
     }
   }
 
@@ -144,25 +144,25 @@ public final class MemberStart {
     return ThisMachine.listenAddresses(parsed, ThisMachine::sourceFor);
   }
 
-  private Place place(String bind) {
-    String given = properties.text("name");
-    if (given == null && directory == null && properties.text("bind") == null && seeds.isEmpty()) {
+  private InstanceSettings settingsFor(String bind) {
+    String configured = properties.text("name");
+    if (configured == null && directory == null && properties.text("bind") == null && seeds.isEmpty()) {
       LOG.warn("dcore.data-directory is not set, so the data is deleted at shutdown");
       String unique = UUID.randomUUID().toString().substring(0, 8);
-      return new Place(bind, "local-" + unique, temporary.path());
+      return new InstanceSettings(bind, "local-" + unique, temporary.path());
     }
     int port = check("dcore.bind", () -> NodeBuilder.listenAddress(bind)).getPort();
-    String name = given != null ? given : ThisMachine.hostName() + (port == 0 ? "" : "-" + port);
+    String name = configured != null ? configured : ThisMachine.hostName() + (port == 0 ? "" : "-" + port);
     check("dcore.name", () -> MemberName.require("a name", name));
-    return new Place(bind, name, directory == null ? DIRECTORIES.resolve(name) : directory);
+    return new InstanceSettings(bind, name, directory == null ? DIRECTORIES.resolve(name) : directory);
   }
 
-  private NodeBuilder builder(Place place) {
+  private NodeBuilder builder(InstanceSettings settings) {
     NodeBuilder node =
         Node.builder()
-            .name(place.name())
-            .bind(place.bind())
-            .dataDirectory(place.directory())
+            .name(settings.name())
+            .bind(settings.bind())
+            .dataDirectory(settings.directory())
             .insecure(properties.flag("insecure"));
     set("transport", properties.keyword("transport"), it -> node.transport(transport(it)));
     set(
@@ -173,6 +173,7 @@ public final class MemberStart {
     set("advertise", properties.text("advertise"), node::advertise);
     set("storage-engine", properties.keyword("storage-engine"), node::storageEngine);
     set("tags", properties.tags(), it -> node.tags(Metadata.of(it).asMap()));
+    // The first call only validates the address.
     set("admin", properties.text("admin"), NodeBuilder::listenAddress);
     set("admin", properties.text("admin"), node::admin);
     set("credentials", credentials, node::credentials);
@@ -198,7 +199,7 @@ public final class MemberStart {
         .filter(each -> each.name().equalsIgnoreCase(name))
         .findFirst()
         .orElseThrow(
-            () -> new IllegalArgumentException("it is not in " + List.of(TransportKind.values())));
+            () -> new IllegalArgumentException("it must be one of " + List.of(TransportKind.values())));
   }
 
   private static <T> void set(String property, @Nullable T value, Function<T, Object> setter) {
@@ -209,49 +210,49 @@ public final class MemberStart {
 
   /// Wraps a startup failure with advice on which properties to change. The node's own error
   /// message does not mention properties.
-  private Misconfigured explained(NodeFailed failure, Place place) {
+  private Misconfigured withAdvice(NodeFailed failure, InstanceSettings settings) {
     if (causedBy(failure, DirectoryInUse.class)) {
       return new Misconfigured(
-          "Another instance or test context uses the directory " + place.directory(),
+          "Another instance or test context uses the directory " + settings.directory(),
           "give each its own dcore.data-directory" + IN_TESTS,
           failure);
     }
     if (causedBy(failure, BindException.class)) {
-      return refused(failure, "give each instance its own dcore.bind and dcore.admin" + IN_TESTS);
+      return cannotStart(failure, "give each instance its own dcore.bind and dcore.admin" + IN_TESTS);
     }
-    InetSocketAddress bind = NodeBuilder.listenAddress(place.bind());
+    InetSocketAddress bind = NodeBuilder.listenAddress(settings.bind());
     if (bind.isUnresolved()) {
-      return refused(failure, "correct dcore.bind");
+      return cannotStart(failure, "correct dcore.bind");
     }
     if (bind.getAddress().isAnyLocalAddress() && properties.text("advertise") == null) {
-      return refused(failure, "set dcore.advertise");
+      return cannotStart(failure, "set dcore.advertise");
     }
     if (properties.text("join-token") != null && seeds.isEmpty()) {
-      return refused(failure, "set dcore.seeds to a member that accepts dcore.join-token");
+      return cannotStart(failure, "set dcore.seeds to a member that accepts dcore.join-token");
     }
     if (properties.text("join-token") == null
         && credentials != null
         && !Credentials.areIn(credentials)) {
-      return refused(failure, "set dcore.credentials to the path of a directory with PEM files");
+      return cannotStart(failure, "set dcore.credentials to the path of a directory with PEM files");
     }
-    if (!bind.getAddress().isLoopbackAddress() && lacksCertificate(place)) {
+    if (!bind.getAddress().isLoopbackAddress() && lacksCertificate(settings)) {
       return new Misconfigured(
-          place.bind() + " is not a loopback address, and this instance has no certificate",
+          settings.bind() + " is not a loopback address, and this instance has no certificate",
           "set dcore.credentials or dcore.join-token, or dcore.insecure=true on a trusted network",
           failure);
     }
-    return refused(failure, "check the dcore properties and the directory " + place.directory());
+    return cannotStart(failure, "check the dcore properties and the directory " + settings.directory());
   }
 
-  private boolean lacksCertificate(Place place) {
+  private boolean lacksCertificate(InstanceSettings settings) {
     return !properties.flag("insecure")
         && !seeds.isEmpty()
         && credentials == null
         && properties.text("join-token") == null
-        && !Credentials.areIn(place.directory().resolve(Credentials.DIRECTORY));
+        && !Credentials.areIn(settings.directory().resolve(Credentials.DIRECTORY));
   }
 
-  private static Misconfigured refused(Exception failure, String remedy) {
+  private static Misconfigured cannotStart(Exception failure, String remedy) {
     return new Misconfigured(
         "The member cannot start (" + failure.getMessage() + ")", remedy, failure);
   }

@@ -42,7 +42,7 @@ public final class StartProperties {
   public static final String TAG = "tags.";
 
   /// The properties that only a member has.
-  static final List<String> OF_MEMBER =
+  static final List<String> MEMBER_PROPERTIES =
       List.of(
           "admin",
           "advertise",
@@ -60,12 +60,12 @@ public final class StartProperties {
           "tags",
           "transport");
 
-  private static final List<String> OF_CLIENT =
+  private static final List<String> CLIENT_PROPERTIES =
       List.of("client.agents", "client.authority", "client.directory", "client.token");
 
   /// All property names, except those that start with [#TAG].
   public static final List<String> NAMES =
-      Stream.of(OF_MEMBER, OF_CLIENT, List.of("insecure", "name", "stop-timeout"))
+      Stream.of(MEMBER_PROPERTIES, CLIENT_PROPERTIES, List.of("insecure", "name", "stop-timeout"))
           .flatMap(List::stream)
           .toList();
 
@@ -91,7 +91,7 @@ public final class StartProperties {
 
   /// Whether the properties describe a client instead of a member.
   public boolean isClient() {
-    return OF_CLIENT.stream().anyMatch(this::isSet);
+    return CLIENT_PROPERTIES.stream().anyMatch(this::isSet);
   }
 
   /// Whether a property differs from its default.

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 /// Derives a member's default address and name from the machine that it runs on, so that all
 /// instances of an application can use identical configuration properties.
 final class ThisMachine {
-  /// Maximum number of loopback ports to try, which exceeds the number of instances that a
-  /// developer runs on one machine.
+  /// Maximum number of loopback ports to try. A developer is unlikely to run more instances than
+  /// this on one machine.
   static final int LOOPBACK_PORTS_MAX = 16;
 
   private static final int PORT_MAX = 65_535;

@@ -1,7 +1,9 @@
-/// Starts a member or a client from the `dcore.*` properties of a framework, so that they mean the
-/// same in Spring Boot and Vert.x. Start with [StartProperties].
+/// Starts a member or a client from `dcore.*` configuration properties. The Spring Boot and Vert.x
+/// integrations share this code, so the properties mean the same in both. Start with
+/// [StartProperties].
 ///
-/// Invariant: this package never abandons a directory in which an earlier start has left data.
+/// Invariant: this package never switches to a new data directory if an earlier run has left data
+/// in the old one.
 @NullMarked
 package dev.dcore.node.properties;
 

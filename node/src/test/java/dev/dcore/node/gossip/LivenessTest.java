@@ -100,11 +100,11 @@ class LivenessTest {
     Set<String> names = new TreeSet<>(List.of(running.split("", 0)));
     for (int i = 0; i < seconds; i++) {
       nowNanos += Duration.ofSeconds(1).toNanos();
-      var census = new Liveness.Census(names, names, gone, 3);
-      Liveness.Round round = liveness.begin(nowNanos, census, DIGESTS.keySet(), Set.of());
-      questions += round.asked().size();
+      var membership = new Liveness.MemberSets(names, names, gone, 3);
+      Liveness.Round round = liveness.begin(nowNanos, membership, DIGESTS.keySet(), Set.of());
+      questions += round.targets().size();
       Map<String, Vouch> answers = new TreeMap<>();
-      round.asked().stream().filter(answering::contains).forEach(it -> answers.put(it, answer));
+      round.targets().stream().filter(answering::contains).forEach(it -> answers.put(it, answer));
       liveness.end(round, answers, DIGESTS);
     }
     return String.join("", liveness.runs().keySet());

@@ -17,15 +17,15 @@ class GossipMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "forgets-the-leases-of-its-keys-at-a-restart",
               NODE + "gossip/OwnLeases.java",
-              "(held == null ? resume(row.lease(), row.ttlNanos()) : held).keys.add(key);",
-              "(held == null ? new Held() : held).keys.add(key);",
+              "(lease == null ? restartTimer(row.lease(), row.ttlNanos()) : lease).keys.add(key);",
+              "(lease == null ? new LeaseState() : lease).keys.add(key);",
               1),
           new Mutant(
               "believes-in-dead-owners-again-when-it-is-cut-off",
               NODE + "gossip/Witness.java",
-              "private long probedNanos;\nmirror.believe(runs);",
+              "private long probedNanos;\nmirror.setTrustedOwners(runs);",
               "private long probedNanos; private final Map<String, Long> ever = new TreeMap<>();\n"
-                  + "ever.putAll(runs); mirror.believe(cutOff ? ever : runs);",
+                  + "ever.putAll(runs); mirror.setTrustedOwners(cutOff ? ever : runs);",
               6),
           new Mutant(
               "vouches-for-its-instances-although-it-cannot-write",
