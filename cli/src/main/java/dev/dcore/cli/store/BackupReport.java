@@ -48,7 +48,7 @@ record BackupReport(BackupContents contents) {
     add(parts, data.sharedKeys(), "shared key");
     add(parts, data.services(), "service");
     add(parts, data.settings(), "setting");
-    add(parts, data.usersObjects(), "replicated object");
+    add(parts, data.userObjects(), "replicated object");
     return parts;
   }
 

@@ -38,9 +38,9 @@ record AcceptorState(
       RecordCodec.<AcceptorState>of("standing")
           .number(1, AcceptorState::expected)
           .number(2, acceptor -> acceptor.promised.number())
-          .id(3, acceptor -> acceptor.promised.by())
+          .id(3, acceptor -> acceptor.promised.proposer())
           .number(4, acceptor -> acceptor.accepted.number())
-          .id(5, acceptor -> acceptor.accepted.by())
+          .id(5, acceptor -> acceptor.accepted.proposer())
           .record(6, Configuration.CODEC, acceptor -> Configuration.of(acceptor.voters))
           .flag(7, AcceptorState::committed)
           .flag(8, AcceptorState::decided)
@@ -65,8 +65,8 @@ record AcceptorState(
     return new AcceptorState(expected, Round.NONE, Round.NONE, List.of(), Era.NONE, false, false);
   }
 
-  /// The state of a member of an existing store.
-  static AcceptorState in(List<NodeId> voters) {
+  /// Returns the state of a node that already belongs to a store with these initial voters.
+  static AcceptorState memberOf(List<NodeId> voters) {
     return new AcceptorState(0, Round.NONE, Round.NONE, voters, Era.NONE, true, true);
   }
 
@@ -74,7 +74,7 @@ record AcceptorState(
     return new AcceptorState(nodes, promised, accepted, voters, era, committed, decided);
   }
 
-  /// Whether both hold the same value.
+  /// Returns whether both acceptors hold the same voters and era.
   boolean hasSameValue(AcceptorState other) {
     return voters.equals(other.voters) && era.equals(other.era);
   }
@@ -113,7 +113,7 @@ record AcceptorState(
     return new AcceptorState(expected, promised, Round.NONE, List.of(), Era.NONE, false, false);
   }
 
-  AcceptorState decide(List<NodeId> known, Era knownEra) {
-    return new AcceptorState(expected, promised, accepted, known, knownEra, true, true);
+  AcceptorState decide(List<NodeId> decidedVoters, Era decidedEra) {
+    return new AcceptorState(expected, promised, accepted, decidedVoters, decidedEra, true, true);
   }
 }

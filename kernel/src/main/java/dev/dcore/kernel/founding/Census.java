@@ -22,6 +22,9 @@ import java.util.function.Predicate;
 /// Collects the responses to one Paxos request ([Proposal]) while a store is being bootstrapped. A
 /// response is the node's [AcceptorState] followed by its [View].
 ///
+/// A response may come from *another store*, which the asking node must not join. For example, a
+/// node that was restored from a backup must not join the store that the backup replaces.
+///
 /// Invariant: a node counts as answered only if it sent a valid response or said that it has no
 /// replica. A timeout never counts, because a silent node may hold a store.
 final class Census {
@@ -73,12 +76,12 @@ final class Census {
   private final Set<NodeId> answered = new TreeSet<>();
   private final Set<Holder> holders = new LinkedHashSet<>();
 
-  /// The response of a member without a replica.
-  static byte[] answer(List<Holder> holders) {
-    return answer(AcceptorState.waiting(0), new View(ABSENT, holders, List.of(), false, false));
+  /// Encodes the response of a member that has no replica.
+  static byte[] encodeResponse(List<Holder> holders) {
+    return encodeResponse(AcceptorState.waiting(0), new View(ABSENT, holders, List.of(), false, false));
   }
 
-  static byte[] answer(AcceptorState acceptor, View view) {
+  static byte[] encodeResponse(AcceptorState acceptor, View view) {
     return Bytes.joined(AcceptorState.CODEC.encode(acceptor), VIEW.encode(view));
   }
 
@@ -93,13 +96,13 @@ final class Census {
 
   /// Whether the node replied that it does not run this service, and so has no replica.
   static boolean hasNoReplica(Outcome outcome) {
-    return outcome instanceof Outcome.Rejected why && why.code() == ErrorCode.UNSUPPORTED;
+    return outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED;
   }
 
   /// Records one node's response.
   ///
-  /// @param isOther tests whether a response comes from a store that the asking node must not join
-  void add(NodeId node, Outcome outcome, Predicate<AcceptorState> isOther) {
+  /// @param isOtherStore tests whether a response comes from a store that the asking node must not join
+  void add(NodeId node, Outcome outcome, Predicate<AcceptorState> isOtherStore) {
     if (outcome instanceof Outcome.Ok(byte[] answer)) {
       try {
         View view = VIEW.decode(answer);
@@ -107,14 +110,14 @@ final class Census {
         views.put(node, view);
         view.offer().forEach(offer -> offers.put(node, offer));
         holders.addAll(view.holders());
-        if (isOther.test(acceptor)) {
+        if (isOtherStore.test(acceptor)) {
           nodesOfOtherStores.put(node, acceptor);
         } else if (acceptor.expected() > 0 || acceptor.committed()) {
           acceptors.put(node, acceptor);
         }
         answered.add(node);
       } catch (MalformedFrame _) {
-        // Counts as no response. It may come from a later release.
+        // Treat it as no response. The node may run a later release with a different format.
       }
     } else if (hasNoReplica(outcome)) {
       answered.add(node);
@@ -130,7 +133,7 @@ final class Census {
     return holders;
   }
 
-  /// The nodes that wait with a staged backup.
+  /// Returns the staged backup of each node that has one.
   Map<NodeId, Offer> offers() {
     return offers;
   }
@@ -141,7 +144,7 @@ final class Census {
   }
 
   /// Whether the node belongs to a store that the asking node must not join.
-  boolean holdsOther(NodeId node) {
+  boolean belongsToOtherStore(NodeId node) {
     return nodesOfOtherStores.containsKey(node);
   }
 
@@ -151,12 +154,12 @@ final class Census {
   ///
   /// A leader is not counted if a majority of its store's initial voters have been restored from a
   /// backup. Such a leader will follow the restored store once that store starts.
-  Set<NodeId> runningOthers() {
+  Set<NodeId> nodesOfOtherRunningStores() {
     Set<NodeId> running = new TreeSet<>();
     nodesOfOtherStores.forEach(
         (node, theirs) -> {
           List<NodeId> present =
-              theirs.firstVoters().stream().filter(id -> holds(id, theirs)).toList();
+              theirs.firstVoters().stream().filter(id -> belongsTo(id, theirs)).toList();
           if (2 * present.size() > theirs.firstVoters().size()) {
             running.addAll(present);
           }
@@ -169,7 +172,7 @@ final class Census {
     return running;
   }
 
-  private boolean holds(NodeId node, AcceptorState store) {
+  private boolean belongsTo(NodeId node, AcceptorState store) {
     AcceptorState theirs = nodesOfOtherStores.get(node);
     return theirs != null && theirs.hasSameValue(store);
   }
@@ -188,7 +191,7 @@ final class Census {
     List<NodeId> differing = new ArrayList<>();
     views.forEach(
         (node, theirs) -> {
-          if (theirs.digest() != ABSENT && theirs.digest() != digest && !holdsOther(node)) {
+          if (theirs.digest() != ABSENT && theirs.digest() != digest && !belongsToOtherStore(node)) {
             differing.add(node);
           }
         });

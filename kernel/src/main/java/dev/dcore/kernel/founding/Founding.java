@@ -107,13 +107,13 @@ public final class Founding implements Service {
   private NodeId self = NodeId.NONE;
 
   /// This node's latest acceptor state, which may not be durable yet.
-  private AcceptorState own;
+  private AcceptorState state;
 
   /// The durable acceptor state. Only this is reported to other nodes.
   private AcceptorState saved;
 
   /// The nodes that expect a different N, so that each is logged only once.
-  private final Set<NodeId> differing = new TreeSet<>();
+  private final Set<NodeId> loggedMismatches = new TreeSet<>();
 
   /// Whether this node has a prepare or accept phase in flight.
   private boolean proposing;
@@ -135,14 +135,14 @@ public final class Founding implements Service {
 
   private Founding(
       Host host,
-      AcceptorState own,
+      AcceptorState state,
       boolean persists,
       boolean reportsVoters,
       @Nullable RestoreRules restoring) {
     this.host = host;
     this.restoring = restoring;
-    this.own = own;
-    this.saved = own;
+    this.state = state;
+    this.saved = state;
     this.disk = persists ? host.value(SUBJECT) : null;
     this.knownHolders = persists ? new KnownHolders(host) : null;
     this.timers = host.timers(_ -> query());
@@ -161,7 +161,7 @@ public final class Founding implements Service {
     }
   }
 
-  /// The service of a node that bootstraps a store with `expected` nodes.
+  /// Creates the service for a node that bootstraps a store once `expected` nodes are present.
   public static Service.Factory of(int expected) {
     return host -> new Founding(host, AcceptorState.waiting(expected), true, true, null);
   }
@@ -169,9 +169,9 @@ public final class Founding implements Service {
   /// Creates the service for a node that already belongs to a store. The service tells other nodes
   /// about that store.
   ///
-  /// @param found whether the voters came from a bootstrap rather than from the operator
-  public static Service.Factory of(List<NodeId> voters, boolean found) {
-    return host -> new Founding(host, AcceptorState.in(voters), false, found, null);
+  /// @param bootstrapped whether the voters came from a bootstrap rather than from the operator
+  public static Service.Factory of(List<NodeId> voters, boolean bootstrapped) {
+    return host -> new Founding(host, AcceptorState.memberOf(voters), false, bootstrapped, null);
   }
 
   /// Creates the service for a node whose directory was restored from a backup. It is used both
@@ -180,16 +180,16 @@ public final class Founding implements Service {
   /// @param expected the configured number of nodes, or 0 if none is configured
   /// @param initialVoters the store's initial voters, or an empty list if the replica has never
   ///   been opened
-  @SuppressWarnings("exports") // Those who can name this type are the only callers.
+  @SuppressWarnings("exports") // Only modules that can access StagedRestore call this.
   public static Service.Factory restoring(
       StagedRestore staged, int expected, List<NodeId> initialVoters) {
     return host -> {
       RestoreRules rules = new RestoreRules(host, staged, expected);
-      AcceptorState own =
+      AcceptorState state =
           initialVoters.isEmpty()
               ? AcceptorState.waiting(rules.founders())
-              : AcceptorState.in(initialVoters);
-      return new Founding(host, own, true, expected > 0, rules);
+              : AcceptorState.memberOf(initialVoters);
+      return new Founding(host, state, true, expected > 0, rules);
     };
   }
 
@@ -211,11 +211,11 @@ public final class Founding implements Service {
   /// records the proposer as a holder. Otherwise the store could be forgotten, if its voters left
   /// before its leader had announced them.
   private static void serveWithoutReplica(
-      @Nullable Member asker, byte[] body, KnownHolders knownHolders, Consumer<Outcome> answer) {
-    Runnable respond = () -> answer.accept(new Outcome.Ok(Census.answer(knownHolders.holders())));
+      @Nullable Member sender, byte[] body, KnownHolders knownHolders, Consumer<Outcome> answer) {
+    Runnable respond = () -> answer.accept(new Outcome.Ok(Census.encodeResponse(knownHolders.holders())));
     try {
-      if (Proposal.CODEC.decode(body).step() == Step.PREPARE && asker != null) {
-        knownHolders.add(Holder.of(asker), respond);
+      if (Proposal.CODEC.decode(body).step() == Step.PREPARE && sender != null) {
+        knownHolders.add(Holder.of(sender), respond);
       } else {
         respond.run();
       }
@@ -231,12 +231,12 @@ public final class Founding implements Service {
       knownHolders.start(identity);
     }
     if (disk != null && disk.get().length > 0) {
-      own = AcceptorState.CODEC.decodeOwn(disk.get(), "service-founding").expecting(own.expected());
-      saved = own;
+      state = AcceptorState.CODEC.decodeOwn(disk.get(), "service-founding").expecting(state.expected());
+      saved = state;
     }
     Era decided = restoring == null ? Era.NONE : restoring.decided();
-    if (!decided.isNone() && own.voters().isEmpty()) {
-      persist(own.decide(decided.voters(), decided), () -> {});
+    if (!decided.isNone() && state.voters().isEmpty()) {
+      persist(state.decide(decided.voters(), decided), () -> {});
     }
     unblockedNanos = host.nowNanos();
     notifyIfDecided();
@@ -255,14 +255,14 @@ public final class Founding implements Service {
   private void onAttached(Surroundings node) {
     surroundings = node;
     secondStore = new SecondStoreDetector(host, node);
-    if (own.decided()) {
+    if (state.decided()) {
       node.decided();
     }
     query();
   }
 
   private Surroundings node() {
-    return Invariant.present(surroundings, "a founding is attached when its node starts");
+    return Invariant.present(surroundings, "the bootstrap service is not attached to its node");
   }
 
   private void onAsked(Consumer<List<NodeId>> answer) {
@@ -294,13 +294,13 @@ public final class Founding implements Service {
     try {
       Proposal proposal = Proposal.CODEC.decode(body);
       if (proposal.step() == Step.PREPARE && !saved.decided()) {
-        digest = digestNow();
+        digest = currentDigest();
       }
       List<Holder> holders = knownHolders == null ? List.of() : knownHolders.holders();
       boolean refused = proposal.step() == Step.ACCEPT && !accepts(proposal.era());
       persist(
-          refused ? own : own.on(proposal),
-          () -> answer.accept(new Outcome.Ok(Census.answer(saved, view(proposal, holders)))));
+          refused ? state : state.on(proposal),
+          () -> answer.accept(new Outcome.Ok(Census.encodeResponse(saved, view(proposal, holders)))));
     } catch (MalformedFrame e) {
       answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
     }
@@ -312,11 +312,11 @@ public final class Founding implements Service {
     return restoring == null ? !era.voters().contains(self) : restoring.accepts(era, self);
   }
 
-  private Census.View view(Proposal asked, List<Holder> holders) {
+  private Census.View view(Proposal request, List<Holder> holders) {
     List<Offer> offer =
         restoring == null || saved.decided() ? List.of() : List.of(restoring.offer());
-    boolean leads = asked.restoring() && !node().ledVoters().isEmpty();
-    return new Census.View(digest, holders, offer, asked.restoring(), leads);
+    boolean leads = request.restoring() && !node().ledVoters().isEmpty();
+    return new Census.View(digest, holders, offer, request.restoring(), leads);
   }
 
   /// Updates the acceptor state and writes it to disk.
@@ -327,7 +327,7 @@ public final class Founding implements Service {
       then.run();
       return;
     }
-    own = next;
+    state = next;
     disk.save(
         AcceptorState.CODEC.encode(next),
         () -> {
@@ -346,9 +346,9 @@ public final class Founding implements Service {
     }
     timers.set(Step.QUERY, queryJitter.between(PERIOD_NANOS, 2 * PERIOD_NANOS));
     if (!proposing) {
-      digest = digestNow();
+      digest = currentDigest();
       List<NodeId> asked = sampleMembers();
-      broadcast(asked, request(Step.QUERY, Round.NONE), all -> onQueried(asked, all));
+      broadcast(asked, request(Step.QUERY, Round.NONE), census -> onQueried(asked, census));
     }
   }
 
@@ -376,7 +376,7 @@ public final class Founding implements Service {
     return areVotersNamed() ? List.of() : census.differingFrom(members);
   }
 
-  private long digestNow() {
+  private long currentDigest() {
     return unheard().isEmpty() ? Census.digest(members()) : Census.INCOMPLETE;
   }
 
@@ -404,73 +404,73 @@ public final class Founding implements Service {
   /// Learns the decision if there is one. Otherwise completes a partial commit, or proposes once
   /// enough candidates are waiting.
   private void onQueried(List<NodeId> asked, Census census) {
-    Map<NodeId, AcceptorState> all = census.acceptors();
-    if (own.decided() || learnDecision(all.values())) {
+    Map<NodeId, AcceptorState> states = census.acceptors();
+    if (state.decided() || learnDecision(states.values())) {
       return;
     }
-    if (isGivenUp(own.voters())) {
-      persist(own.withdraw(), () -> {});
+    if (hasLostMajority(state.voters())) {
+      persist(state.withdraw(), () -> {});
       return;
     }
     report(obstacle(asked, census), census);
     AcceptorState committed = null;
-    for (AcceptorState each : all.values()) {
+    for (AcceptorState each : states.values()) {
       committed = each.committed() ? each : committed;
     }
-    if (own.committed()) {
-      long commits = own.voters().stream().filter(id -> hasCommittedOwnValue(all.get(id))).count();
-      if (commits > own.voters().size() / 2) {
-        persist(own.decide(own.voters(), own.era()), () -> {});
+    if (state.committed()) {
+      long commits = state.voters().stream().filter(id -> hasCommittedOwnValue(states.get(id))).count();
+      if (commits > state.voters().size() / 2) {
+        persist(state.decide(state.voters(), state.era()), () -> {});
       }
     } else if (committed != null && committed.voters().contains(self)) {
       // This node missed the COMMIT, so apply it now. That fails if the node has since promised a
       // later round, in which case a new round is needed.
-      persist(own.on(request(Step.COMMIT, committed.accepted())), () -> {});
-      if (!own.committed()) {
-        proposeIfFirst(committed.voters(), all);
+      persist(state.on(request(Step.COMMIT, committed.accepted())), () -> {});
+      if (!state.committed()) {
+        proposeIfFirst(committed.voters(), states);
       }
     } else if (restoring != null) {
       List<NodeId> candidates = restoring.candidates(census);
-      if (candidates.size() == own.expected()) {
-        proposeIfFirst(candidates, all);
+      if (candidates.size() == state.expected()) {
+        proposeIfFirst(candidates, states);
       }
     } else if (census.offers().isEmpty()) {
-      Set<NodeId> candidates = candidates(all);
-      if (candidates.size() >= own.expected()) {
-        proposeIfFirst(candidates.stream().limit(own.expected()).toList(), all);
+      Set<NodeId> candidates = candidates(states);
+      if (candidates.size() >= state.expected()) {
+        proposeIfFirst(candidates.stream().limit(state.expected()).toList(), states);
       }
     }
   }
 
-  /// The nodes that expect the same N as this node, sorted by id.
-  private Set<NodeId> candidates(Map<NodeId, AcceptorState> all) {
+  /// Returns the candidates for the initial voters: the nodes that expect the same N as this node,
+  /// sorted by id.
+  private Set<NodeId> candidates(Map<NodeId, AcceptorState> states) {
     Set<NodeId> candidates = new TreeSet<>();
-    all.forEach(
+    states.forEach(
         (id, acceptor) -> {
-          if (acceptor.expected() == own.expected()) {
+          if (acceptor.expected() == state.expected()) {
             candidates.add(id);
-          } else if (acceptor.expected() > 0 && differing.add(id)) {
+          } else if (acceptor.expected() > 0 && loggedMismatches.add(id)) {
             host.trace(
                 new FoundingTrace.Differs(
-                    Names.of(host, List.of(id)), acceptor.expected(), own.expected()));
+                    Names.of(host, List.of(id)), acceptor.expected(), state.expected()));
           }
         });
     if (candidates.size() != candidatesTraced) {
       candidatesTraced = candidates.size();
-      host.trace(new FoundingTrace.Waits(candidatesTraced, own.expected()));
+      host.trace(new FoundingTrace.Waits(candidatesTraced, state.expected()));
     }
     return candidates;
   }
 
   /// Whether so many of these voters are dismissed that the rest can never be a majority.
-  private boolean isGivenUp(List<NodeId> voters) {
+  private boolean hasLostMajority(List<NodeId> voters) {
     long rest = voters.stream().filter(id -> !node().isDismissed(id)).count();
     return !voters.isEmpty() && rest <= voters.size() / 2;
   }
 
   /// Returns why this node must not propose and what the operator can do about it, or
-  /// `Refusal.NONE`. The text is inserted into a longer message about a store, so the word "one" in
-  /// it means "a store".
+  /// `Refusal.NONE` if it may propose.
   private Refusal obstacle(List<NodeId> asked, Census census) {
     Refusal conflict = conflict(census);
     if (!conflict.isEmpty()) {
@@ -480,9 +480,8 @@ public final class Founding implements Service {
     if (!unheard.isEmpty()) {
       return waitFor(
           "this node has not heard from "
-              + Names.some(unheard)
-              + ", which may hold one: start each, or restart this node without a seed that is gone"
-              + " for good"
+              + Names.abbreviate(unheard)
+              + ", which may hold a store: start those nodes, or restart this node without the" + " seeds that are permanently lost"
               + (restoring != null && restoring.isSizeUnknown() ? ", and with --expect" : ""));
     }
     List<String> silent =
@@ -494,17 +493,15 @@ public final class Founding implements Service {
     if (!silent.isEmpty()) {
       return waitFor(
           "no answer from "
-              + Names.some(silent)
-              + ", which may hold one: start each, or run `dcore force-leave NODE` if it is lost for"
-              + " good");
+              + Names.abbreviate(silent)
+              + ", which may hold a store: start those nodes, or run `dcore force-leave NODE` for" + " any that is permanently lost");
     }
-    List<String> away = holdersAway(census);
-    if (!away.isEmpty()) {
+    List<String> absent = absentHolders(census);
+    if (!absent.isEmpty()) {
       return waitFor(
-          "members remember one on "
-              + Names.some(away)
-              + ": start each; if it is lost for good, run `dcore force-leave NODE` or start a new node"
-              + " under its name");
+          "members remember a store on "
+              + Names.abbreviate(absent)
+              + ": start those nodes; if a node is permanently lost, run `dcore force-leave NODE`" + " or start a new node under its name");
     }
     List<NodeId> others = withOtherMembership(census, digest);
     return others.isEmpty()
@@ -512,12 +509,12 @@ public final class Founding implements Service {
         : waitFor(
             "not all seeds and members are known to "
                 + Names.of(host, others)
-                + ": if this lasts, see the log there");
+                + ": if this persists, check the logs of those nodes");
   }
 
   /// Creates a temporary refusal, which applies only until other nodes start or respond.
-  private static Refusal waitFor(String clause) {
-    return new Refusal(ErrorCode.UNAVAILABLE, clause);
+  private static Refusal waitFor(String reason) {
+    return new Refusal(ErrorCode.UNAVAILABLE, reason);
   }
 
   private Refusal conflict(Census census) {
@@ -525,9 +522,9 @@ public final class Founding implements Service {
   }
 
   /// Returns the names of the remembered holders that are no longer members and have not been
-  /// dismissed. The list is empty during a restore, because the restore replaces the store that
-  /// they hold.
-  private List<String> holdersAway(Census census) {
+  /// dismissed. During a restore the list is empty, because the old store is being replaced and its
+  /// holders no longer matter.
+  private List<String> absentHolders(Census census) {
     if (restoring != null) {
       return List.of();
     }
@@ -545,21 +542,20 @@ public final class Founding implements Service {
   private Refusal absentVoters() {
     Set<NodeId> members = members();
     List<NodeId> absent =
-        own.voters().stream()
+        state.voters().stream()
             .filter(id -> !members.contains(id) && !node().isDismissed(id))
             .toList();
     return absent.isEmpty()
         ? Refusal.NONE
         : waitFor(
-            "it may have begun with "
+            "a store may already have been created with "
                 + Names.of(host, absent)
-                + ": start each, or restart this node with an empty directory if they are lost for"
-                + " good");
+                + ": start those nodes, or restart this node with an empty directory if they are" + " permanently lost");
   }
 
-  private void report(Refusal now, Census census) {
-    obstacle = now;
-    Refusal reason = now.or(absentVoters());
+  private void report(Refusal latest, Census census) {
+    obstacle = latest;
+    Refusal reason = latest.or(absentVoters());
     if (reason.isEmpty()) {
       reason = restoring == null ? RestoreRules.pending(host, census) : restoring.missing(census);
     }
@@ -576,10 +572,10 @@ public final class Founding implements Service {
   /// Adopts the decision if any respondent knows it.
   ///
   /// @return whether a decision was adopted
-  private boolean learnDecision(Collection<AcceptorState> all) {
-    for (AcceptorState each : all) {
+  private boolean learnDecision(Collection<AcceptorState> states) {
+    for (AcceptorState each : states) {
       if (each.decided()) {
-        persist(own.decide(each.voters(), each.era()), () -> {});
+        persist(state.decide(each.voters(), each.era()), () -> {});
         return true;
       }
     }
@@ -589,25 +585,25 @@ public final class Founding implements Service {
   /// Returns whether the acceptor belongs to a store that this node must not join. For example,
   /// once a node without data has accepted a proposal to restore a backup, it must not join the old
   /// store that the backup replaces.
-  private boolean holdsOther(AcceptorState acceptor) {
+  private boolean belongsToOtherStore(AcceptorState acceptor) {
     if (restoring != null) {
-      return acceptor.decided() && !restoring.joins(acceptor, own, self);
+      return acceptor.decided() && !restoring.mayJoin(acceptor, state, self);
     }
-    return acceptor.decided() && acceptor.era().isNone() && !own.era().isNone();
+    return acceptor.decided() && acceptor.era().isNone() && !state.era().isNone();
   }
 
   private boolean hasCommittedOwnValue(@Nullable AcceptorState acceptor) {
-    return acceptor != null && acceptor.committed() && acceptor.hasSameValue(own);
+    return acceptor != null && acceptor.committed() && acceptor.hasSameValue(state);
   }
 
   /// Proposes the list if this node is the first responding voter that has not committed. Letting
   /// only that voter propose avoids duelling proposers.
-  private void proposeIfFirst(List<NodeId> voters, Map<NodeId, AcceptorState> all) {
+  private void proposeIfFirst(List<NodeId> voters, Map<NodeId, AcceptorState> states) {
     for (NodeId id : voters) {
-      AcceptorState acceptor = all.get(id);
+      AcceptorState acceptor = states.get(id);
       if (acceptor != null && !acceptor.committed()) {
         if (id.equals(self) && !proposing && obstacle.isEmpty()) {
-          propose(voters, all.values());
+          propose(voters, states.values());
         }
         return;
       }
@@ -626,10 +622,11 @@ public final class Founding implements Service {
   /// Picks the value, and starts phase 2 if every member has responded and every acceptor has
   /// promised.
   private void onPrepared(Round round, List<NodeId> voters, Census census) {
-    Map<NodeId, AcceptorState> all = census.acceptors();
+    Map<NodeId, AcceptorState> states = census.acceptors();
+    // An earlier value is binding if it is or may be committed: the proposer must adopt it.
     List<AcceptorState> binding =
-        all.values().stream()
-            .filter(each -> each.committed() || mayBeCommitted(each, all))
+        states.values().stream()
+            .filter(each -> each.committed() || mayBeCommitted(each, states))
             .toList();
     List<NodeId> chosen = binding.isEmpty() ? voters : newest(binding).voters();
     Era fresh = restoring == null ? Era.NONE : restoring.era(voters, census);
@@ -644,12 +641,12 @@ public final class Founding implements Service {
                 each -> each.committed() && each.voters().equals(chosen) && each.era().equals(era));
     List<NodeId> acceptors =
         chosen.stream().filter(id -> !committed || !node().isDismissed(id)).toList();
-    if (learnDecision(all.values())
+    if (learnDecision(states.values())
         || displacesRestore
         || !isComplete(census)
         || acceptors.size() <= chosen.size() / 2
-        || !all.keySet().containsAll(acceptors)
-        || all.values().stream().anyMatch(each -> !each.promised().equals(round))) {
+        || !states.keySet().containsAll(acceptors)
+        || states.values().stream().anyMatch(each -> !each.promised().equals(round))) {
       proposing = false;
       return;
     }
@@ -659,17 +656,17 @@ public final class Founding implements Service {
 
   /// Whether all members have responded, and none of them knows a node that was not asked.
   private boolean isComplete(Census census) {
-    long now = digestNow();
+    long now = currentDigest();
     return now != Census.INCOMPLETE
         && members().stream().allMatch(census::hasAnswered)
-        && holdersAway(census).isEmpty()
+        && absentHolders(census).isEmpty()
         && conflict(census).isEmpty()
         && withOtherMembership(census, now).isEmpty();
   }
 
-  private void onAccepted(Proposal accept, List<NodeId> acceptors, Map<NodeId, AcceptorState> all) {
+  private void onAccepted(Proposal accept, List<NodeId> acceptors, Map<NodeId, AcceptorState> states) {
     proposing = false;
-    if (acceptors.stream().allMatch(id -> hasAccepted(all.get(id), accept.round()))) {
+    if (acceptors.stream().allMatch(id -> hasAccepted(states.get(id), accept.round()))) {
       broadcast(
           acceptors,
           new Proposal(
@@ -683,23 +680,24 @@ public final class Founding implements Service {
   }
 
   /// The state with the highest accepted round.
-  private static AcceptorState newest(Collection<AcceptorState> all) {
+  private static AcceptorState newest(Collection<AcceptorState> states) {
     AcceptorState newest = AcceptorState.waiting(0);
-    for (AcceptorState each : all) {
+    for (AcceptorState each : states) {
       newest = each.accepted().compareTo(newest.accepted()) > 0 ? each : newest;
     }
     return newest;
   }
 
-  /// Returns whether voters that did not respond may have decided an accepted value. That is
-  /// impossible if one of the value's voters holds a different value, or if a majority of them
-  /// responded. The caller checks separately whether a respondent has committed the value.
+  /// Returns whether voters that did not respond may have decided an accepted value. A decision
+  /// requires that all the value's voters accept it, and that a majority commit it. The silent
+  /// voters therefore cannot have decided it if another voter holds a different value, or if they
+  /// are a minority. The caller checks separately whether a respondent has committed the value.
   ///
-  /// @param all the states of the nodes that responded in phase 1. These nodes now reject the round
-  ///   in which the value was proposed.
-  private static boolean mayBeCommitted(AcceptorState proposal, Map<NodeId, AcceptorState> all) {
+  /// @param states the states of the nodes that responded in phase 1. These nodes now reject the
+  ///   round in which the value was proposed.
+  private static boolean mayBeCommitted(AcceptorState proposal, Map<NodeId, AcceptorState> states) {
     List<NodeId> voters = proposal.voters();
-    List<AcceptorState> promised = voters.stream().filter(all::containsKey).map(all::get).toList();
+    List<AcceptorState> promised = voters.stream().filter(states::containsKey).map(states::get).toList();
     boolean oneDiffers = promised.stream().anyMatch(each -> !each.hasSameValue(proposal));
     return !voters.isEmpty() && !oneDiffers && promised.size() <= voters.size() / 2;
   }
@@ -716,7 +714,7 @@ public final class Founding implements Service {
           body,
           Math.max(TIMEOUT_NANOS, 2 * node().electionNanos()),
           outcome -> {
-            census.add(node, outcome, this::holdsOther);
+            census.add(node, outcome, this::belongsToOtherStore);
             if (--missing[0] == 0) {
               then.accept(census);
             }

@@ -20,7 +20,8 @@ sealed interface FoundingTrace extends TraceRecord {
 
   /// The bootstrap has been blocked for a long time.
   ///
-  /// @param silent a message that explains the cause, and tells the operator what to do
+  /// @param silent a message that explains the cause, such as a silent node, and tells the operator
+  ///   what to do
   @TraceName("founding-hangs")
   record Hangs(String silent) implements FoundingTrace, Warning {}
 

@@ -95,8 +95,8 @@ final class KnownHolders implements Service {
 
   @Override
   public void onMember(MemberEvent event) {
-    // A departure has an accuser only if the member was forced to leave. Holders that left
-    // voluntarily stay in the list.
+    // The event has an `accuser` only if another node forced the member to leave. A holder that
+    // left voluntarily may return with its data, so it stays in the list.
     if (event.kind() == MemberEvent.Kind.LEFT && !event.accuser().isEmpty()) {
       forget(event.member().id());
     } else if (event.kind() == MemberEvent.Kind.JOINED && !holders.isEmpty()) {

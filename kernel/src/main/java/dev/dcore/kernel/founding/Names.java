@@ -15,11 +15,11 @@ final class Names {
 
   /// Formats the names of the given nodes. A node that is not a member is listed by its id.
   static String of(Host host, Collection<NodeId> nodes) {
-    return some(nodes.stream().map(id -> name(host, id)).sorted().toList());
+    return abbreviate(nodes.stream().map(id -> name(host, id)).sorted().toList());
   }
 
   /// Joins the first few names, and appends "and N more" for the rest.
-  static String some(List<String> names) {
+  static String abbreviate(List<String> names) {
     int more = names.size() - NAMED_MAX;
     return more <= 0
         ? String.join(", ", names)

@@ -14,8 +14,8 @@ import java.util.List;
 /// @param voters the proposed value; empty in a query or prepare request
 /// @param era the starting point of the store if it is being restored from a backup, and otherwise
 ///   [Era#NONE]. It is part of the proposed value
-/// @param restoring whether the sender was restored from a backup. Such a sender needs a longer
-///   response
+/// @param restoring whether the sender was restored from a backup. If so, the acceptor also reports
+///   whether it supports restores, and whether it is the leader of a store
 record Proposal(Step step, Round round, List<NodeId> voters, Era era, boolean restoring) {
   /// The phases, in order.
   enum Step {
@@ -36,7 +36,7 @@ record Proposal(Step step, Round round, List<NodeId> voters, Era era, boolean re
       RecordCodec.<Proposal>of("proposal")
           .constant(1, STEPS, Proposal::step)
           .number(2, proposal -> proposal.round.number())
-          .id(3, proposal -> proposal.round.by())
+          .id(3, proposal -> proposal.round.proposer())
           .record(4, Configuration.CODEC, proposal -> Configuration.of(proposal.voters))
           .list(5, Era.CODEC, proposal -> optional(proposal.era))
           .flag(6, Proposal::restoring)

@@ -29,11 +29,12 @@ import java.util.stream.Stream;
 /// - If a node is restored after the restored store has started, it does not rejoin that store. The
 ///   node has forgotten its votes, and its operator expects to see the backup's data.
 final class RestoreRules {
-  /// What a node with a staged backup reports to the others.
+  /// Describes a node's staged backup to the other nodes. The restore command can list voters by id
+  /// or by name, and each form has its own field.
   ///
-  /// @param earliest the earliest era that the node would accept now. Its voters are those that the
-  ///   restore specified by id
-  /// @param members the voters that the restore specified by name, separated by commas
+  /// @param earliest the lowest starting index and term that the node would accept now, and the
+  ///   voters that were listed by id
+  /// @param members the voters that were listed by name, separated by commas
   record Offer(Era earliest, String members) {
     static final RecordCodec<Offer> CODEC = RecordCodec.plain("offer", Offer.class);
   }
@@ -63,7 +64,7 @@ final class RestoreRules {
         ? Refusal.NONE
         : new Refusal(
             ErrorCode.UNAVAILABLE,
-            "it is being restored from a backup on "
+            "the store is being restored from a backup on "
                 + Names.of(host, census.offers().keySet())
                 + ": run the same `dcore restore` on this node, or see `dcore status` there");
   }
@@ -73,6 +74,7 @@ final class RestoreRules {
     return namesVoters() ? staged.named() : Math.max(1, expected);
   }
 
+  /// Returns whether the restore command listed the voters explicitly.
   boolean namesVoters() {
     return staged.named() > 0;
   }
@@ -105,11 +107,11 @@ final class RestoreRules {
   }
 
   /// Returns whether this node may join a store that has already been bootstrapped. If the node was
-  /// an acceptor in that bootstrap, it must still hold the value that it accepted. Otherwise it has
-  /// lost its state since then.
-  boolean joins(AcceptorState store, AcceptorState own, NodeId self) {
+  /// an acceptor in that bootstrap, it must still hold the value that it accepted. An acceptor
+  /// without that value has lost its state, including its votes, so it cannot safely rejoin.
+  boolean mayJoin(AcceptorState store, AcceptorState localState, NodeId self) {
     return staged.allows(store.era())
-        && (!store.voters().contains(self) || store.hasSameValue(own));
+        && (!store.voters().contains(self) || store.hasSameValue(localState));
   }
 
   /// Chooses the founders from the nodes that have responded, preferring those with a staged
@@ -168,7 +170,7 @@ final class RestoreRules {
                 + ", with --members");
       }
     }
-    List<NodeId> running = new ArrayList<>(census.runningOthers());
+    List<NodeId> running = new ArrayList<>(census.nodesOfOtherRunningStores());
     census
         .acceptors()
         .forEach(
@@ -197,11 +199,11 @@ final class RestoreRules {
   private String describeMissing(Census census) {
     List<NodeId> found = candidates(census);
     if (found.size() == founders()) {
-      return "the restored nodes are agreeing on it";
+      return "the restored nodes are still agreeing on the store's starting point";
     }
     List<NodeId> unrestored = new ArrayList<>(census.answered());
     unrestored.removeIf(census.offers()::containsKey);
-    unrestored.removeIf(id -> namesVoters() ? !isNamed(id) : !census.holdsOther(id));
+    unrestored.removeIf(id -> namesVoters() ? !isNamed(id) : !census.belongsToOtherStore(id));
     String remedy =
         unrestored.isEmpty()
             ? ": run the same `dcore restore` on each machine, and start its agent"
@@ -211,8 +213,8 @@ final class RestoreRules {
     if (!namesVoters()) {
       return "the restore has " + found.size() + " of " + founders() + " expected nodes" + remedy;
     }
-    return "the restore waits for "
-        + Names.some(missingVoterNames(found))
+    return "the restore is waiting for "
+        + Names.abbreviate(missingVoterNames(found))
         + remedy
         + (staged.members().isEmpty()
             ? "; if a directory is new, restore with --members"

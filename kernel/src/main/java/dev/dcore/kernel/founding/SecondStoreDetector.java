@@ -73,15 +73,15 @@ final class SecondStoreDetector {
   }
 
   /// Handles announcements on a member that has no replica. The member saves the announced voters
-  /// in `memory`, and sends an empty reply.
-  static void listen(Host host, KnownHolders memory) {
+  /// in `knownHolders`, and sends an empty reply.
+  static void listen(Host host, KnownHolders knownHolders) {
     host.serve(
         SUBJECT,
         (_, body, answer) -> {
           int from = Math.min(Long.BYTES, body.length);
           List<Holder> voters = KnownHolders.decode(Arrays.copyOfRange(body, from, body.length));
           if (!voters.isEmpty()) {
-            memory.replace(voters);
+            knownHolders.replace(voters);
           }
           answer.accept(new Outcome.Ok(new byte[0]));
         });
@@ -120,7 +120,7 @@ final class SecondStoreDetector {
   }
 
   private void onAnnouncement(NodeId leader, byte[] body, Consumer<Outcome> answer) {
-    long store = read(body);
+    long store = readStoreNumber(body);
     if (isOtherStore(store)) {
       boolean alreadyReported = !conflict().isEmpty();
       leaders.put(leader, new Leader(store, host.nowNanos()));
@@ -176,11 +176,11 @@ final class SecondStoreDetector {
 
   private boolean agrees(Outcome outcome) {
     return outcome instanceof Outcome.Ok(byte[] body)
-        ? body.length == 0 || read(body) == node.store()
+        ? body.length == 0 || readStoreNumber(body) == node.store()
         : Census.hasNoReplica(outcome);
   }
 
-  private static long read(byte[] body) {
+  private static long readStoreNumber(byte[] body) {
     return body.length < Long.BYTES ? 0 : Bytes.getLong(body, 0);
   }
 }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: the store never has fewer voters than it began with.
 ///
-/// Voters that were added after the bootstrap are demoted in pairs when they leave the cluster,
-/// which keeps the number of voters odd. If only one has left, it keeps its vote. Demoting it would
-/// not let the store tolerate more failures, and it may return when it is needed.
+/// Voters that were added after the bootstrap are demoted when they leave the cluster, but in
+/// pairs, so that the number of voters stays odd. Demoting a single voter would gain nothing: five
+/// voters and four voters both need a quorum of three, and the absent voter may return.
 @Internal
 public final class VotePolicy {
   /// The voters to add and to remove in one reconfiguration.
@@ -66,7 +66,7 @@ public final class VotePolicy {
   private final Map<NodeId, Long> since = new LinkedHashMap<>();
 
   /// Each member's boot number (how often it had started) when it was last seen as a voter.
-  private final Map<NodeId, Long> votedInBoot = new LinkedHashMap<>();
+  private final Map<NodeId, Long> lastBootAsVoter = new LinkedHashMap<>();
 
   /// The store's initial voters; empty if the store must never shrink.
   private final List<NodeId> initialVoters;
@@ -87,14 +87,14 @@ public final class VotePolicy {
   /// up.
   ///
   /// @param raft this replica's status
-  /// @return null when the voters are well chosen, or no better choice is safe
+  /// @return null if no change is needed, or none is safe
   public @Nullable Change next(long nowNanos, RaftStatus raft, List<Member> members) {
     Map<NodeId, Member> alive = new LinkedHashMap<>();
     members.stream().filter(Member::alive).forEach(member -> alive.put(member.id(), member));
-    noteVoters(raft.configuration(), members);
+    recordVoterBoots(raft.configuration(), members);
     List<NodeId> absent = new ArrayList<>();
     List<NodeId> ready = new ArrayList<>();
-    boolean canShrink = spare(raft.configuration().voters()) > 0;
+    boolean canShrink = removableCount(raft.configuration().voters()) > 0;
     boolean overdue = false;
     Set<NodeId> seen = new LinkedHashSet<>();
     for (Follower follower : raft.followers()) {
@@ -111,7 +111,7 @@ public final class VotePolicy {
         boolean due =
             follower.votes()
                 ? elapsedNanos >= ABSENCE_NANOS
-                    || (canShrink && isDepartedAddition(follower.id(), members))
+                    || (canShrink && isAddedVoterThatLeft(follower.id(), members))
                 : elapsedNanos >= STEADY_NANOS || isBack(alive.get(follower.id()));
         overdue |= follower.votes() && elapsedNanos >= ABSENCE_NANOS;
         if (due) {
@@ -127,7 +127,7 @@ public final class VotePolicy {
   public boolean mayResign(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
     return !initialVoters.contains(leaving)
         && voters.votes(leaving)
-        && spare(voters.all()) > 0
+        && removableCount(voters.all()) > 0
         && voters.decides(present);
   }
 
@@ -140,14 +140,14 @@ public final class VotePolicy {
     if (!mayResign(leaving, voters, present)) {
       return List.of();
     }
-    List<NodeId> rest = new ArrayList<>(voters.all());
+    List<NodeId> remaining = new ArrayList<>(voters.all());
     List<NodeId> removed = new ArrayList<>(List.of(leaving));
-    rest.stream()
+    remaining.stream()
         .filter(id -> !id.equals(leaving) && !present.test(id) && !initialVoters.contains(id))
         .forEach(removed::add);
-    for (int count = 1; count <= Math.min(removed.size(), spare(voters.all())); count++) {
-      rest.remove(removed.get(count - 1));
-      if (rest.size() % 2 == 1 && 2 * rest.stream().filter(present).count() > rest.size()) {
+    for (int count = 1; count <= Math.min(removed.size(), removableCount(voters.all())); count++) {
+      remaining.remove(removed.get(count - 1));
+      if (remaining.size() % 2 == 1 && 2 * remaining.stream().filter(present).count() > remaining.size()) {
         return List.copyOf(removed.subList(0, count));
       }
     }
@@ -155,30 +155,31 @@ public final class VotePolicy {
   }
 
   /// Returns how many voters can be removed without falling below the initial number.
-  private int spare(List<NodeId> voters) {
+  private int removableCount(List<NodeId> voters) {
     return initialVoters.isEmpty() ? 0 : Math.max(0, voters.size() - initialVoters.size());
   }
 
-  private void noteVoters(Configuration voters, List<Member> members) {
+  private void recordVoterBoots(Configuration voters, List<Member> members) {
     Set<NodeId> known = new LinkedHashSet<>();
     for (Member member : members) {
       known.add(member.id());
       if (voters.votes(member.id())) {
-        votedInBoot.put(member.id(), Incarnation.boot(member.incarnation()));
+        lastBootAsVoter.put(member.id(), Incarnation.boot(member.incarnation()));
       }
     }
-    votedInBoot.keySet().retainAll(known);
+    lastBootAsVoter.keySet().retainAll(known);
   }
 
-  /// Whether the member was a voter before it restarted. It is then promoted without delay.
+  /// Returns whether the member has restarted since it was last a voter. Such a member is promoted
+  /// without delay.
   public boolean isBack(@Nullable Member member) {
     return member != null
         && Incarnation.boot(member.incarnation())
-            > votedInBoot.getOrDefault(member.id(), Long.MAX_VALUE);
+            > lastBootAsVoter.getOrDefault(member.id(), Long.MAX_VALUE);
   }
 
   /// Whether the voter was added after the bootstrap, and has left the cluster.
-  private boolean isDepartedAddition(NodeId voter, List<Member> members) {
+  private boolean isAddedVoterThatLeft(NodeId voter, List<Member> members) {
     return !initialVoters.contains(voter)
         && members.stream()
             .anyMatch(each -> each.id().equals(voter) && each.state() == MemberState.LEFT);
@@ -195,24 +196,25 @@ public final class VotePolicy {
       List<NodeId> ready,
       Map<NodeId, Member> alive) {
     List<NodeId> voters = new ArrayList<>(raft.configuration().voters());
-    int spare = Math.min(absent.size(), spare(voters));
-    if (!overdue && (voters.size() - spare) % 2 == 0) {
-      spare--;
+    int removals = Math.min(absent.size(), removableCount(voters));
+    // Keep the number of voters odd, unless a voter has been absent for too long.
+    if (!overdue && (voters.size() - removals) % 2 == 0) {
+      removals--;
     }
-    if (ready.isEmpty() && spare > 0) {
-      return new Change(List.of(), absent.subList(0, spare));
+    if (ready.isEmpty() && removals > 0) {
+      return new Change(List.of(), absent.subList(0, removals));
     }
     // Aim for an odd number of voters, because an even number tolerates no more failures than the
     // odd number below it.
-    int wanted = !absent.isEmpty() || voters.size() % 2 == 0 ? 1 : 2;
-    if (ready.size() < wanted || (absent.isEmpty() && voters.size() + wanted > VOTERS)) {
+    int promotions = !absent.isEmpty() || voters.size() % 2 == 0 ? 1 : 2;
+    if (ready.size() < promotions || (absent.isEmpty() && voters.size() + promotions > VOTERS)) {
       return null;
     }
     List<NodeId> removed = absent.isEmpty() ? List.of() : absent.subList(0, 1);
     voters.removeAll(removed);
     List<NodeId> added = new ArrayList<>();
-    for (int i = 0; i < wanted; i++) {
-      Comparator<NodeId> byZone = Comparator.comparingLong(id -> inZoneOf(id, voters, alive));
+    for (int i = 0; i < promotions; i++) {
+      Comparator<NodeId> byZone = Comparator.comparingLong(id -> countVotersInSameZone(id, voters, alive));
       NodeId best =
           ready.stream().min(byZone.thenComparing(Comparator.naturalOrder())).orElseThrow();
       ready.remove(best);
@@ -222,7 +224,7 @@ public final class VotePolicy {
     return new Change(added, removed);
   }
 
-  private static long inZoneOf(NodeId id, List<NodeId> voters, Map<NodeId, Member> alive) {
+  private static long countVotersInSameZone(NodeId id, List<NodeId> voters, Map<NodeId, Member> alive) {
     String zone = zone(id, alive);
     return voters.stream().filter(voter -> zone(voter, alive).equals(zone)).count();
   }

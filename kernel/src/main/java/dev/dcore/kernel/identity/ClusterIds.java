@@ -66,6 +66,8 @@ public record ClusterIds(List<Long> all) {
     if (!weKnowTheirs && !theyKnowOurs) {
       return this;
     }
+    // A side that lists the other's current id as a former id is more up to date, so its id wins.
+    // If each side lists the other's id, the smaller id wins.
     long next = weKnowTheirs ? current() : announced.current();
     return with(
         weKnowTheirs && theyKnowOurs ? Math.min(current(), announced.current()) : next,

@@ -6,18 +6,17 @@ import org.jspecify.annotations.Nullable;
 /// A compact hash map whose keys are node ids. It does not support iteration. A lookup touches two
 /// cache lines, compared with three in a `LinkedHashMap`, and no object is allocated per entry.
 ///
-/// It uses open addressing with linear probing, and calls its slots *rows*. Not thread-safe.
+/// It uses open addressing with linear probing. Not thread-safe.
 ///
 /// @param <V> the value type
 @Internal
 public final class IdTable<V> {
   private static final int CAPACITY_MIN = 8;
 
-  /// Two elements per row: the high and the low half of the row's id. Both are zero if the row is
-  /// free.
+  /// Two elements per slot: the high and the low half of the id. Both are zero if the slot is free.
   private long[] keys = new long[2 * CAPACITY_MIN];
 
-  /// The value of each row, or null if the row is free.
+  /// The value in each slot, or null if the slot is free.
   private @Nullable Object[] values = new Object[CAPACITY_MIN];
 
   private int size;
@@ -37,9 +36,9 @@ public final class IdTable<V> {
 
   /// @return the previous value, or null
   public @Nullable V put(NodeId id, V value) {
-    int row = find(id);
-    V old = value(row);
-    set(row, id.high(), id.low(), value);
+    int slot = find(id);
+    V old = value(slot);
+    set(slot, id.high(), id.low(), value);
     if (old == null) {
       size++;
       // Probe sequences stay short up to a load factor of 3/4.
@@ -56,12 +55,13 @@ public final class IdTable<V> {
     if (values[hole] == null) {
       return;
     }
-    for (int row = next(hole); values[row] != null; row = next(row)) {
-      int home = home(keys[2 * row], keys[2 * row + 1]);
-      boolean canFillHole = hole <= row ? home <= hole || home > row : home <= hole && home > row;
+    for (int slot = next(hole); values[slot] != null; slot = next(slot)) {
+      int home = home(keys[2 * slot], keys[2 * slot + 1]);
+      // The entry can move back if the hole lies on its probe sequence, which may wrap around.
+      boolean canFillHole = hole <= slot ? home <= hole || home > slot : home <= hole && home > slot;
       if (canFillHole) {
-        set(hole, keys[2 * row], keys[2 * row + 1], values[row]);
-        hole = row;
+        set(hole, keys[2 * slot], keys[2 * slot + 1], values[slot]);
+        hole = slot;
       }
     }
     set(hole, 0, 0, null);
@@ -71,36 +71,36 @@ public final class IdTable<V> {
     }
   }
 
-  /// Returns the row of this id, or the free row where it would be inserted.
+  /// Returns the slot of this id, or the free slot where it would be inserted.
   private int find(NodeId id) {
-    int row = home(id.high(), id.low());
-    while (keys[2 * row] != id.high() || keys[2 * row + 1] != id.low()) {
-      if (keys[2 * row] == 0 && keys[2 * row + 1] == 0 && values[row] == null) {
-        return row;
+    int slot = home(id.high(), id.low());
+    while (keys[2 * slot] != id.high() || keys[2 * slot + 1] != id.low()) {
+      if (keys[2 * slot] == 0 && keys[2 * slot + 1] == 0 && values[slot] == null) {
+        return slot;
       }
-      row = next(row);
+      slot = next(slot);
     }
-    return row;
+    return slot;
   }
 
-  @SuppressWarnings("unchecked") // only values are put there
-  private @Nullable V value(int row) {
-    return (V) values[row];
+  @SuppressWarnings("unchecked") // The array only holds instances of V.
+  private @Nullable V value(int slot) {
+    return (V) values[slot];
   }
 
-  private void set(int row, long high, long low, @Nullable Object value) {
-    keys[2 * row] = high;
-    keys[2 * row + 1] = low;
-    values[row] = value;
+  private void set(int slot, long high, long low, @Nullable Object value) {
+    keys[2 * slot] = high;
+    keys[2 * slot + 1] = low;
+    values[slot] = value;
   }
 
-  /// Returns the row that an id hashes to, where its probe sequence starts.
+  /// Returns the slot that an id hashes to, where its probe sequence starts.
   private int home(long high, long low) {
     return NodeId.hash(high, low) & (values.length - 1);
   }
 
-  private int next(int row) {
-    return (row + 1) & (values.length - 1);
+  private int next(int slot) {
+    return (slot + 1) & (values.length - 1);
   }
 
   private void resize(int capacity) {
@@ -110,11 +110,11 @@ public final class IdTable<V> {
     values = new Object[capacity];
     for (int old = 0; old < oldValues.length; old++) {
       if (oldValues[old] != null) {
-        int row = home(oldKeys[2 * old], oldKeys[2 * old + 1]);
-        while (values[row] != null) {
-          row = next(row);
+        int slot = home(oldKeys[2 * old], oldKeys[2 * old + 1]);
+        while (values[slot] != null) {
+          slot = next(slot);
         }
-        set(row, oldKeys[2 * old], oldKeys[2 * old + 1], oldValues[old]);
+        set(slot, oldKeys[2 * old], oldKeys[2 * old + 1], oldValues[old]);
       }
     }
   }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 public record NodeId(long high, long low) implements Comparable<NodeId> {
   private static final int DIGITS = 16;
 
-  /// The id that means "no node", such as the sender of a frame that has no sender yet.
+  /// The id that means "no node". It stands in where a node, such as a frame's sender, is not known
+  /// yet.
   public static final NodeId NONE = new NodeId(0, 0);
 
   /// Parses the format that [#toString] produces.

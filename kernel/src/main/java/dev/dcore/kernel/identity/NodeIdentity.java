@@ -26,7 +26,7 @@ public record NodeIdentity(NodeId id, long boot) {
   @Internal public static final int BYTES = 24;
 
   public NodeIdentity {
-    Invariant.check(!id.equals(NodeId.NONE), "a node's id is not zero");
+    Invariant.check(!id.equals(NodeId.NONE), "a node's id must not be zero");
     Invariant.check(boot >= 0 && boot <= Incarnation.BOOT_MAX, "boot number out of range: " + boot);
   }
 
@@ -50,7 +50,7 @@ public record NodeIdentity(NodeId id, long boot) {
   /// @hidden
   @Internal
   public static NodeIdentity decode(byte[] bytes) {
-    Invariant.check(bytes.length == BYTES, "an identity has " + BYTES + " bytes");
+    Invariant.check(bytes.length == BYTES, "an identity must have " + BYTES + " bytes");
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     return new NodeIdentity(new NodeId(buffer.getLong(), buffer.getLong()), buffer.getLong());
   }

@@ -8,22 +8,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Tracks the ancestors of values. A key can have several concurrent values, each called a
-/// [Sibling]. A sibling's *ancestors* are the writes that it has replaced, directly or indirectly.
-/// Each is recorded as a [Dot], the pair of writer and counter that identifies a write. A recorded
+/// Tracks which earlier writes a value has overwritten. These writes are the value's *ancestors*. A
+/// key can have several concurrent values, each called a [Sibling], and each has its own ancestors.
+/// An ancestor is recorded as a [Dot], the pair of writer and counter that identifies a write. The
 /// dot also stands for the same writer's earlier writes to the key.
 ///
-/// Ancestors keep a write that arrives late from being lost. Once an old writer is retired
-/// ([Retirement]), the version vector treats all its writes as seen. A late write from it then
-/// looks as if it had been received and deleted. But a replica that had really received the write
-/// would have dropped the write's ancestors. So if the replica still holds an ancestor, the write
-/// must be new, and is kept.
+/// Ancestors keep a delayed write from being lost. For example:
+///
+/// 1. A writer overwrites value A with B, but B does not reach this replica.
+/// 2. The writer is retired ([Retirement]). From then on, the version vector reports all its writes
+/// as seen, including B.
+/// 3. B arrives. A write that has been seen but is not stored would normally count as deleted.
+/// 4. However, this replica still holds A, which is an ancestor of B. If it had ever received B, it
+/// would have dropped A. So B is new, and the replica keeps it.
 final class Ancestors {
   /// The maximum number of writers in a sibling's list of ancestors. Each takes about 30 bytes.
   ///
-  /// The limit matters when a partition heals, because the replicas that were cut off still hold
-  /// the key's last value from before the partition. That value is still listed as an ancestor
-  /// unless about this many writers have overwritten the key since.
+  /// The list must reach back to the value that a partitioned replica still holds. It does so
+  /// unless about this many writers overwrite the key during the partition.
   static final int WRITERS_MAX = 8;
 
   /// The maximum number of siblings per key that keep their ancestors. The limit ensures that all
@@ -35,24 +37,24 @@ final class Ancestors {
   /// Returns the ancestors of a new sibling, latest first. `before` holds the key's siblings before
   /// the write.
   ///
-  /// @param kept the siblings in `before` that the new one does not replace
-  static List<Dot> of(List<Sibling> before, List<Sibling> kept) {
-    if (before.size() == kept.size()) {
+  /// @param surviving the siblings in `before` that the new one does not replace
+  static List<Dot> of(List<Sibling> before, List<Sibling> surviving) {
+    if (before.size() == surviving.size()) {
       return List.of();
     }
     List<Sibling> replaced = new ArrayList<>(before);
-    replaced.removeAll(kept);
+    replaced.removeAll(surviving);
     replaced.sort(Entry.BY_TIME.reversed());
     List<Dot> all = new ArrayList<>();
     replaced.forEach(sibling -> all.add(sibling.dot()));
     replaced.forEach(sibling -> all.addAll(sibling.ancestors()));
-    Map<Writer, Dot> last = new LinkedHashMap<>();
+    Map<Writer, Dot> latestByWriter = new LinkedHashMap<>();
     for (Dot dot : all) {
-      if (!includesAny(dot, kept)) {
-        last.merge(dot.writer(), dot, (a, b) -> a.counter() >= b.counter() ? a : b);
+      if (!includesAny(dot, surviving)) {
+        latestByWriter.merge(dot.writer(), dot, (a, b) -> a.counter() >= b.counter() ? a : b);
       }
     }
-    return last.values().stream().limit(WRITERS_MAX).toList();
+    return latestByWriter.values().stream().limit(WRITERS_MAX).toList();
   }
 
   /// Returns true if a replica has certainly never seen `sibling`. This is the case if the replica
@@ -75,6 +77,8 @@ final class Ancestors {
     return List.copyOf(all);
   }
 
+  /// Returns whether one of the siblings is the write `ancestor`, or an earlier write by the same
+  /// writer.
   private static boolean includesAny(Dot ancestor, List<Sibling> siblings) {
     for (Sibling sibling : siblings) {
       Dot dot = sibling.dot();

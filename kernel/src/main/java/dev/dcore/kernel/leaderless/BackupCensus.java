@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 public final class BackupCensus {
   private final BackupReader reader = new BackupReader();
 
-  /// The object that the previous entry belongs to. It starts as the roster (the internal list of
-  /// replicas). The roster's entries are skipped, so the first counted entry always begins a new
-  /// object.
-  private Key object = Key.ROSTER;
+  /// The object that the previous entry belongs to, used to detect where the next object begins.
+  /// The initial value is a sentinel: the roster (the internal list of replicas) is never counted,
+  /// so it matches no counted entry.
+  private Key previousObject = Key.ROSTER;
 
   private long objects;
   private long entries;
@@ -25,17 +25,17 @@ public final class BackupCensus {
   /// services and settings, are not counted.
   private long sharedKeys;
 
-  private final Names services = new Names("dcore/service/");
-  private final Names settings = new Names(Limits.MIRRORED_SETTINGS);
+  private final NameCounter services = new NameCounter("dcore/service/");
+  private final NameCounter settings = new NameCounter(Limits.MIRRORED_SETTINGS);
 
-  /// Counts the distinct names in keys that consist of a prefix, a name, a slash and a remainder.
-  /// The keys must be added in ascending order.
-  private static final class Names {
+  /// Counts the distinct names in keys of the form `<prefix><name>/...`. The keys must be added in
+  /// ascending order.
+  private static final class NameCounter {
     private final String prefix;
     private @Nullable String last;
     private long count;
 
-    Names(String prefix) {
+    NameCounter(String prefix) {
       this.prefix = prefix;
     }
 
@@ -53,8 +53,8 @@ public final class BackupCensus {
     Row row = reader.read(key, value);
     if (row != null && !row.key().inRoster() && !row.siblings().isEmpty()) {
       entries++;
-      objects += row.key().object().equals(object) ? 0 : 1;
-      object = row.key().object();
+      objects += row.key().object().equals(previousObject) ? 0 : 1;
+      previousObject = row.key().object();
       if (row.key().isMirrored()) {
         hasCoordinatorMap = true;
         String name = new String(row.key().userKey(), StandardCharsets.ISO_8859_1);
@@ -75,7 +75,7 @@ public final class BackupCensus {
   }
 
   /// Returns the number of objects, excluding the internal one of the gossip coordinator.
-  public long usersObjects() {
+  public long userObjects() {
     return hasCoordinatorMap ? objects - 1 : objects;
   }
 
@@ -98,6 +98,7 @@ public final class BackupCensus {
   /// Returns whether the backup was taken while the replica was still fetching its initial data
   /// from the other members.
   public boolean isPartial() {
+    // A version vector gets its first floor entry only when that initial fetch completes.
     return entries > 0 && reader.seen().floors().isEmpty();
   }
 }

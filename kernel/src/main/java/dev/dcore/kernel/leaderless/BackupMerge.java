@@ -26,12 +26,12 @@ public final class BackupMerge {
   private static final int PAGE_ROWS = 64;
 
   private final BackupReader backup = new BackupReader();
-  private final Turn turn = new Turn();
+  private final ManualTimer commitTimer = new ManualTimer();
   private final Storage storage;
   private final Replica replica;
 
   /// The key range that has not been merged yet.
-  private KeyRange rest = KeyRange.ofPrefix(new byte[] {Key.ROW});
+  private KeyRange remaining = KeyRange.ofPrefix(new byte[] {Key.ROW});
 
   private long changed;
 
@@ -41,7 +41,7 @@ public final class BackupMerge {
   ///   either durable when it returns, or throws
   /// @throws MalformedFrame if the storage does not contain a valid replica
   public BackupMerge(DurableKeys keys) throws MalformedFrame {
-    storage = new Storage(turn::endingWith, keys, _ -> {});
+    storage = new Storage(commitTimer::withAction, keys, _ -> {});
     replica =
         new Replica(_ -> {}, storage, new HybridClock(() -> 0, Duration.ZERO), new Counters());
     for (KeyRange rows = replica.loadHeader(); rows != null; ) {
@@ -54,14 +54,14 @@ public final class BackupMerge {
   public void add(byte[] key, byte[] value) throws MalformedFrame {
     Row row = backup.read(key, value);
     if (row != null) {
-      mergeAbsent(new KeyRange(rest.from(), key));
-      rest = rest.after(key);
+      mergeAbsent(new KeyRange(remaining.from(), key));
+      remaining = remaining.after(key);
       if (!row.key().inRoster() || !replica.get(row.key()).siblings().isEmpty()) {
         merge(row);
         changed +=
             row.key().inRoster()
                     || row.siblings().isEmpty()
-                    || row.hasDotsOf(replica.get(row.key()).siblings())
+                    || row.hasSameDotsAs(replica.get(row.key()).siblings())
                 ? 0
                 : 1;
       }
@@ -70,9 +70,9 @@ public final class BackupMerge {
 
   /// Completes the merge after the last key, and saves it.
   public void end() throws MalformedFrame {
-    mergeAbsent(rest);
+    mergeAbsent(remaining);
     replica.advance(backup.seen());
-    turn.end();
+    commitTimer.fire();
   }
 
   /// Returns how many of the backup's entries the replica has changed or deleted since the backup
@@ -94,20 +94,20 @@ public final class BackupMerge {
     }
   }
 
-  /// Merges one row of the backup. The row may have a *residual*, which records updates that the
-  /// backup's version vector does not cover. The residual is preserved, because this may be its
-  /// only copy.
+  /// Merges one row of the backup. The row may have a *residual*: a record of the updates that the
+  /// row reflects but that the backup's version vector does not cover. The residual is stored even
+  /// if the row's values do not change, because no other replica may know of those updates.
   private void merge(Row row) throws MalformedFrame {
     var _ = replica.merge(backup.seen(), List.of(row), row.residual().size() > 0);
   }
 
   /// Stands in for the timers of the node's event loop, which is not running. [Storage] sets a
   /// timer when it wants to commit, and this class fires that timer when the merge ends.
-  private static final class Turn implements Timers<Boolean> {
+  private static final class ManualTimer implements Timers<Boolean> {
     private @Nullable Consumer<Boolean> action;
     private boolean due;
 
-    Timers<Boolean> endingWith(Consumer<Boolean> commit) {
+    Timers<Boolean> withAction(Consumer<Boolean> commit) {
       action = commit;
       return this;
     }
@@ -122,7 +122,7 @@ public final class BackupMerge {
       due = false;
     }
 
-    void end() {
+    void fire() {
       while (due && action != null) {
         due = false;
         action.accept(true);

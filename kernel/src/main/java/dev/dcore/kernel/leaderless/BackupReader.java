@@ -23,7 +23,7 @@ final class BackupReader {
   /// Decodes the next key and its value. Returns the row, or null if the key holds metadata.
   @Nullable Row read(byte[] key, byte[] value) throws MalformedFrame {
     if (Arrays.compareUnsigned(previousKey, key) >= 0) {
-      throw new MalformedFrame("its keys are out of order");
+      throw new MalformedFrame("the backup's keys are out of order");
     }
     previousKey = key;
     if (key[0] == Key.ROW) {
@@ -48,7 +48,7 @@ final class BackupReader {
     // write that created each of them.
     for (Sibling sibling : stored.siblings()) {
       if (!seen.covers(sibling.dot()) && !residual.covers(sibling.dot())) {
-        throw new MalformedFrame("a row has a dot that its context lacks");
+        throw new MalformedFrame("a row contains a write that is missing from its causal context");
       }
     }
     try {

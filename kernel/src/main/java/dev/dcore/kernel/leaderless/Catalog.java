@@ -80,9 +80,9 @@ final class Catalog {
 
   /// Lists the objects, reading only the first row of each.
   Page<Listed> list(String prefix, byte[] from, int limit) {
-    byte[] names = Bytes.prefixed(Key.ROW, Bytes.utf8(prefix));
-    byte[] next = Arrays.compareUnsigned(from, names) > 0 ? from : names;
-    byte[] end = end(names);
+    byte[] keyPrefix = Bytes.prefixed(Key.ROW, Bytes.utf8(prefix));
+    byte[] next = Arrays.compareUnsigned(from, keyPrefix) > 0 ? from : keyPrefix;
+    byte[] end = end(keyPrefix);
     List<Listed> page = new ArrayList<>();
     for (int read = 0; Arrays.compareUnsigned(next, end) < 0; read++) {
       List<Edit> first = storage.saved(new KeyRange(next, end), 1);
@@ -118,15 +118,15 @@ final class Catalog {
     subscriptions.computeIfAbsent(object, _ -> new ArrayList<>()).add(subscription);
     for (Key key : storage.unsavedKeys()) {
       if (key.bytes()[0] == Key.ROW && key.object().equals(object)) {
-        announceOnceSaved(object, replica.get(key));
+        notifyOnceSaved(object, replica.get(key));
       }
     }
   }
 
   boolean unsubscribe(Subscribe subscription) {
     Key object = Key.of(subscription.object());
-    List<Subscribe> all = subscriptions.get(object);
-    boolean removed = all != null && all.remove(subscription);
+    List<Subscribe> subscribers = subscriptions.get(object);
+    boolean removed = subscribers != null && subscribers.remove(subscription);
     subscriptions.remove(object, List.of());
     return removed;
   }
@@ -160,15 +160,15 @@ final class Catalog {
       objects += sizes.size();
     }
     if (notificationsEnabled && subscriptions.containsKey(object)) {
-      announceOnceSaved(object, row);
+      notifyOnceSaved(object, row);
     }
   }
 
-  private void announceOnceSaved(Key object, Row row) {
-    storage.whenSaved(row.bytes(), () -> announce(object, row.entry()));
+  private void notifyOnceSaved(Key object, Row row) {
+    storage.whenSaved(row.bytes(), () -> notifySubscribers(object, row.entry()));
   }
 
-  private void announce(Key object, Entry entry) {
+  private void notifySubscribers(Key object, Entry entry) {
     subscriptions.getOrDefault(object, List.of()).forEach(each -> each.listener().accept(entry));
   }
 

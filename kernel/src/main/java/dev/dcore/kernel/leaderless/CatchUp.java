@@ -19,14 +19,15 @@ import java.util.function.Consumer;
 /// it has completed these steps:
 ///
 /// 1. **Copy** the data from a majority. This comes first so that a member that is unable to catch
-///    up never enlarges the quorums.
+/// up never enlarges the quorums.
 /// 2. **Enrol** again in the [Roster], the list of replicas.
 /// 3. **Copy** from a majority again. Each source saves the enrolment before it answers.
 /// 4. **Lift** the [Fence] that keeps the member out of quorums.
 ///
 /// No write is missed, because every write quorum includes one of the sources of step 3. If the
-/// write reached that source before the copy, the copy contains it. Otherwise the source told the
-/// writer to count the returning member.
+/// write reached that source before the copy, the copy contains it. If it arrived later, the source
+/// already had the enrolment, and its reply made the writer include the returning member when
+/// sizing the quorum.
 final class CatchUp {
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -47,7 +48,7 @@ final class CatchUp {
   private final Set<NodeId> copiesInProgress = new LinkedHashSet<>();
 
   /// The members that this node has copied from since the roster last changed, by name. The value
-  /// says whether that member is away too.
+  /// is true if that member was itself still catching up (away).
   private final Map<String, Boolean> copied = new LinkedHashMap<>();
 
   private long rosterChanges;
@@ -76,15 +77,15 @@ final class CatchUp {
     this.polls = host.timers(_ -> poll());
   }
 
-  /// Returns whether this member has copied from enough others. There are two requirements:
+  /// Returns whether this member has copied from enough others. The copies must include every write
+  /// that a majority has acknowledged. Also, two members that return at the same time must have a
+  /// source in common. Any of the following sets of sources meets both requirements:
   ///
-  /// 1. The copies must include every write that a majority has acknowledged. Half of the voters
-  ///    are enough for this, because they overlap every majority.
-  /// 2. If another member is returning at the same time, the two must have a source in common.
-  ///
-  /// Copying from a majority of the voters satisfies both. Copying from a majority of all members
-  /// satisfies the second. It also satisfies the first if `replicasMin` is so high that quorums
-  /// never stopped counting the departed members.
+  /// - A majority of the voters.
+  /// - A majority of all members that includes exactly half of the voters. Half is enough to
+  ///   overlap every write quorum.
+  /// - A majority of all members, if there are at most `replicasMin` members. Departures have then
+  ///   never reduced the quorum size.
   ///
   /// @param voters the number of other members that count towards quorums and do not report being
   ///   away
@@ -99,12 +100,12 @@ final class CatchUp {
     if (!fence.isAway() || handOver.hasBegun()) {
       return;
     }
-    fence.away(true);
+    fence.setAway(true);
     dropOutdatedCopies();
     if (hasEnoughCopies()) {
       if (roster.has(self.name(), self.id())) {
         copied.clear();
-        fence.away(false);
+        fence.setAway(false);
         host.trace(new LeaderlessTrace.ReplicaCaughtUp());
         quorums.onPeersChanged();
         return;
@@ -168,7 +169,7 @@ final class CatchUp {
         Rows.class,
         (_, reply) -> {
           List<Row> enrolmentRows = List.of(transfer.replica().get(Roster.key(self.name())));
-          if (reply.isOfOldRelease()) {
+          if (reply.isFromOldRelease()) {
             copyFromOldRelease(id, enrolmentRows, () -> done.accept(false), onFailure);
           } else {
             transfer.copy(id, enrolmentRows, done, onFailure);
@@ -177,6 +178,8 @@ final class CatchUp {
         onFailure);
   }
 
+  /// Copies from a member that runs release 0.3, which does not support `Transfer`. Sends it the
+  /// enrolment, and then pulls its data by anti-entropy.
   private void copyFromOldRelease(
       NodeId id, List<Row> enrolmentRows, Runnable done, Runnable onFailure) {
     peers.call(

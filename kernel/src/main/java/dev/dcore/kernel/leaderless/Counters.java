@@ -1,7 +1,7 @@
 package dev.dcore.kernel.leaderless;
 
-/// The mutable statistics of a leaderless replica. The replica's components update them, and they
-/// are reported as a [Status.Counts], which documents them.
+/// The mutable statistics of a leaderless replica. See [Status.Counts] for the meaning of the
+/// fields that have no comment here.
 final class Counters {
   long updates;
   long rounds;
@@ -12,11 +12,12 @@ final class Counters {
   long discardedWriters;
   long droppedSiblings;
 
-  /// The value of [#updates] when anti-entropy last found another member with identical data.
-  long updatesShared;
+  /// The value of [#updates] when anti-entropy last found another member with identical data. Later
+  /// updates may exist only on this member.
+  long updatesAtLastSync;
 
-  /// The number of updates that have been added to the version vector. A *dot* is the id of one
-  /// update.
+  /// The number of local and remote writes that have been added to the version vector. (The id of a
+  /// write is called a dot.)
   long dotsSeen;
 
   Status.Counts snapshot() {

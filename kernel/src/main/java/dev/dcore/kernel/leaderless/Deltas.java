@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// advances its version vector to the end of the interval (the causal merging condition of Almeida
 /// et al.).
 ///
-/// To keep a delta small, the sender *abridges* the version vector that accompanies it. First it
+/// To keep a delta small, the sender *supportsAbridged* the version vector that accompanies it. First it
 /// omits the entries that the rows do not need ([HeldDots]). Then it omits the entries covered by a
 /// *keyframe*, a whole vector that was broadcast recently ([Keyframes]). The receiver merges the
 /// rows exactly as it would with the whole vector.
@@ -48,7 +48,7 @@ final class Deltas {
   /// vector is sent instead, as a new keyframe.
   private static final int KEYFRAME_DIVISOR = 8;
 
-  /// A writer's dots above `after`, up to `last`.
+  /// A range of one writer's dots, from the counter `after` (exclusive) to `last` (inclusive).
   private record Interval(long after, Dot last) {
     VersionVector end() {
       return VersionVector.EMPTY.with(last);
@@ -97,9 +97,9 @@ final class Deltas {
     pendingBytes += bytes - Objects.requireNonNullElse(pendingRows.put(row, bytes), 0);
   }
 
-  /// Sends the pending batch at shutdown, without waiting for the pause to end. This must happen
-  /// before the [HandOver] transfers this replica's data, because the hand-over cannot verify that
-  /// a member running release 0.3 has received a deletion.
+  /// Sends the pending batch at shutdown, without waiting for the pause to end. The [HandOver] that
+  /// follows also transfers this replica's data. But it cannot verify that deletions reach a member
+  /// that runs release 0.3, so they must be sent first.
   void onStopping() {
     send();
   }
@@ -174,7 +174,7 @@ final class Deltas {
   ///   writer's dots, or shows that this replica has missed a [Retirement] of old writers
   boolean onDelta(VersionVector theirs, Delta delta) throws MalformedFrame {
     if (!theirs.covers(delta.span())) {
-      throw new MalformedFrame("a delta has dots that its sender lacks");
+      throw new MalformedFrame("a delta contains writes that its sender's vector does not cover");
     }
     if (delta.keyframeMillis() != 0) {
       keyframes.add(theirs, delta.keyframeMillis(), host.nowNanos());
@@ -197,13 +197,15 @@ final class Deltas {
     return !attach(interval) && !continues;
   }
 
-  /// Returns whether the row depends on a [Retirement] that this replica has not learned of yet.
-  /// When old writers are retired, their contributions to a counter are compacted (*folded*, see
-  /// [Shares]). The version vector must not advance over such a row, because merges assume that a
-  /// replica has seen a fold only if it also knows of the retirement.
+  /// Returns whether the row is a counter that was compacted after a [Retirement] that this replica
+  /// has not learned of yet. Compaction replaces the subtotals of retired writers with their sum,
+  /// called a *fold* ([Shares]).
+  ///
+  /// The merge rules assume that a replica learns of the retirement before it marks the fold as
+  /// seen. So the version vector must not advance until anti-entropy has delivered the retirement.
   private boolean dependsOnUnknownRetirement(Row row) {
     return row.key().kind().equals(Optional.of(Kind.COUNTER))
-        && row.siblings().stream().anyMatch(each -> Shares.foldsBeyond(each, replica.seen()));
+        && row.siblings().stream().anyMatch(each -> Shares.isFoldAheadOf(each, replica.seen()));
   }
 
   /// Called after anti-entropy has advanced the vector, which may have closed the gaps before

@@ -31,7 +31,7 @@ final class DigestTree {
 
     Range {
       if (path <= 0 || bits(path) % DIGIT_BITS != 0) {
-        throw new IllegalArgumentException("not a range of hashes");
+        throw new IllegalArgumentException("invalid hash range");
       }
     }
 
@@ -216,18 +216,18 @@ final class DigestTree {
     }
 
     private void split() {
-      Node[] below = new Node[FANOUT];
-      Arrays.setAll(below, _ -> new Node(depth + 1));
-      visit((key, position, row) -> below[digit(position)].add(key, position, row));
-      children = below;
+      Node[] subtrees = new Node[FANOUT];
+      Arrays.setAll(subtrees, _ -> new Node(depth + 1));
+      visit((key, position, row) -> subtrees[digit(position)].add(key, position, row));
+      children = subtrees;
       resize(0);
     }
 
-    private void collapse(Node[] below) {
+    private void collapse(Node[] subtrees) {
       children = null;
       digest = 0;
       rows = 0;
-      for (Node child : below) {
+      for (Node child : subtrees) {
         child.visit(this::add);
       }
     }

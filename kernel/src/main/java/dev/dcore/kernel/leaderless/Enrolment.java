@@ -22,23 +22,28 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// Adds members to the [Roster], the replicated list of replicas, and removes them. A member
-/// *departs* when it transfers its data to the others and stops ([HandOver]). It is *forgotten*
-/// when its roster entry is removed.
+/// Adds members to the [Roster], the replicated list of replicas, and removes them.
 ///
-/// Every run of a node is a new *writer*, with its own entry in the version vector. To keep the
-/// vector small, writers belong to groups called *lineages*. [Retirement] replaces the entries of a
-/// lineage's old writers with a single entry, the *floor*. A member must have a lineage before it
-/// can write; the lineage id 0 means that it has none.
+/// - A member *enrols* when it is added to the roster.
+/// - It *departs* when it transfers its data to the others and stops ([HandOver]).
+/// - It is *forgotten* when its roster entry is removed.
+///
+/// Enrolling also gives the member a *lineage*, which it needs before it can write. Every run of a
+/// node is a new *writer*, with its own entry in the version vector, and a lineage is a group of
+/// writers. To keep the vector small, [Retirement] replaces the entries of a lineage's old writers
+/// with a single entry, the *floor*. The lineage id 0 means "none".
 ///
 /// A new member asks any replica to enrol it, and joins that replica's lineage. The two then list
-/// each other in their rosters, so retirement can find all members of a lineage by following the
-/// rosters. If a member must write before it has reached any replica, it creates a new lineage.
-/// Only replicas that know this member can retire that lineage's writers.
+/// each other in their rosters, so retirement can find all members of the lineage.
+///
+/// If a member must write before it has reached any replica, it creates a new lineage. Replicas
+/// that have never heard of the member do not know this lineage either, so they cannot retire its
+/// writers by mistake.
 final class Enrolment {
-  /// The initial floor of a new lineage. A floor is an *epoch*, a point in time, and covers the
-  /// writers that started before it. Even this initial floor carries information: a replica that
-  /// has it in its version vector has copied the complete roster from a member of the lineage.
+  /// The initial floor of a new lineage. A floor retires the writers that started before a given
+  /// time (*epoch*), so this value retires none. It serves as a marker: if a replica's version
+  /// vector has a floor for a lineage, the replica has copied the whole roster from a member of
+  /// that lineage.
   static final long FIRST_EPOCH = 1;
 
   /// How long a member's first update waits to join an existing lineage before the member creates a
@@ -50,15 +55,14 @@ final class Enrolment {
   /// none, and creates one.
   private static final int MISSES_MAX = 3;
 
-  /// Departed members are forgotten only when there are more than this many surplus entries. Each
-  /// departed member counts as one, and so does each writer beyond one per member. Up to this
-  /// limit, the surplus adds at most 4 kB to a message.
+  /// Departed members are forgotten only when `departed members + writers - enrolled members`
+  /// exceeds this limit. Below the limit, the extra entries add at most 4 kB to a message.
   private static final int SURPLUS_MAX = 128;
 
   /// If the version vector has more writers than this, departed members are forgotten without the
   /// usual grace period. Every departure adds a writer and also blocks [Retirement], so frequent
   /// departures would otherwise fill the vector.
-  private static final int CROWDED_WRITERS = Limits.WRITERS_MAX / 2;
+  private static final int WRITERS_HIGH_WATERMARK = Limits.WRITERS_MAX / 2;
 
   /// The tombstones of forgotten members are purged from the roster only when there are more than
   /// this many. A tombstone is useful even after this node's membership list has dropped the
@@ -160,13 +164,13 @@ final class Enrolment {
     if (hasEstablishedLineage() && localWriter.refusal().isEmpty()) {
       enrol(self.name(), self.id());
     } else {
-      peers.random().ifPresent(this::ask);
+      peers.random().ifPresent(this::requestEnrolment);
     }
   }
 
-  void onHeard(NodeId from, VersionVector peerVector) {
+  void onPeerMessage(NodeId from, VersionVector peerVector) {
     if (replica.lineage() == 0 && !peerVector.floors().isEmpty()) {
-      ask(from);
+      requestEnrolment(from);
     }
   }
 
@@ -177,11 +181,11 @@ final class Enrolment {
     if (misses >= Math.min(others, MISSES_MAX) && (others > 0 || !joining)) {
       inheritOrCreateLineage();
     } else {
-      peers.random().ifPresent(this::ask);
+      peers.random().ifPresent(this::requestEnrolment);
     }
   }
 
-  private void ask(NodeId peer) {
+  private void requestEnrolment(NodeId peer) {
     if (!requestInFlight && peers.isLive(peer)) {
       requestInFlight = true;
       peers.call(
@@ -220,7 +224,7 @@ final class Enrolment {
     }
     long lineage = findInheritedLineage();
     if (lineage == 0) {
-      lineage = localWriter.unique();
+      lineage = localWriter.newUniqueId();
       host.trace(new LeaderlessTrace.LineageFounded());
       replica.lineage(lineage);
       enrol(self.name(), self.id());
@@ -283,8 +287,8 @@ final class Enrolment {
       resigned = true;
       resignedAtNanos = host.nowNanos();
     } else if (id != null && peers.isLive(id) && peers.name(id).equals(name)) {
-      String why = name + " is still running and would enrol again; stop it first";
-      return Answer.refused(new Refusal(ErrorCode.FAILED_PRECONDITION, why));
+      String reason = name + " is still running and would enrol again; stop it first";
+      return Answer.refused(new Refusal(ErrorCode.FAILED_PRECONDITION, reason));
     }
     boolean listed =
         id != null || roster.departed().contains(name) || deadUnenrolled().containsKey(name);
@@ -347,7 +351,7 @@ final class Enrolment {
       enrolSelf();
       return false;
     }
-    fence.away(true);
+    fence.setAway(true);
     Key key = Roster.key(self.name());
     var _ = localWriter.apply(key, new Change.Put(key.userKey(), Roster.departure(self.id())));
     host.trace(new LeaderlessTrace.ReplicaDeparted(self.name()));
@@ -364,23 +368,23 @@ final class Enrolment {
     var _ = localWriter.apply(key, new Change.Delete(key.userKey()));
   }
 
-  /// Warns if another member has removed this one from the roster. Enrolling never replaces a valid
-  /// entry. So if this member's entry disappears and no departure mark replaces it, somebody must
-  /// have removed it.
+  /// Warns if another member has removed this member from the roster. This member only ever changes
+  /// its own entry from enrolled to departed or back. So if the entry disappears in any other way,
+  /// another member must have removed it.
   private void onChanged(List<Sibling> oldSiblings, Row row) {
     if (row.key().inRoster() && !resigned && row.key().equals(Roster.key(self.name()))) {
       byte[] departure = Roster.departure(self.id());
       boolean departed =
           row.siblings().stream().anyMatch(now -> Arrays.equals(now.value(), departure));
       boolean enrolled = roster.members().containsKey(self.name());
-      if ((!departed && vanished(Roster.value(self.id()), oldSiblings, row))
-          || (!departed && !enrolled && vanished(departure, oldSiblings, row))) {
+      if ((!departed && wasRemoved(Roster.value(self.id()), oldSiblings, row))
+          || (!departed && !enrolled && wasRemoved(departure, oldSiblings, row))) {
         host.trace(new LeaderlessTrace.ForgottenWhileAway());
       }
     }
   }
 
-  private static boolean vanished(byte[] value, List<Sibling> oldSiblings, Row row) {
+  private static boolean wasRemoved(byte[] value, List<Sibling> oldSiblings, Row row) {
     List<Dot> remainingDots = row.entry().dots();
     return oldSiblings.stream()
         .anyMatch(old -> Arrays.equals(old.value(), value) && !remainingDots.contains(old.dot()));
@@ -398,12 +402,12 @@ final class Enrolment {
       // The replica that enrolled this member was lost before it could pass on its lineage's floor.
       inheritOrCreateLineage();
     } else if (needsEnrolment()) {
-      peers.random().ifPresent(this::ask);
+      peers.random().ifPresent(this::requestEnrolment);
     }
     int writers = replica.seen().dots().size();
     if (roster.departed().size() + writers - roster.size() > SURPLUS_MAX) {
       List<String> overdue = new ArrayList<>(roster.departed());
-      if (writers <= CROWDED_WRITERS) {
+      if (writers <= WRITERS_HIGH_WATERMARK) {
         overdue.removeAll(roster.departedAfter(host.wallMillis() - absenceMillisMax));
       }
       overdue.forEach(this::remove);

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 /// values that are loaded from the disk or from a restored backup.
 final class Expiry {
   /// The maximum number of siblings deleted in one batch. A full batch takes a few milliseconds.
-  private static final int STEP_SIBLINGS = 1_024;
+  private static final int BATCH_SIZE = 1_024;
 
   private record Deadline(long nanos, Dot dot, Key key) {}
 
@@ -49,7 +49,7 @@ final class Expiry {
     this.replica = replica;
     this.timer = host.timers(_ -> deleteDue(host.nowNanos(), () -> {}));
     replica.observe(this::onChanged);
-    replica.ageWith(this::aged);
+    replica.setAgeUpdater(this::withCurrentAges);
   }
 
   /// Starts expiring values. Called once the stored values have been loaded.
@@ -86,13 +86,13 @@ final class Expiry {
     return Math.max(0, sibling.ttlMillis() - Math.max(sibling.ageMillis(), wallAgeMillis));
   }
 
-  private List<Sibling> aged(List<Sibling> siblings) {
-    return byDot.isEmpty() ? siblings : siblings.stream().map(this::withPresentAge).toList();
+  private List<Sibling> withCurrentAges(List<Sibling> siblings) {
+    return byDot.isEmpty() ? siblings : siblings.stream().map(this::withCurrentAge).toList();
   }
 
   /// Returns the sibling with its current age. The age is rounded down, so that repeated copying
   /// between replicas never makes a sibling expire early.
-  private Sibling withPresentAge(Sibling sibling) {
+  private Sibling withCurrentAge(Sibling sibling) {
     Deadline deadline = sibling.expires() ? byDot.get(sibling.dot()) : null;
     if (deadline == null) {
       return sibling;
@@ -104,7 +104,7 @@ final class Expiry {
   private void deleteDue(long untilNanos, Runnable then) {
     deleting = isDue(untilNanos) && !storage.isStopped();
     if (deleting) {
-      for (int i = 0; i < STEP_SIBLINGS && isDue(untilNanos); i++) {
+      for (int i = 0; i < BATCH_SIZE && isDue(untilNanos); i++) {
         delete(byTime.removeFirst());
       }
       storage.whenSaved(() -> deleteDue(untilNanos, then));

@@ -2,7 +2,7 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.cluster.Member;
 
-/// Keeps this member out of read and write quorums. The fence is *up*, which excludes the member,
+/// Keeps this member out of read and write quorums. The member is excluded
 /// in two cases:
 ///
 /// - The member is stopping, and is transferring its data to other members ([HandOver]). The
@@ -28,7 +28,7 @@ final class Fence {
     away = storage.get(Formats.AWAY_KEY) != null;
   }
 
-  boolean isUp() {
+  boolean excludesFromQuorums() {
     return handingOver || isAway();
   }
 
@@ -36,17 +36,18 @@ final class Fence {
     return handingOver;
   }
 
-  /// Returns whether this member is away. The local flag is not enough, because a member that runs
-  /// release 0.3 can mark this member as departed in the list of replicas ([Roster]).
+  /// Returns whether this member is away. It checks the list of replicas ([Roster]) as well as the
+  /// local flag. A peer that runs release 0.3 can mark this member as departed in that list, which
+  /// does not set the flag.
   boolean isAway() {
     return away || roster.hasDeparted(self.name(), self.id());
   }
 
-  void handingOver(boolean value) {
+  void setHandingOver(boolean value) {
     handingOver = value;
   }
 
-  void away(boolean value) {
+  void setAway(boolean value) {
     if (away != value) {
       away = value;
       storage.put(Formats.AWAY_KEY, value ? new byte[] {1} : null);

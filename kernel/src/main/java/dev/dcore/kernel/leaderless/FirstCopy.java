@@ -25,17 +25,18 @@ import org.jspecify.annotations.Nullable;
 /// A replica is *complete* once it no longer needs this sync. A replica that starts with data is
 /// complete at once. An empty replica queries the members after it has joined, and pulls from those
 /// that have data. It becomes complete when it has pulled from a complete member, or when no member
-/// has data that it lacks. Replicas are activated on first use, and answering the query does not
-/// count as a use. Members that run release 0.4 or earlier do not support the query, and are
-/// assumed to have data.
+/// has data that it lacks.
 ///
-/// Unreachable seeds and former members may have data too. But nodes are also unreachable while an
-/// empty cluster starts one node at a time, so the replica cannot wait for them indefinitely. After
-/// a limited time it starts empty, and reports the nodes that it could not query.
+/// A replica stays inactive until it is first used, and answering the query does not activate it.
+/// Members that run release 0.4 or earlier do not support the query, and are assumed to have data.
+///
+/// Unreachable seeds and former members may have data too. But the replica cannot wait for them
+/// indefinitely, or an empty cluster could not start one node at a time. After a timeout, the
+/// replica starts empty and reports the nodes that it could not query.
 ///
 /// ```text
 ///   request   empty
-///   reply     1 byte: 1 if the member has data, plus 2 if it is complete
+///   reply     1 byte of flags: HAS_DATA (1), COMPLETE (2)
 /// ```
 final class FirstCopy {
   static final String SUBJECT = "dcore.crdt.copy";
@@ -62,8 +63,8 @@ final class FirstCopy {
   ///
   /// @param sinceNanos when the member first gave this reply
   private record Reply(int flags, long sinceNanos) {
-    boolean hasFlags(int all) {
-      return (flags & all) == all;
+    boolean hasFlags(int mask) {
+      return (flags & mask) == mask;
     }
   }
 
@@ -81,9 +82,9 @@ final class FirstCopy {
 
   private final int replicasMin;
   private final Timers<Boolean> report;
-  private Questions.UseAbsent absent = new Questions.UseAbsent(List::of, List::of);
+  private Questions.SetUnreachableNodes unreachable = new Questions.SetUnreachableNodes(List::of, List::of);
   private Consumer<List<String>> onUnreachable = _ -> {};
-  private long formerDeadlineNanos = Long.MAX_VALUE;
+  private long formerMembersDeadlineNanos = Long.MAX_VALUE;
   private int cursor;
   private boolean complete;
 
@@ -95,8 +96,8 @@ final class FirstCopy {
     this.polls = host.timers(_ -> poll());
     this.replicasMin = replicasMin;
     this.report = host.timers(_ -> reportUnreachable());
-    host.answer(Questions.UseAbsent.class, (given, _) -> absent = given);
-    host.answer(Questions.AwaitUnasked.class, (_, answer) -> onUnreachable = answer);
+    host.answer(Questions.SetUnreachableNodes.class, (request, _) -> unreachable = request);
+    host.answer(Questions.AwaitEmptyStart.class, (_, answer) -> onUnreachable = answer);
   }
 
   void onStart(NodeId self) {
@@ -181,7 +182,7 @@ final class FirstCopy {
       Reply reply = replies.get(member.id());
       if (reply != null && reply.hasFlags(HAS_DATA)) {
         Parts parts = activateReplica.get();
-        if (parts == null || !parts.hasAllOf(member, reply.sinceNanos)) {
+        if (parts == null || !parts.isCaughtUpWith(member, reply.sinceNanos)) {
           sources.add(member);
         } else if (reply.hasFlags(COMPLETE) && parts.hasData()) {
           complete();
@@ -193,7 +194,7 @@ final class FirstCopy {
     Parts parts = live.isEmpty() ? null : activateReplica.get();
     if (parts != null) {
       parts.pullSoon(live.get(next(live.size())));
-    } else if (sources.isEmpty() && hasHeardEnough(others) && !awaitsFormerMembers(others)) {
+    } else if (sources.isEmpty() && hasEnoughReplies(others) && !awaitsFormerMembers(others)) {
       if (replies.values().stream().noneMatch(reply -> reply.hasFlags(HAS_DATA))
           && !unreachableNodes().isEmpty()) {
         report.set(true, REPORT_NANOS);
@@ -203,18 +204,18 @@ final class FirstCopy {
   }
 
   private boolean awaitsFormerMembers(List<Member> others) {
-    formerDeadlineNanos =
-        Math.min(formerDeadlineNanos, host.nowNanos() + FORMER_MEMBERS_WAIT_NANOS);
-    return host.nowNanos() < formerDeadlineNanos
+    formerMembersDeadlineNanos =
+        Math.min(formerMembersDeadlineNanos, host.nowNanos() + FORMER_MEMBERS_WAIT_NANOS);
+    return host.nowNanos() < formerMembersDeadlineNanos
         && 1 + live(others).size() < replicasMin
         && replies.values().stream().noneMatch(reply -> reply.hasFlags(COMPLETE))
-        && !absent.formerMembers().get().isEmpty();
+        && !unreachable.formerMembers().get().isEmpty();
   }
 
   /// Describes the former members and seeds that could not be queried.
   private List<String> unreachableNodes() {
-    List<String> unreachableNodes = new ArrayList<>(absent.formerMembers().get());
-    unreachableNodes.addAll(absent.seeds().get());
+    List<String> unreachableNodes = new ArrayList<>(unreachable.formerMembers().get());
+    unreachableNodes.addAll(unreachable.seeds().get());
     return unreachableNodes;
   }
 
@@ -227,7 +228,7 @@ final class FirstCopy {
 
   /// Returns whether enough members have replied. A dead member may have the only copy of the data,
   /// so the sync waits for its reply too, unless a complete member confirms that there is no data.
-  private boolean hasHeardEnough(List<Member> others) {
+  private boolean hasEnoughReplies(List<Member> others) {
     List<NodeId> live = live(others);
     if (replies.values().stream().anyMatch(reply -> reply.hasFlags(COMPLETE))) {
       return replies.size() >= SAMPLE || tried.containsAll(live);

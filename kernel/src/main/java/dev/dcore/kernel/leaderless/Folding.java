@@ -14,22 +14,22 @@ import java.util.Set;
 
 /// Decides when a replicated counter may be compacted.
 ///
-/// A counter stores one subtotal per writer. A stored value is called a *sibling*, and a subtotal
-/// is the writer's *share*. Each writer belongs to a group (its *lineage*) and has a start time
-/// (its *epoch*). A *floor* in the version vector says that all writers of a lineage from before
-/// some epoch are retired ([Retirement]). *Folding* replaces the shares of those writers with their
-/// sum ([Shares]).
+/// A counter stores one subtotal per writer, each as a separate value (a *sibling*). Once old
+/// writers are retired ([Retirement]), their subtotals never change again. *Folding* replaces these
+/// subtotals with their sum ([Shares]). The version vector records a retirement as a *floor*, which
+/// names a group of writers (a *lineage*) and a cutoff time (an *epoch*).
 ///
-/// The sum cannot be split again, so folding is unsafe while a deletion of only some of those
-/// shares may still arrive. A member that knows the floor has seen all of the shares, so its later
-/// deletions remove them all. Only its earlier deletions are a risk. To be sure of having received
-/// those, this replica first completes a round of anti-entropy ([Repair]) with every member. A
-/// round counts only if the member already knew the floor when the round began.
+/// A sum cannot be split again. Folding is therefore unsafe while a deletion may still arrive that
+/// removes some of the subtotals but not the others. A member can make such a partial deletion only
+/// before it learns of the floor, because afterwards it has seen all the subtotals.
+///
+/// So this replica folds only after it has pulled from every member by anti-entropy ([Repair]), at
+/// a time when that member already knew the floor. By then it has received every partial deletion.
 final class Folding {
   /// A counter with more siblings than this is *crowded*, and is folded by a periodic task.
-  /// Normally a member folds a counter when it adds to it. But a member may not fold right after it
-  /// starts. If members added only at that time, the counter would never be folded, and would grow
-  /// until it reached its size limit.
+  /// Normally a counter is folded when it is incremented, but a member that has just started cannot
+  /// fold yet. Without the task, a counter that is only incremented at startup would grow until it
+  /// reached its size limit.
   private static final int CROWDED_SIBLINGS = 32;
 
   /// Maximum number of crowded counters that are folded per period. Any others are noticed again at
@@ -80,7 +80,7 @@ final class Folding {
   List<Floor> floors(List<Sibling> siblings) {
     List<Floor> floors = new ArrayList<>();
     for (Floor floor : replica.seen().floors()) {
-      long epoch = Shares.foldable(siblings, floor) ? common(floor) : 0;
+      long epoch = Shares.foldable(siblings, floor) ? lowestKnownFloor(floor) : 0;
       if (epoch > 0 && Shares.foldable(siblings, new Floor(floor.lineage(), epoch))) {
         floors.add(new Floor(floor.lineage(), epoch));
       }
@@ -88,9 +88,8 @@ final class Folding {
     return floors;
   }
 
-  /// Returns the highest epoch to which every member is known to have raised the floor of this
-  /// lineage.
-  private long common(Floor floor) {
+  /// Returns the lowest floor of this lineage among all members, as far as this replica knows.
+  private long lowestKnownFloor(Floor floor) {
     long epoch = floor.epoch();
     for (NodeId member : others()) {
       VersionVector theirs = floorsByMember.getOrDefault(member, VersionVector.EMPTY);

@@ -38,14 +38,14 @@ final class Formats {
   /// The maximum value of a counter or an epoch. It is low enough to rule out overflow.
   static final long NUMBER_MAX = 1L << 62;
 
-  /// The state that belongs to the replica as a whole. A *writer* is an identity under which a
-  /// member numbers its updates.
+  /// The state that belongs to the replica as a whole. Each run of a node numbers its updates under
+  /// a new identity, called a *writer*. The writer's *epoch* is the time at which it started.
   ///
   /// @param seen the replica's version vector, which applies to all rows
   /// @param lineage the id of the group that this member's writers belong to ([Enrolment]), or 0 if
   ///   the member has not joined one yet
-  /// @param epochMin the lowest epoch in which a writer may still write. Older writers are about to
-  ///   be retired.
+  /// @param epochMin the lowest epoch that an active writer may have. Older writers must stop
+  ///   writing, because they are about to be removed from the version vector
   /// @param unsent the latest of this member's updates that are not known to have reached another
   ///   member
   /// @param residuals the number of residual ids allocated so far
@@ -113,7 +113,7 @@ final class Formats {
   static Header header(byte[] bytes) throws MalformedFrame {
     Header header = HEADER.decode(bytes);
     if (header.version() != VERSION) {
-      throw new MalformedFrame("its format " + header.version() + " needs a later release");
+      throw new MalformedFrame("the replica's format " + header.version() + " needs a later release");
     }
     return header;
   }

@@ -41,6 +41,7 @@ final class HandOver {
   /// wait is longer if this member has the only copy of some updates.
   private static final long STALL_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /// The software release that a receiver runs. `OLD` means release 0.3.
   private enum Release {
     UNKNOWN,
     OLD,
@@ -50,12 +51,13 @@ final class HandOver {
   /// The state of the transfer from this member to one other member.
   private static final class Receiver {
     Release release = Release.UNKNOWN;
-    boolean busy;
+    boolean requestInFlight;
+    /// Whether the receiver has a copy of this member's data.
     boolean delivered;
   }
 
   /// The state of an incoming transfer from a member that is shutting down.
-  private record Intake(long attempt, boolean complete) {}
+  private record IncomingCopy(long attempt, boolean complete) {}
 
   private final Host host;
   private final String self;
@@ -69,7 +71,7 @@ final class HandOver {
   private final Quorums quorums;
   private final Counters counters;
   private final Timers<Boolean> polls;
-  private final Map<NodeId, Intake> intakes = new LinkedHashMap<>();
+  private final Map<NodeId, IncomingCopy> incomingCopies = new LinkedHashMap<>();
 
   private final Map<NodeId, Receiver> receivers = new LinkedHashMap<>();
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
@@ -138,7 +140,7 @@ final class HandOver {
 
   private void start() {
     if (delivered == null) {
-      fence.handingOver(true);
+      fence.setHandingOver(true);
       newAttempt();
       poll();
     }
@@ -170,7 +172,7 @@ final class HandOver {
     }
     polls.set(true, POLL_NANOS);
     for (Member member : peers.live()) {
-      if (!receiver(member).busy && !accepted.contains(member.name())) {
+      if (!receiver(member).requestInFlight && !accepted.contains(member.name())) {
         ask(member, receiver(member));
       }
     }
@@ -209,8 +211,8 @@ final class HandOver {
   }
 
   private void ask(Member member, Receiver receiver) {
-    receiver.busy = true;
-    Runnable failed = () -> receiver.busy = false;
+    receiver.requestInFlight = true;
+    Runnable failed = () -> receiver.requestInFlight = false;
     if (receiver.release == Release.CURRENT) {
       long requestedAttempt = attempt;
       peers.call(
@@ -224,7 +226,7 @@ final class HandOver {
           member.id(),
           Exchange.GREETING,
           Rows.class,
-          (peerVector, reply) -> onGreeted(receiver, peerVector, reply),
+          (peerVector, reply) -> onGreetingReply(receiver, peerVector, reply),
           failed);
     }
   }
@@ -232,19 +234,19 @@ final class HandOver {
   /// Records which software release the receiver runs. A receiver on release 0.3 cannot be asked to
   /// copy the data, and fetches it through its own anti-entropy instead. It has the data once its
   /// version vector covers this member's.
-  private void onGreeted(Receiver receiver, VersionVector peerVector, Rows reply) {
-    receiver.busy = false;
-    receiver.release = reply.isOfOldRelease() ? Release.OLD : Release.CURRENT;
-    receiver.delivered |= reply.isOfOldRelease() && peerVector.covers(seenAtStart);
+  private void onGreetingReply(Receiver receiver, VersionVector peerVector, Rows reply) {
+    receiver.requestInFlight = false;
+    receiver.release = reply.isFromOldRelease() ? Release.OLD : Release.CURRENT;
+    receiver.delivered |= reply.isFromOldRelease() && peerVector.covers(seenAtStart);
   }
 
   private void onTookOver(Member member, long requestedAttempt, TookOver reply) {
-    receiver(member).busy = false;
+    receiver(member).requestInFlight = false;
     receiver(member).delivered |= reply.copied();
     if (!reply.copied()) {
       lastProgressNanos = host.nowNanos();
     } else if (!quorums.countsAll(reply.counted())) {
-      repair.soon(member.id());
+      repair.schedulePull(member.id());
     } else if (reply.accepted() && requestedAttempt == attempt) {
       accepted.add(member.name());
     }
@@ -254,7 +256,7 @@ final class HandOver {
   /// because deletions do not advance them. So this also checks for updates made since another
   /// member last had the same digest as this one.
   private boolean hasUnsent() {
-    return (replica.unsent().size() > 0 || counters.updates > counters.updatesShared)
+    return (replica.unsent().size() > 0 || counters.updates > counters.updatesAtLastSync)
         && quorums.knowsOthers()
         && receivers.values().stream().noneMatch(each -> each.delivered);
   }
@@ -263,7 +265,7 @@ final class HandOver {
     boolean complete = !hasUnsent();
     delivered = complete;
     polls.cancel(true);
-    fence.handingOver(false);
+    fence.setHandingOver(false);
     if (!complete) {
       host.trace(new LeaderlessTrace.StoppedWithUnsentUpdates());
     }
@@ -274,19 +276,19 @@ final class HandOver {
   // ------------------------------------------------------------------------------------ receiving
 
   TookOver onTakeOver(NodeId from, VersionVector peerVector, TakeOver request) {
-    Intake intake = intakes.get(from);
-    boolean copied = new Intake(request.attempt(), true).equals(intake);
-    if (intake == null || (intake.complete() && !copied)) {
-      intakes.put(from, new Intake(request.attempt(), false));
+    IncomingCopy incoming = incomingCopies.get(from);
+    boolean copied = new IncomingCopy(request.attempt(), true).equals(incoming);
+    if (incoming == null || (incoming.complete() && !copied)) {
+      incomingCopies.put(from, new IncomingCopy(request.attempt(), false));
       transfer.copy(
           from,
           List.of(),
-          _ -> intakes.put(from, new Intake(request.attempt(), true)),
-          () -> intakes.remove(from));
+          _ -> incomingCopies.put(from, new IncomingCopy(request.attempt(), true)),
+          () -> incomingCopies.remove(from));
     }
     // If both members are shutting down, the one with the higher name departs first.
-    boolean yields = !fence.isHandingOver() || peers.name(from).compareTo(self) > 0;
-    boolean accepts = copied && yields && !fence.isAway();
+    boolean senderGoesFirst = !fence.isHandingOver() || peers.name(from).compareTo(self) > 0;
+    boolean accepts = copied && senderGoesFirst && !fence.isAway();
     if (accepts && fence.isHandingOver()) {
       newAttempt();
     }
@@ -294,6 +296,6 @@ final class HandOver {
   }
 
   void onPeersChanged() {
-    intakes.keySet().removeIf(id -> !peers.isLive(id));
+    incomingCopies.keySet().removeIf(id -> !peers.isLive(id));
   }
 }

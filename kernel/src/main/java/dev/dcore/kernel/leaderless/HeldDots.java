@@ -10,21 +10,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Shrinks the version vector that accompanies changed rows ([Deltas]). The receiver needs only
-/// part of the vector to merge those rows, and this part is their *context*. A *row* holds the
+/// Shrinks the version vector that is sent with changed rows ([Deltas]). A *row* holds the
 /// concurrent values (siblings) of one key. A *dot* is the id of one write, and is *held* as long
-/// as a row contains the written value.
+/// as some row contains the written value.
 ///
-/// Each dot belongs to one row, and merging a row looks only at the dots of that row. The context
-/// may therefore omit any dot that is currently held by some other row. A dot that no row holds
-/// must stay in the context: its value was replaced or deleted, possibly in one of the rows being
-/// sent.
+/// The receiver uses the vector to learn which values of the sent rows were replaced or deleted. A
+/// dot that is held by a different row is irrelevant to that, so it can be omitted. A dot that no
+/// row holds must be included, because it may have been deleted from one of the sent rows. The part
+/// of the vector that remains is the *context* of those rows.
 ///
-/// For each writer, this class tracks a *run* of its latest consecutive dots. Invariant: every dot
-/// of a run is held by a row. A held dot may be missing from the runs, which only makes contexts
-/// larger.
+/// To find the dots that it can omit, this class tracks a *run* for each writer: the writer's
+/// latest consecutive dots that are all still held.
+///
+/// Invariant: every dot of a run is held by a row. A held dot may be missing from the runs, which
+/// only makes contexts larger.
 final class HeldDots {
-  /// A writer's dots above `after`, up to `last`.
+  /// A range of one writer's counters, from `after` (exclusive) to `last` (inclusive).
   private record Run(long after, long last) {}
 
   private static final Run NONE = new Run(0, 0);

@@ -80,9 +80,9 @@ final class Key {
     return Arrays.copyOfRange(bytes, prefixLength(), bytes.length);
   }
 
-  /// Returns whether the row belongs to [Limits#MIRRORED], the map that holds the shared keys of a
-  /// cluster coordinated by gossip. The map is called mirrored because each node also keeps a
-  /// decoded copy of it.
+  /// Returns whether the row belongs to [Limits#MIRRORED]. That map stores the key-value data of a
+  /// cluster that uses gossip instead of Raft. Each node also keeps a decoded copy (a mirror) of
+  /// it.
   boolean isMirrored() {
     int length = MIRRORED.length;
     return bytes.length >= length && Arrays.equals(bytes, 0, length, MIRRORED, 0, length);

@@ -37,36 +37,37 @@ final class Keyframes {
 
   /// The cached keyframes, newest first. All members sort them in the same way, so they retain the
   /// same ones.
-  private final NavigableSet<Keyframe> kept =
+  private final NavigableSet<Keyframe> cache =
       new TreeSet<>(
           Comparator.comparingLong(Keyframe::sentMillis)
               .thenComparingLong(Keyframe::digest)
               .reversed());
 
   /// When a member last joined or returned. That member lacks the earlier keyframes.
-  private long appearedNanos = Long.MIN_VALUE;
+  private long lastJoinNanos = Long.MIN_VALUE;
 
   void add(VersionVector vector, long sentMillis, long nowNanos) {
-    kept.removeIf(each -> nowNanos - each.arrivedNanos() > 2 * LIFE_NANOS);
-    kept.add(new Keyframe(vector, digest(vector), sentMillis, nowNanos));
-    if (kept.size() > CACHE_SIZE_MAX) {
-      kept.removeLast();
+    cache.removeIf(each -> nowNanos - each.arrivedNanos() > 2 * LIFE_NANOS);
+    cache.add(new Keyframe(vector, digest(vector), sentMillis, nowNanos));
+    if (cache.size() > CACHE_SIZE_MAX) {
+      cache.removeLast();
     }
   }
 
   void onMemberAppeared(long nowNanos) {
-    appearedNanos = nowNanos;
+    lastJoinNanos = nowNanos;
   }
 
   Optional<VersionVector> find(long digest) {
-    return kept.stream().filter(each -> each.digest() == digest).findFirst().map(Keyframe::vector);
+    return cache.stream().filter(each -> each.digest() == digest).findFirst().map(Keyframe::vector);
   }
 
-  /// Returns the latest keyframe that a replica with this vector may refer to. The vector must
-  /// cover the keyframe, or the delta would delete values that its sender has never seen.
+  /// Returns the latest keyframe that a sender with the version vector `seen` may refer to. `seen`
+  /// must cover the keyframe. Otherwise the delta would claim updates that the sender has never
+  /// seen, and receivers would treat the values of those updates as deleted.
   Optional<Keyframe> usable(VersionVector seen, long nowNanos) {
-    return kept.stream()
-        .filter(each -> each.arrivedNanos() > appearedNanos && !isSpreading(each, nowNanos))
+    return cache.stream()
+        .filter(each -> each.arrivedNanos() > lastJoinNanos && !isSpreading(each, nowNanos))
         .filter(each -> nowNanos - each.arrivedNanos() < LIFE_NANOS)
         .filter(each -> seen.covers(each.vector()))
         .findFirst();
@@ -74,7 +75,7 @@ final class Keyframes {
 
   /// Returns whether a keyframe is about to become usable, so that no other is needed.
   boolean anySpreading(long nowNanos) {
-    return kept.stream().anyMatch(each -> isSpreading(each, nowNanos));
+    return cache.stream().anyMatch(each -> isSpreading(each, nowNanos));
   }
 
   private static boolean isSpreading(Keyframe keyframe, long nowNanos) {

@@ -51,7 +51,7 @@ public final class Leaderless implements Service {
 
   /// The maximum number of messages that are buffered while the replica loads. Anti-entropy
   /// recovers the rest.
-  private static final int EARLY_MESSAGES_MAX = 64;
+  private static final int DEFERRED_MESSAGES_MAX = 64;
 
   private enum State {
     DORMANT,
@@ -70,7 +70,7 @@ public final class Leaderless implements Service {
   private final FirstCopy firstCopy;
 
   /// Calls and messages that wait for the replica to finish loading.
-  private final List<Runnable> early = new ArrayList<>();
+  private final List<Runnable> deferred = new ArrayList<>();
 
   /// The questions that have no answer yet.
   private final Set<Call<?>> calls = new LinkedHashSet<>();
@@ -106,7 +106,7 @@ public final class Leaderless implements Service {
     this.storage = new Storage(host::timers, keys, this::stop);
     this.loading = host.timers(this::load);
     this.period = host.timers(_ -> onPeriod());
-    this.firstCopy = new FirstCopy(host, config.replicasMin(), this::woken);
+    this.firstCopy = new FirstCopy(host, config.replicasMin(), this::wakeAndGetParts);
     host.serve(Peers.SUBJECT, this::onRequest);
     host.serve(FirstCopy.SUBJECT, (_, _, answer) -> answer.accept(firstCopy.reply(mayHaveData())));
     host.answer(Questions.AwaitFirstCopy.class, this::onAwaitFirstCopy);
@@ -123,12 +123,12 @@ public final class Leaderless implements Service {
     host.answer(Questions.AwaitStop.class, this::onAwaitStop);
     host.answer(
         Questions.Unsubscribe.class,
-        (question, to) -> to.accept(parts().catalog.unsubscribe(question.subscription())));
+        (question, answer) -> answer.accept(parts().catalog.unsubscribe(question.subscription())));
     host.answer(
         Questions.Subscribe.class,
-        (subscription, to) -> {
+        (subscription, answer) -> {
           parts().catalog.subscribe(subscription);
-          to.accept(true);
+          answer.accept(true);
         });
   }
 
@@ -155,7 +155,7 @@ public final class Leaderless implements Service {
     Refusal refusal =
         Rules.object(update.object()).or(Rules.ttl(update.object(), update.ttlMillis()));
     new Call<>(answer, ErrorCode.INDETERMINATE)
-        .holding(update.changes().stream().mapToLong(Change::bytes).sum())
+        .withBytes(update.changes().stream().mapToLong(Change::bytes).sum())
         .run(
             refusal.or(Rules.changes(update.object(), update.changes())),
             null,
@@ -184,7 +184,7 @@ public final class Leaderless implements Service {
         .run(
             Rules.limit(list.limit()),
             new Page<>(List.of(), null),
-            call -> call.onceSaved(catalog().list(list.prefix(), list.from(), list.limit())));
+            call -> call.answerOnceSaved(catalog().list(list.prefix(), list.from(), list.limit())));
   }
 
   private void onSize(Questions.Size size, Consumer<Answer<Long>> answer) {
@@ -192,7 +192,7 @@ public final class Leaderless implements Service {
         .run(
             Rules.object(size.object()),
             0L,
-            call -> call.onceSaved(catalog().size(Key.of(size.object()))));
+            call -> call.answerOnceSaved(catalog().size(Key.of(size.object()))));
   }
 
   private void onForget(Questions.Forget forget, Consumer<Answer<Boolean>> answer) {
@@ -260,7 +260,7 @@ public final class Leaderless implements Service {
     } else {
       Call<Boolean> call = new Call<>(_ -> answer.accept(true), ErrorCode.UNAVAILABLE);
       calls.add(call);
-      firstCopy.whenComplete(() -> call.onceSaved(true));
+      firstCopy.whenComplete(() -> call.answerOnceSaved(true));
     }
   }
 
@@ -286,8 +286,8 @@ public final class Leaderless implements Service {
 
     // Sets the size of this call's keys and values, which counts against the limit on pending
     // bytes.
-    Call<T> holding(long keysAndValues) {
-      bytes = keysAndValues;
+    Call<T> withBytes(long payloadBytes) {
+      bytes = payloadBytes;
       return this;
     }
 
@@ -304,8 +304,8 @@ public final class Leaderless implements Service {
         answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
       } else if (calls.size() >= Limits.PENDING_MAX
           || callsBytes + bytes > Limits.PENDING_BYTES_MAX) {
-        String why = calls.size() + " calls on replicated data are pending; retry later";
-        answer.accept(Answer.refused(new Refusal(ErrorCode.OVERLOADED, why)));
+        String reason = calls.size() + " calls on replicated data are pending; retry later";
+        answer.accept(Answer.refused(new Refusal(ErrorCode.OVERLOADED, reason)));
       } else {
         calls.add(this);
         callsBytes += bytes;
@@ -317,7 +317,7 @@ public final class Leaderless implements Service {
       }
     }
 
-    void onceSaved(T value) {
+    void answerOnceSaved(T value) {
       storage.whenSaved(() -> accept(Answer.of(value)));
     }
 
@@ -339,7 +339,7 @@ public final class Leaderless implements Service {
   private void onRequest(NodeId from, byte[] body, Consumer<Outcome> answer) {
     if (state == State.STOPPED || staysDormant) {
       answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, failure));
-    } else if (storage.overloaded() || early.size() >= EARLY_MESSAGES_MAX) {
+    } else if (storage.overloaded() || deferred.size() >= DEFERRED_MESSAGES_MAX) {
       answer.accept(new Outcome.Rejected(ErrorCode.OVERLOADED, "the replica's disk is busy"));
     } else {
       whenRunning(() -> parts().onRequest(from, body, answer));
@@ -350,7 +350,7 @@ public final class Leaderless implements Service {
     if (state == State.RUNNING) {
       action.run();
     } else {
-      early.add(action);
+      deferred.add(action);
       wake();
     }
   }
@@ -361,7 +361,7 @@ public final class Leaderless implements Service {
 
   /// Wakes the replica and returns its components. Returns null if the replica is not running, for
   /// example because it is still loading.
-  private @Nullable Parts woken() {
+  private @Nullable Parts wakeAndGetParts() {
     if (!staysDormant) {
       wake();
     }
@@ -415,9 +415,9 @@ public final class Leaderless implements Service {
     // A random offset keeps members that woke together from repairing at the same moment.
     long periodNanos = config.repairPeriod().toNanos();
     period.set(true, host.choices().choice("phase").between(periodNanos / 2, periodNanos));
-    List<Runnable> waited = List.copyOf(early);
-    early.clear();
-    waited.forEach(Runnable::run);
+    List<Runnable> actions = List.copyOf(deferred);
+    deferred.clear();
+    actions.forEach(Runnable::run);
   }
 
   private void onPeriod() {
@@ -432,7 +432,7 @@ public final class Leaderless implements Service {
       host.trace(new LeaderlessTrace.ReplicaStopped(reason));
       period.cancel(true);
       firstCopy.onStopped();
-      early.clear();
+      deferred.clear();
       List.copyOf(calls).forEach(Call::interrupt);
       stopWaiters.forEach(each -> each.accept(failure));
       stopWaiters.clear();
@@ -447,7 +447,7 @@ public final class Leaderless implements Service {
   /// classes.
   private Parts parts() {
     if (parts == null) {
-      parts = new Parts(host, Invariant.present(self, "the service has started"), config, storage);
+      parts = new Parts(host, Invariant.present(self, "the service has not started"), config, storage);
       parts.replica.reportSizeTo(onSize);
     }
     return parts;

@@ -4,18 +4,18 @@ import java.time.Duration;
 
 /// The settings of one member's leaderless replica.
 ///
-/// @param replicasMin the minimum replica count from which quorum sizes are computed, even if fewer
-///   replicas have registered
+/// @param replicasMin a lower bound on the replica count from which quorum sizes are computed. It
+///   applies if fewer replicas have registered
 /// @param bytesMax the limit on the stored data, including [Limits#ROW_OVERHEAD_BYTES] for each
 ///   key. Above it, updates that add data are refused
 /// @param repairPeriod the time between two rounds of anti-entropy
-/// @param skewMax the maximum clock skew. The local clock advances to another member's timestamp
-///   only if that is at most this far ahead
+/// @param skewMax the maximum clock skew. The local hybrid clock ignores timestamps that are
+///   further in the future
 /// @param writerAge how old an entry in the version vector must be before it may be removed
 ///   ([Retirement]). The entry must be this old by every member's wall clock
 /// @param absenceMax how long a member stays in the list of replicas ([Roster]) after it has
-///   stopped gracefully, in wall-clock time. During that time, part of each key's size limit stays
-///   reserved for it ([Allowance])
+///   stopped gracefully, in wall-clock time. Each key's size limit is divided among the replicas
+///   ([Allowance]), and the member keeps its portion for this long
 public record LeaderlessConfig(
     int replicasMin,
     long bytesMax,

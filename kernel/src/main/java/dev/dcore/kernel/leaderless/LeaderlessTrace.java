@@ -2,12 +2,14 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.monitoring.TraceRecord;
 
-/// The trace events of [Leaderless], the replication of CRDTs.
+/// The trace events of [Leaderless], the replication of CRDTs. They use these terms:
 ///
-/// The *roster* is the list of replicas, and *enrolling* adds a member to it. A member makes its
-/// updates under a *writer* id, which has an entry in the version vector. To keep the vector small,
-/// old writers are *retired*: their entries are removed, and their late updates are no longer
-/// accepted. A *lineage* is a group of writers that share one record of which of them are retired.
+/// - The *roster* is the list of replicas. *Enrolling* adds a member to it.
+/// - A *writer* is the id under which a member makes updates. It has an entry in the version
+///   vector.
+/// - Old writers are *retired* to keep the vector small. Their entries are removed, and their late
+///   updates may be discarded.
+/// - A *lineage* is a group of writers that are retired together.
 public sealed interface LeaderlessTrace extends TraceRecord {
   record ReplicaEnrolled(String member) implements LeaderlessTrace, Notable {}
 

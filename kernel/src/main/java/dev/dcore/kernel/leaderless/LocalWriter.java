@@ -31,8 +31,9 @@ final class LocalWriter {
   /// most this many of this member's writers.
   private static final int UNSENT_MAX = 64;
 
-  /// The bits of a writer's id that are the same in all runs of a member.
-  private static final long MARK_BITS = 0xffff;
+  /// Selects the low bits of a writer's id. They hold a hash of the member's name, so that the
+  /// member can recognize its own writes from earlier runs.
+  private static final long NAME_HASH_MASK = 0xffff;
 
   private final Host host;
   private final Storage storage;
@@ -43,7 +44,7 @@ final class LocalWriter {
   private final Counters counters;
   private final NodeIdentity self;
   private final Choice random;
-  private final long mark;
+  private final long nameHash;
   private final long run;
   private @Nullable Writer writer;
 
@@ -66,39 +67,39 @@ final class LocalWriter {
     this.counters = counters;
     this.random = host.choices().choice("writer");
     String name = Objects.requireNonNull(host.member(self.id())).name();
-    this.mark = (Mix.combine(0, name) & MARK_BITS) | 1;
-    this.run = unique();
+    this.nameHash = (Mix.combine(0, name) & NAME_HASH_MASK) | 1;
+    this.run = newUniqueId();
   }
 
   /// Returns a random, non-zero id that is unique across members and restarts.
-  long unique() {
+  long newUniqueId() {
     // When the simulator minimizes a failing run, it may replace the random bits with 0. The salt
     // keeps the ids distinct even then.
     long salt = Mix.combine(Mix.combine(self.id().low(), self.boot()), host.nowNanos());
-    return (Mix.combine(salt, random.bits()) & ~MARK_BITS) | mark;
+    return (Mix.combine(salt, random.bits()) & ~NAME_HASH_MASK) | nameHash;
   }
 
   /// Returns whether this member wrote the sibling, in any run. False positives are possible but
   /// rare.
   boolean wrote(Sibling sibling) {
-    return (sibling.dot().writer().id() & MARK_BITS) == mark;
+    return (sibling.dot().writer().id() & NAME_HASH_MASK) == nameHash;
   }
 
   /// Returns a random id of this run of the node, by which peers detect a restart.
-  long run() {
+  long runId() {
     return run;
   }
 
   /// Returns why no value can be written now, or `Refusal.NONE` if writing is possible. Deletions
   /// need no dot, so they are always possible.
   Refusal refusal() {
-    return isOpen() || replica.seen().size() < Limits.WRITERS_MAX
+    return isWriterUsable() || replica.seen().size() < Limits.WRITERS_MAX
         ? Refusal.NONE
         : new Refusal(
             ErrorCode.LIMIT_EXCEEDED,
             "replicated data has reached its limit of "
                 + Limits.WRITERS_MAX
-                + " writers; start or forget the members that are away, so that old writers can be"
+                + " writers; start the absent members or forget them, so that old writers can be"
                 + " retired");
   }
 
@@ -165,11 +166,11 @@ final class LocalWriter {
   /// Adds to a counter by updating the current writer's subtotal, called its share.
   private void add(List<Sibling> siblings, long amount) {
     fold(siblings);
-    Writer own = writer();
-    List<Sibling> share = siblings.stream().filter(each -> Shares.isShareOf(own, each)).toList();
-    Sibling larger = sibling(siblings, Shares.share(Shares.total(share) + amount), List.of(), 0);
+    Writer current = writer();
+    List<Sibling> share = siblings.stream().filter(each -> Shares.isShareOf(current, each)).toList();
+    Sibling updated = sibling(siblings, Shares.share(Shares.total(share) + amount), List.of(), 0);
     siblings.removeAll(share);
-    siblings.add(larger);
+    siblings.add(updated);
   }
 
   /// Creates a sibling with a new dot. Its timestamp is later than that of every sibling in `seen`,
@@ -192,18 +193,18 @@ final class LocalWriter {
 
   /// Returns the current writer, and first starts a new one if it is missing or no longer usable.
   private Writer writer() {
-    if (writer == null || !isOpen()) {
+    if (writer == null || !isWriterUsable()) {
       long lineage = replica.lineage();
-      Invariant.check(lineage != 0, "a member has a lineage before it writes");
+      Invariant.check(lineage != 0, "a member must have a lineage before it writes");
       long epochMin = Math.max(replica.epochMin(), replica.seen().floor(lineage));
       long epoch = Math.max(Math.max(host.wallMillis(), epochMin), Enrolment.FIRST_EPOCH);
-      writer = new Writer(lineage, epoch, unique());
+      writer = new Writer(lineage, epoch, newUniqueId());
     }
     return writer;
   }
 
   /// Returns whether the current writer may still be used. If not, the next write starts a new one.
-  private boolean isOpen() {
+  private boolean isWriterUsable() {
     return writer != null
         && writer.lineage() == replica.lineage()
         && writer.epoch() >= replica.epochMin()
@@ -212,14 +213,14 @@ final class LocalWriter {
   }
 
   /// Updates the set of unsent dots from the version vector in a peer's message, and warns if
-  /// updates may have been lost.
+  /// updates may have been lost. For each unsent dot, there are three cases:
   ///
-  /// A dot stops being unsent once [Retirement] is sure to take it into account. That requires that
-  /// the peer has the dot, and also one of two things: the peer has not yet closed the dot's writer
-  /// in preparation for retiring it, or the message is the peer's own retirement survey.
-  ///
-  /// If the peer has already retired a writer that still has unsent dots, the retirement ran
-  /// without this member, and those updates may be lost.
+  /// - The peer has already retired the dot's writer. The [Retirement] ran without this member, so
+  ///   the update may be lost.
+  /// - The peer lacks the dot, so it stays unsent.
+  /// - The peer has the dot, so it normally counts as sent. But if a retirement of its writer is in
+  ///   progress, the dot may have arrived too late to be included. It then stays unsent, unless the
+  ///   peer is the member that runs the retirement (its message is a `Survey`).
   void onEnvelope(Envelope envelope) {
     VersionVector theirs = envelope.seen();
     boolean surveyed = envelope.message() instanceof Message.Survey;

@@ -7,12 +7,14 @@ import dev.dcore.kernel.leaderless.DigestTree.Summary;
 import java.util.List;
 
 /// The messages between leaderless replicas. Each is a request or its reply, and travels in an
-/// [Envelope] with the sender's version vector.
+/// [Envelope] with the sender's version vector. The comments use these terms:
 ///
-/// A [Row] holds the concurrent values of one key. A *writer* is one run of a node, and its *epoch*
-/// is the time at which it began. A *dot* identifies one write by its writer and a counter. The
-/// *roster* is the replicated list of replicas. A *keyframe* is a version vector that members have
-/// cached, so that later messages can refer to it instead of repeating it.
+/// - A [Row] holds the concurrent values of one key.
+/// - A *writer* is one run of a node, and its *epoch* is the time at which it began.
+/// - A *dot* identifies one write by its writer and a counter.
+/// - The *roster* is the replicated list of replicas.
+/// - A *keyframe* is a version vector that members have cached, so that later messages can refer to
+///   it instead of repeating it.
 sealed interface Message {
   /// The maximum number of keys or ranges in one request. It limits the work of handling a single
   /// request.
@@ -28,7 +30,7 @@ sealed interface Message {
   ///   message
   /// @param epochMin the minimum epoch. Older writers must no longer write; see [Retirement]
   /// @param enrolled the number of replicas in the sender's [Roster]
-  /// @param abridges whether the sender understands envelopes in which `abridged` is true. Release
+  /// @param supportsAbridged whether the sender understands envelopes in which `abridged` is true. Release
   ///   0.3 does not
   /// @param abridged whether `seen` was shortened by omitting the dots of rows that are not in this
   ///   message; see [HeldDots]
@@ -37,13 +39,13 @@ sealed interface Message {
       long epochMin,
       int enrolled,
       Message message,
-      boolean abridges,
+      boolean supportsAbridged,
       boolean abridged) {
     public Envelope {
       boolean acknowledges = message instanceof Rows rows && rows.rows().isEmpty();
       require(
           !abridged || message instanceof Delta || message instanceof Relative || acknowledges,
-          "only deltas and their replies are abridged");
+          "only deltas and their replies may be abridged");
     }
   }
 
@@ -58,7 +60,7 @@ sealed interface Message {
   record Delta(List<Row> rows, VersionVector span, long after, long keyframeMillis)
       implements Message {
     public Delta {
-      require(span.floors().isEmpty() && span.size() <= 1, "a delta has one writer");
+      require(span.floors().isEmpty() && span.size() <= 1, "a delta must have at most one writer");
     }
   }
 
@@ -78,16 +80,16 @@ sealed interface Message {
   /// @param rows the requested rows in order, cut off when the message is full
   /// @param counted in the reply to an [Exchange], the members from which the requester must
   ///   compute its quorum size; see [Quorums#countedFor]
-  record Rows(List<Row> rows, List<Counted> counted) implements Message {
+  record Rows(List<Row> rows, List<CountedMember> counted) implements Message {
     /// Returns whether the sender runs release 0.3, which leaves `counted` empty and supports none
     /// of the messages declared after [Surveyed].
-    boolean isOfOldRelease() {
+    boolean isFromOldRelease() {
       return counted.isEmpty();
     }
   }
 
   /// A member that the receiver must include when it computes the size of a quorum.
-  record Counted(String name) {}
+  record CountedMember(String name) {}
 
   /// Asks the receiver to compare some ranges of its data with the sender's digests; answered by
   /// [Differences].
@@ -138,13 +140,14 @@ sealed interface Message {
   /// @param run an id that changes whenever the replying member restarts
   record Surveyed(long wallMillis, long run) implements Message {}
 
-  /// Asks the receiver to merge `rows`, and to return a page of its own rows. The reply is
+  /// Fetches the state that anti-entropy would miss during a full copy ([Transfer]). The reply is
   /// [Copied].
   ///
-  /// Only rows with a *residual* are returned ([Residuals]). A residual records updates that a row
-  /// reflects but that its replica's version vector does not cover yet. A row is skipped if the
-  /// sender's vector covers its residual.
+  /// A row can reflect updates that its replica's version vector does not cover yet ([Residuals]).
+  /// The receiver returns one page of such rows, leaving out those whose updates the sender has
+  /// seen.
   ///
+  /// @param rows rows that the receiver must merge before it replies
   /// @param after the last key of the previous page, or empty for the first page
   record Copy(List<Row> rows, byte[] after) implements Message {}
 
@@ -169,7 +172,7 @@ sealed interface Message {
   /// @param accepted whether this copy counts toward the majority that the departing member needs
   ///   ([HandOver])
   /// @param counted the members from which that majority must be computed; see [Quorums#countedFor]
-  record TookOver(boolean copied, boolean accepted, List<Counted> counted) implements Message {}
+  record TookOver(boolean copied, boolean accepted, List<CountedMember> counted) implements Message {}
 
   /// A delta that refers to one of the [Keyframes]. Its causal context is the envelope's vector
   /// joined with that keyframe. This is a separate message type because release 0.3 does not know
@@ -178,9 +181,9 @@ sealed interface Message {
   /// @param keyframe the digest that identifies the keyframe
   record Relative(long keyframe, Delta delta) implements Message {}
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 }

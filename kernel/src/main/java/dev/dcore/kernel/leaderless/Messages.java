@@ -33,7 +33,7 @@ final class Messages {
           .build(
               in ->
                   new Row(
-                      Key.ofRow(in.bytes(1)), checked(in.list(2, SIBLING)), in.record(3, VECTOR)));
+                      Key.ofRow(in.bytes(1)), validateSiblings(in.list(2, SIBLING)), in.record(3, VECTOR)));
 
   private static final RecordCodec<Probe> PROBE =
       RecordCodec.<Probe>of("probe")
@@ -46,9 +46,9 @@ final class Messages {
   private static final RecordCodec<Difference> DIFFERENCE =
       RecordCodec.<Difference>of("difference")
           .number(1, Difference::probe)
-          .bytes(2, difference -> packed(difference.children()))
+          .bytes(2, difference -> packDigests(difference.children()))
           .list(3, ROW, Difference::rows)
-          .build(in -> new Difference(in.integer(1), unpacked(in.bytes(2)), in.list(3, ROW)));
+          .build(in -> new Difference(in.integer(1), unpackDigests(in.bytes(2)), in.list(3, ROW)));
 
   private static final RecordCodec<Message.Delta> DELTA =
       RecordCodec.plain("delta", Message.Delta.class, ROW, VECTOR);
@@ -77,7 +77,7 @@ final class Messages {
           .number(2, Envelope::epochMin)
           .number(3, Envelope::enrolled)
           .oneOf(4, TABLE, Envelope::message)
-          .flag(5, Envelope::abridges)
+          .flag(5, Envelope::supportsAbridged)
           .flag(6, Envelope::abridged)
           .build(
               in ->
@@ -91,7 +91,7 @@ final class Messages {
 
   private Messages() {}
 
-  private static List<Sibling> checked(List<Sibling> siblings) {
+  private static List<Sibling> validateSiblings(List<Sibling> siblings) {
     for (int i = 0; i < siblings.size(); i++) {
       Sibling sibling = siblings.get(i);
       if (sibling.value().length > Limits.VALUE_BYTES_MAX
@@ -106,7 +106,7 @@ final class Messages {
     return siblings;
   }
 
-  private static byte[] packed(long[] digests) {
+  private static byte[] packDigests(long[] digests) {
     if (digests.length == 0) {
       return new byte[0];
     }
@@ -123,7 +123,7 @@ final class Messages {
     return out.array();
   }
 
-  private static long[] unpacked(byte[] bytes) {
+  private static long[] unpackDigests(byte[] bytes) {
     if (bytes.length == 0) {
       return new long[0];
     }

@@ -36,12 +36,12 @@ record Operations(
       answer.accept(Answer.of(catalog.read(key)));
       return;
     }
-    Consumer<String> failed = refusing(answer, ErrorCode.UNAVAILABLE, "");
+    Consumer<String> failed = failureCallback(answer, ErrorCode.UNAVAILABLE, "");
     quorums.fetch(
         List.of(key),
         read.consistency(),
         deadline(read.timeoutNanos()),
-        fetched -> fetched.repair(answering(answer, replica.get(key).entry()), failed),
+        fetched -> fetched.repair(successCallback(answer, replica.get(key).entry()), failed),
         failed);
   }
 
@@ -52,8 +52,8 @@ record Operations(
       answer.accept(Answer.of(List.of()));
     } else if (update.consistency().equals(Consistency.ONE)) {
       Runnable apply = () -> apply(update, keys, answer, Runnable::run);
-      // Fast path: no update is waiting, and this member has joined a group of writers (a lineage),
-      // so it may write.
+      // Fast path: no earlier update is waiting, and this member is ready to write. (Its lineage id
+      // is 0 until `Enrolment` has made it ready.)
       if (order.isIdle() && replica.lineage() != 0) {
         apply.run();
       } else {
@@ -87,9 +87,9 @@ record Operations(
       long deadlineNanos,
       Consumer<Answer<List<Entry>>> answer) {
     Consumer<String> failWithoutEffect =
-        refusing(answer, ErrorCode.UNAVAILABLE, "; nothing was written");
-    Consumer<String> unconfirmed =
-        refusing(answer, ErrorCode.INDETERMINATE, "; the update may still reach all of them");
+        failureCallback(answer, ErrorCode.UNAVAILABLE, "; nothing was written");
+    Consumer<String> failAsIndeterminate =
+        failureCallback(answer, ErrorCode.INDETERMINATE, "; the update may still reach all replicas");
     quorums.fetch(
         keys,
         update.consistency(),
@@ -100,14 +100,14 @@ record Operations(
               () -> {
                 if (host.nowNanos() > latestNanos) {
                   failWithoutEffect.accept(
-                      "the time ran out while an earlier update waited for replicas");
+                      "timed out while an earlier update was waiting for replicas");
                 } else {
-                  apply(update, keys, answer, done -> fetched.spread(done, unconfirmed));
+                  apply(update, keys, answer, done -> fetched.spread(done, failAsIndeterminate));
                 }
               });
         },
-        why -> {
-          failWithoutEffect.accept(why);
+        reason -> {
+          failWithoutEffect.accept(reason);
           turn.pass();
         });
   }
@@ -133,7 +133,7 @@ record Operations(
           new Entry(change.key(), localWriter.apply(keys.get(i), change, update.ttlMillis())));
     }
     counters.updates += entries.size();
-    replicate.accept(answering(answer, entries));
+    replicate.accept(successCallback(answer, entries));
   }
 
   private Refusal refusal(Update update, List<Key> keys) {
@@ -152,14 +152,14 @@ record Operations(
     // write.
     int writerCount = update.object().kind().keepsAllValues() ? quorums.writers() : 1;
     Allowance allowance = new Allowance(replica, localWriter, writerCount);
-    Refusal refusal = localWriter.refusal().or(overflow(changes, keys));
+    Refusal refusal = localWriter.refusal().or(checkOverflow(changes, keys));
     for (int i = 0; i < changes.size() && refusal.isEmpty(); i++) {
-      refusal = allowance.take(keys.get(i), changes.get(i));
+      refusal = allowance.reserve(keys.get(i), changes.get(i));
     }
     return refusal;
   }
 
-  private Refusal overflow(List<Change> changes, List<Key> keys) {
+  private Refusal checkOverflow(List<Change> changes, List<Key> keys) {
     long added = 0;
     for (int i = 0; i < changes.size(); i++) {
       if (changes.get(i) instanceof Change.Add(long amount)) {
@@ -178,12 +178,12 @@ record Operations(
     return host.nowNanos() + Math.clamp(timeoutNanos, 0, TIMEOUT_NANOS_MAX);
   }
 
-  private <T> Runnable answering(Consumer<Answer<T>> answer, T value) {
+  private <T> Runnable successCallback(Consumer<Answer<T>> answer, T value) {
     return () -> storage.whenSaved(() -> answer.accept(Answer.of(value)));
   }
 
-  private static <T> Consumer<String> refusing(
+  private static <T> Consumer<String> failureCallback(
       Consumer<Answer<T>> answer, ErrorCode code, String consequence) {
-    return why -> answer.accept(Answer.refused(new Refusal(code, why + consequence)));
+    return reason -> answer.accept(Answer.refused(new Refusal(code, reason + consequence)));
   }
 }

@@ -48,7 +48,7 @@ final class Parts {
   private final Retirement retirement;
   private final Quorums quorums;
 
-  /// While the fence is up, this member stays out of read and write quorums.
+  /// Keeps this member out of quorums while it is stopping or catching up.
   private final Fence fence;
 
   private final Transfer transfer;
@@ -68,7 +68,7 @@ final class Parts {
     roster = new Roster(replica);
     peers =
         new Peers(
-            host, storage, replica, counters, roster::size, this::onHeard, this::onPeersChanged);
+            host, storage, replica, counters, roster::size, this::onPeerMessage, this::onPeersChanged);
     deltas = new Deltas(host, storage, replica, peers);
     Folding folding = new Folding(self.id(), replica, roster, peers);
     localWriter =
@@ -82,7 +82,7 @@ final class Parts {
     transfer = new Transfer(replica, peers, repair, fence);
     handOver =
         new HandOver(
-            host, self.name(), roster, transfer, enrolment, quorums, counters, localWriter.run());
+            host, self.name(), roster, transfer, enrolment, quorums, counters, localWriter.runId());
     catchUp =
         new CatchUp(
             host,
@@ -135,8 +135,8 @@ final class Parts {
 
   void update(Questions.Update update, Consumer<Answer<List<Entry>>> answer) {
     if (handOver.hasBegun()) {
-      String why = self.name() + " is stopping; nothing was written";
-      answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, why)));
+      String reason = self.name() + " is stopping; nothing was written";
+      answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, reason)));
     } else {
       operations.update(update, answer);
     }
@@ -148,16 +148,16 @@ final class Parts {
     return !replica.seen().floors().isEmpty();
   }
 
-  /// Returns whether this replica has caught up with the member since that time, or the member has
-  /// no replica.
-  boolean hasAllOf(Member member, long sinceNanos) {
+  /// Returns whether there is nothing left to pull from the member. That is true if this replica
+  /// has been in sync with it at some time after `sinceNanos`, or if the member has no replica.
+  boolean isCaughtUpWith(Member member, long sinceNanos) {
     long agoNanos = peers.status(member.name(), member.id()).agreedNanos();
     return (agoNanos >= 0 && agoNanos <= host.nowNanos() - sinceNanos)
         || (member.state().participates() && !peers.isLive(member.id()));
   }
 
   void pullSoon(NodeId member) {
-    repair.soon(member);
+    repair.schedulePull(member);
   }
 
   /// Pulls from each running member in turn, and then waits until the result is saved.
@@ -192,8 +192,8 @@ final class Parts {
     if (appeared) {
       deltas.onMemberAppeared();
     }
-    if (appeared && peers.amongRandom(PULLS_PER_JOIN)) {
-      repair.soon(event.member().id());
+    if (appeared && peers.isInRandomSample(PULLS_PER_JOIN)) {
+      repair.schedulePull(event.member().id());
     }
   }
 
@@ -203,37 +203,37 @@ final class Parts {
     handOver.onPeersChanged();
   }
 
-  private void onHeard(NodeId from, Envelope envelope) {
+  private void onPeerMessage(NodeId from, Envelope envelope) {
     replica.closeWritersBefore(envelope.epochMin());
     localWriter.onEnvelope(envelope);
-    enrolment.onHeard(from, envelope.seen());
+    enrolment.onPeerMessage(from, envelope.seen());
   }
 
   void onRequest(NodeId from, byte[] body, Consumer<Outcome> answer) {
     try {
       Envelope envelope = peers.open(from, body);
       VersionVector senderVector = envelope.seen();
-      // A version vector has one floor for each group of writers (lineage). If the sender knows a
-      // lineage that this replica does not, schedule anti-entropy with the sender.
+      // Writers are organized in groups (lineages), and a version vector has one `Floor` for each
+      // group. If the sender knows a group that this replica does not, pull the sender's data.
       if (senderVector.floors().stream()
           .anyMatch(floor -> replica.seen().floor(floor.lineage()) == 0)) {
-        repair.soon(from);
+        repair.schedulePull(from);
       }
       boolean inInitialSync = replica.seen().floors().isEmpty() && !senderVector.floors().isEmpty();
       if (inInitialSync && envelope.message() instanceof Message.Compare) {
         // Refuse anti-entropy during the initial sync: nearly every row would differ, and the
         // caller would learn nothing new.
-        answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it has no complete copy yet"));
-      } else if (fence.isUp()
+        answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the replica is still syncing"));
+      } else if (fence.excludesFromQuorums()
           && envelope.message() instanceof Message.Exchange exchange
           && !exchange.equals(Message.Exchange.GREETING)) {
-        answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it takes no part in quorums"));
+        answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the replica is out of quorums"));
       } else {
         Message reply = serve(from, envelope);
         peers.reply(reply, envelope.abridged(), answer);
       }
     } catch (MalformedFrame e) {
-      peers.dropped(from, e);
+      peers.traceDropped(from, e);
       answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
     }
   }
@@ -249,7 +249,7 @@ final class Parts {
       case Message.Enrol enrol -> enrolment.onEnrol(from, enrol);
       case Message.Survey _ -> {
         storage.touch();
-        yield new Message.Surveyed(host.wallMillis(), localWriter.run());
+        yield new Message.Surveyed(host.wallMillis(), localWriter.runId());
       }
       case Message.Copy copy -> transfer.onCopy(senderVector, copy);
       case Message.TakeOver takeOver -> handOver.onTakeOver(from, senderVector, takeOver);
@@ -259,13 +259,13 @@ final class Parts {
           Message.Surveyed _,
           Message.Copied _,
           Message.TookOver _ ->
-          throw new MalformedFrame("a reply came as a request");
+          throw new MalformedFrame("expected a request, but received a reply");
     };
   }
 
   private Message afterDelta(NodeId from, Envelope request, boolean incomplete) {
     if (incomplete) {
-      repair.soon(from);
+      repair.schedulePull(from);
     }
     if (!request.abridged()) {
       peers.compare(from, request.seen());

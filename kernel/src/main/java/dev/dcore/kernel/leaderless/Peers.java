@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// the same state. It is sent only once that state is durable. To save space, the vector may be
 /// *abridged* to the entries that the rows need.
 final class Peers {
-  /// The subject under which all messages are sent as requests. A dedicated channel would use up
-  /// one of the message codes, which are left free for users' services.
+  /// The request subject that all replication messages use. They have no channel of their own,
+  /// because that would take one of the message codes that are reserved for users' services.
   static final String SUBJECT = "dcore.crdt";
 
   /// Timeout of a request: long enough for the largest message and an fsync on a busy member.
@@ -45,7 +45,7 @@ final class Peers {
   private static final int WINDOW_BYTES = 4 << 20;
 
   @FunctionalInterface
-  interface Replied<R> {
+  interface ReplyHandler<R> {
     /// Handles a reply.
     ///
     /// @param theirs the sender's version vector, which is the causal context of the rows in the
@@ -58,37 +58,37 @@ final class Peers {
     /// Whether the member has sent us a message, which proves that it runs this service.
     boolean known;
 
-    /// Whether the member supports abridged version vectors. See [Envelope#abridges].
-    boolean abridges;
+    /// Whether the member supports abridged version vectors. See [Envelope#supportsAbridged].
+    boolean supportsAbridged;
 
     /// Whether the member has reported that it does not run this service.
     boolean lacksReplica;
 
     int unacknowledgedBytes;
     int bytesSinceAckRequest;
-    int enrolled;
+    int rosterSize;
     // As of the last comparison, `behind` counts the updates (dots) that the member lacked, and
     // `ahead` those that this replica lacked.
     long behind;
     long ahead;
     long dotsSeenAtContact;
-    @Nullable Long agreedAtNanos;
+    @Nullable Long lastInSyncNanos;
   }
 
   private final Host host;
   private final Storage storage;
   private final Replica replica;
   private final Counters counters;
-  private final IntSupplier enrolled;
+  private final IntSupplier rosterSize;
   private final BiConsumer<NodeId, Envelope> onEnvelope;
   private final Runnable onNonReplica;
-  private final Choice draws;
+  private final Choice randomPeer;
   private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
   private @Nullable List<Member> live;
 
   /// Creates an instance that has not heard from any member yet.
   ///
-  /// @param enrolled supplies the size of this replica's roster, its list of configured replicas
+  /// @param rosterSize supplies the size of this replica's roster, its list of configured replicas
   /// @param onEnvelope a callback for each received envelope, called before its message is handled
   /// @param onNonReplica a callback for when a member turns out not to be a replica
   Peers(
@@ -96,17 +96,17 @@ final class Peers {
       Storage storage,
       Replica replica,
       Counters counters,
-      IntSupplier enrolled,
+      IntSupplier rosterSize,
       BiConsumer<NodeId, Envelope> onEnvelope,
       Runnable onNonReplica) {
     this.host = host;
     this.storage = storage;
     this.replica = replica;
     this.counters = counters;
-    this.enrolled = enrolled;
+    this.rosterSize = rosterSize;
     this.onEnvelope = onEnvelope;
     this.onNonReplica = onNonReplica;
-    this.draws = host.choices().choice("peer");
+    this.randomPeer = host.choices().choice("peer");
   }
 
   // -------------------------------------------------------------------------------------- members
@@ -144,13 +144,13 @@ final class Peers {
 
   Optional<NodeId> random() {
     List<Member> all = live();
-    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(draws.below(all.size())).id());
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(randomPeer.below(all.size())).id());
   }
 
   /// Returns true with a probability of about `members` divided by the cluster's size. Callers use
   /// this so that only a few nodes react to an event that all nodes see.
-  boolean amongRandom(int members) {
-    return draws.below(Math.max(1, live().size())) < members;
+  boolean isInRandomSample(int members) {
+    return randomPeer.below(Math.max(1, live().size())) < members;
   }
 
   void onMember(MemberEvent event) {
@@ -168,13 +168,13 @@ final class Peers {
   }
 
   /// Returns how many replicas the member had in its roster when it sent its last message.
-  int enrolledAt(NodeId id) {
-    return peer(id).enrolled;
+  int rosterSizeOf(NodeId id) {
+    return peer(id).rosterSize;
   }
 
   /// Records that anti-entropy has just brought or found this replica in sync with the member.
-  void agreed(NodeId id) {
-    peer(id).agreedAtNanos = host.nowNanos();
+  void recordInSync(NodeId id) {
+    peer(id).lastInSyncNanos = host.nowNanos();
   }
 
   Status.Peer status(String name, NodeId id) {
@@ -182,7 +182,7 @@ final class Peers {
     Member member = host.member(id);
     boolean reachable = member != null && member.alive() && !peer.lacksReplica;
     long missed = reachable ? 0 : counters.dotsSeen - peer.dotsSeenAtContact;
-    long agreed = peer.agreedAtNanos == null ? -1 : host.nowNanos() - peer.agreedAtNanos;
+    long agreed = peer.lastInSyncNanos == null ? -1 : host.nowNanos() - peer.lastInSyncNanos;
     return new Status.Peer(name, reachable, peer.behind + missed, peer.ahead, agreed);
   }
 
@@ -203,9 +203,9 @@ final class Peers {
 
   /// Sends a request. Later, exactly one of the callbacks completes.
   <R extends Message> void call(
-      NodeId to, Message request, Class<R> type, Replied<R> replied, Runnable failed) {
+      NodeId to, Message request, Class<R> type, ReplyHandler<R> onReply, Runnable failed) {
     byte[] body = encode(request);
-    storage.whenSaved(() -> send(to, body, type, replied, failed));
+    storage.whenSaved(() -> send(to, body, type, onReply, failed));
   }
 
   /// Sends a request to all live members. Most broadcasts are one-way, but an occasional one asks
@@ -229,11 +229,11 @@ final class Peers {
         () -> {
           byte[] wholeBody = null;
           for (Member member : live()) {
-            // A member that runs release 0.3 needs the whole vector for its status report. If the
-            // member's release is not known yet, abridge only a plain Delta, which all releases
-            // merge correctly.
+            // Release 0.3 merges an abridged Delta correctly, but its status report needs the whole
+            // vector, and it cannot decode a Relative. So send the whole vector to such members. If
+            // the member's release is unknown, send the abridged form only if it is a Delta.
             Peer peer = peer(member.id());
-            if (peer.known ? peer.abridges : abridged instanceof Message.Delta) {
+            if (peer.known ? peer.supportsAbridged : abridged instanceof Message.Delta) {
               stream(member.id(), body);
             } else {
               wholeBody = wholeBody == null ? Messages.ENVELOPE.encode(whole) : wholeBody;
@@ -263,7 +263,7 @@ final class Peers {
   }
 
   private <R extends Message> void send(
-      NodeId to, byte[] body, Class<R> type, Replied<R> replied, Runnable failed) {
+      NodeId to, byte[] body, Class<R> type, ReplyHandler<R> onReply, Runnable failed) {
     count(body);
     host.call(
         to,
@@ -271,26 +271,26 @@ final class Peers {
         body,
         CALL_NANOS,
         outcome -> {
-          if (!onOutcome(to, outcome, type, replied)) {
+          if (!onOutcome(to, outcome, type, onReply)) {
             failed.run();
           }
         });
   }
 
   private <R extends Message> boolean onOutcome(
-      NodeId from, Outcome outcome, Class<R> type, Replied<R> replied) {
+      NodeId from, Outcome outcome, Class<R> type, ReplyHandler<R> onReply) {
     if (outcome instanceof Outcome.Ok(byte[] body) && !storage.isStopped()) {
       try {
         Envelope envelope = open(from, body);
         if (!type.isInstance(envelope.message())) {
           throw new MalformedFrame("the reply does not match the request");
         }
-        replied.accept(envelope.seen(), type.cast(envelope.message()));
+        onReply.accept(envelope.seen(), type.cast(envelope.message()));
         return true;
       } catch (MalformedFrame e) {
-        dropped(from, e);
+        traceDropped(from, e);
       }
-    } else if (outcome instanceof Outcome.Rejected no && no.code() == ErrorCode.UNSUPPORTED) {
+    } else if (outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED) {
       peer(from).lacksReplica = true;
       live = null;
       onNonReplica.run();
@@ -307,8 +307,8 @@ final class Peers {
       live = null;
     }
     peer.known = true;
-    peer.abridges = envelope.abridges();
-    peer.enrolled = envelope.enrolled();
+    peer.supportsAbridged = envelope.supportsAbridged();
+    peer.rosterSize = envelope.enrolled();
     onEnvelope.accept(from, envelope);
     if (!envelope.abridged()) {
       compare(from, envelope.seen());
@@ -319,8 +319,8 @@ final class Peers {
   /// Notes how far the member's vector differs from this replica's.
   void compare(NodeId id, VersionVector theirs) {
     Peer peer = peer(id);
-    peer.behind = Replica.lead(replica.seen(), theirs);
-    peer.ahead = Replica.lead(theirs, replica.seen());
+    peer.behind = Replica.countDotsAhead(replica.seen(), theirs);
+    peer.ahead = Replica.countDotsAhead(theirs, replica.seen());
     peer.dotsSeenAtContact = counters.dotsSeen;
   }
 
@@ -340,8 +340,8 @@ final class Peers {
     }
   }
 
-  void dropped(NodeId from, MalformedFrame why) {
-    host.trace(new LeaderlessTrace.ReplicaMessageDropped(name(from), why.reason()));
+  void traceDropped(NodeId from, MalformedFrame reason) {
+    host.trace(new LeaderlessTrace.ReplicaMessageDropped(name(from), reason.reason()));
   }
 
   private byte[] encode(Message message) {
@@ -350,12 +350,12 @@ final class Peers {
 
   private byte[] encode(Message message, VersionVector abridged) {
     return Messages.ENVELOPE.encode(
-        new Envelope(abridged, replica.epochMin(), enrolled.getAsInt(), message, true, true));
+        new Envelope(abridged, replica.epochMin(), rosterSize.getAsInt(), message, true, true));
   }
 
   private Envelope envelope(Message message) {
     return new Envelope(
-        replica.seen(), replica.epochMin(), enrolled.getAsInt(), message, true, false);
+        replica.seen(), replica.epochMin(), rosterSize.getAsInt(), message, true, false);
   }
 
   private void count(byte[] body) {

@@ -22,8 +22,8 @@ public final class Questions {
       return new Answer<>(value, Refusal.NONE);
     }
 
-    static <T> Answer<T> refused(Refusal why) {
-      return new Answer<>(null, why);
+    static <T> Answer<T> refused(Refusal reason) {
+      return new Answer<>(null, reason);
     }
 
     public boolean ok() {
@@ -110,13 +110,13 @@ public final class Questions {
   /// has learned that there is no data, or has stopped.
   public record AwaitFirstCopy() implements Question<Boolean> {}
 
-  /// If this replica starts empty although some unreachable nodes may have data, answers with
-  /// descriptions of those nodes. Otherwise it is never answered.
-  public record AwaitUnasked() implements Question<List<String>> {}
+  /// Waits for the warning that this replica has started empty, although some unreachable nodes may
+  /// have data. The answer describes those nodes. There is no answer if that never happens.
+  public record AwaitEmptyStart() implements Question<List<String>> {}
 
-  /// Gives the replica functions that describe the unreachable seeds and former members. This
-  /// request is never answered.
-  public record UseAbsent(Supplier<List<String>> seeds, Supplier<List<String>> formerMembers)
+  /// Tells the replica how to list the seeds and former members that are currently unreachable. The
+  /// initial sync needs these lists, because such nodes may have data. There is no answer.
+  public record SetUnreachableNodes(Supplier<List<String>> seeds, Supplier<List<String>> formerMembers)
       implements Question<Void> {}
 
   /// Waits until the replica stops, and answers with the reason. Subscribers receive no changes

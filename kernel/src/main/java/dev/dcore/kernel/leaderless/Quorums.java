@@ -4,7 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.leaderless.Message.Counted;
+import dev.dcore.kernel.leaderless.Message.CountedMember;
 import dev.dcore.kernel.leaderless.Message.Exchange;
 import dev.dcore.kernel.leaderless.Message.Rows;
 import dev.dcore.kernel.service.Host;
@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 /// a row holds the values of one key. The *spread* phase writes the rows to a quorum. A write
 /// changes the rows between the phases. A read skips the second phase if the quorum already agrees.
 ///
-/// A member is *counted* if it is part of the total from which the quorum's size is computed.
-/// Members *enrol* in the [Roster], the list of replicas, and *depart* from it after transferring
-/// their data to the others ([HandOver]).
+/// The quorum size is computed from the number of *counted* members. These are mainly the members
+/// that have *enrolled* in the [Roster], the list of replicas. A member is no longer counted once
+/// it has *departed*, that is, transferred its data to the others and stopped ([HandOver]).
 ///
-/// The roster can change during a phase. A phase therefore counts every member that this replica or
-/// any respondent counted at any time during the phase. It never stops counting a member, because
-/// answers from before that member's departure may lack the transferred data. If a smaller quorum
-/// would now suffice, the phase is *outdated* and restarts.
+/// The roster can change during a phase, so each phase has its own set of counted members. It adds
+/// every member that this replica or a respondent counts. It never removes a member that departs,
+/// because the answers it already has may predate the transfer of that member's data. If a smaller
+/// quorum would suffice after the departure, the phase is *outdated* and starts over.
 ///
 /// At most one [Exchange] per member is in flight, and it batches the keys of all waiting
 /// operations.
@@ -66,8 +66,8 @@ final class Quorums {
   private final Set<Phase> phases = new LinkedHashSet<>();
   private final Map<NodeId, Link> links = new LinkedHashMap<>();
 
-  private @Nullable List<Member> countedLive;
-  private long countedChanges;
+  private @Nullable List<Member> cachedLiveMembers;
+  private long cachedRosterChanges;
   private Set<String> counted = new LinkedHashSet<>();
 
   Quorums(
@@ -100,12 +100,12 @@ final class Quorums {
   /// never modified; a change creates a new set.
   @SuppressWarnings("ReferenceEquality") // Peers replaces the list whenever a member changes.
   Set<String> counted() {
-    if (countedLive != peers.live() || countedChanges != roster.changes()) {
-      countedLive = peers.live();
-      countedChanges = roster.changes();
+    if (cachedLiveMembers != peers.live() || cachedRosterChanges != roster.changes()) {
+      cachedLiveMembers = peers.live();
+      cachedRosterChanges = roster.changes();
       counted = new LinkedHashSet<>(roster.members().keySet());
       counted.addAll(enrolment.deadUnenrolled().keySet());
-      countedLive.forEach(this::countUnlessDeparted);
+      cachedLiveMembers.forEach(this::countUnlessDeparted);
       countUnlessDeparted(self);
     }
     return counted;
@@ -120,17 +120,17 @@ final class Quorums {
   /// Returns the members that a peer must count if it uses this replica's answer. They are this
   /// member, the members in its roster, and any departed member whose departure is missing from the
   /// peer's version vector.
-  List<Counted> countedFor(VersionVector theirs) {
+  List<CountedMember> countedFor(VersionVector theirs) {
     Set<String> names = new LinkedHashSet<>(roster.members().keySet());
     names.add(self.name());
-    names.addAll(roster.departedBeyond(theirs));
-    return names.stream().map(Counted::new).toList();
+    names.addAll(roster.departuresUnknownTo(theirs));
+    return names.stream().map(CountedMember::new).toList();
   }
 
   /// Returns whether all the given members, other than the local one, are counted.
-  boolean countsAll(List<Counted> members) {
+  boolean countsAll(List<CountedMember> members) {
     return members.stream()
-        .map(Counted::name)
+        .map(CountedMember::name)
         .allMatch(name -> name.equals(self.name()) || counted().contains(name));
   }
 
@@ -177,7 +177,7 @@ final class Quorums {
     Phase phase = new Phase(keys, level, deadlineNanos, false, then, failed);
     int running = 1 + peers.live().size();
     if (running < phase.required()) {
-      failed.accept(phase.shortage(running, "can be reached"));
+      failed.accept(phase.describeShortage(running, "can be reached"));
     } else {
       phase.begin();
     }
@@ -185,7 +185,7 @@ final class Quorums {
 
   /// Times out all fetch phases now. Their operations have had no effect.
   void failFetches() {
-    phases.stream().filter(phase -> !phase.spreads).toList().forEach(Phase::fail);
+    phases.stream().filter(phase -> !phase.isSpread).toList().forEach(Phase::fail);
   }
 
   /// Rechecks the waiting phases after a membership change, and sends their requests to any new
@@ -228,7 +228,7 @@ final class Quorums {
     private final List<Key> keys;
     private final Consistency level;
     private final long deadlineNanos;
-    private final boolean spreads;
+    private final boolean isSpread;
     private final Consumer<Phase> then;
     private final Consumer<String> failed;
 
@@ -238,7 +238,7 @@ final class Quorums {
 
     /// The size of the largest roster among the respondents. Release 0.3 reports only the size, not
     /// the names.
-    private int enrolled;
+    private int largestRosterSize;
 
     /// The members that this phase counts. The set is shared with other phases, so it is replaced
     /// and never modified.
@@ -250,50 +250,50 @@ final class Quorums {
         List<Key> keys,
         Consistency level,
         long deadlineNanos,
-        boolean spreads,
+        boolean isSpread,
         Consumer<Phase> then,
         Consumer<String> failed) {
       this.keys = keys;
       this.level = level;
       this.deadlineNanos = deadlineNanos;
-      this.spreads = spreads;
+      this.isSpread = isSpread;
       this.then = then;
       this.failed = failed;
     }
 
     /// Sends this replica's rows until a quorum has saved them.
     void spread(Runnable done, Consumer<String> onFailure) {
-      second(done, onFailure).begin();
+      writeBack(done, onFailure).begin();
     }
 
     /// Read repair: like [#spread] for a single key, but skips the members that are already up to
     /// date.
     void repair(Runnable done, Consumer<String> onFailure) {
-      Phase second = second(done, onFailure);
+      Phase writeBack = writeBack(done, onFailure);
       Row ours = replica.get(keys.getFirst());
       VersionVector context = replica.seen().join(ours.residual());
       answered.forEach(
           (name, copy) -> {
             if (copy != null
-                && ours.hasDotsOf(copy.row().siblings())
+                && ours.hasSameDotsAs(copy.row().siblings())
                 && copy.seen().join(copy.row().residual()).covers(context)) {
-              second.answered.put(name, copy);
+              writeBack.answered.put(name, copy);
             }
           });
-      second.begin();
+      writeBack.begin();
     }
 
-    private Phase second(Runnable done, Consumer<String> onFailure) {
-      Phase second = new Phase(keys, level, deadlineNanos, true, _ -> done.run(), onFailure);
-      second.enrolled = enrolled;
-      second.names = names;
-      return second;
+    private Phase writeBack(Runnable done, Consumer<String> onFailure) {
+      Phase writeBack = new Phase(keys, level, deadlineNanos, true, _ -> done.run(), onFailure);
+      writeBack.largestRosterSize = largestRosterSize;
+      writeBack.names = names;
+      return writeBack;
     }
 
     private void begin() {
       phases.add(this);
       check();
-      if (waiting()) {
+      if (isPending()) {
         deadlines.set(this, Math.max(0, deadlineNanos - host.nowNanos()));
         peers.live().forEach(this::ask);
       }
@@ -305,11 +305,11 @@ final class Quorums {
       }
     }
 
-    private boolean waiting() {
+    private boolean isPending() {
       return phases.contains(this);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Only spares the comparison in the usual case.
+    @SuppressWarnings("ReferenceEquality") // A fast path that skips containsAll.
     private void count(Collection<String> more) {
       if (more != names && !names.containsAll(more)) {
         names = new LinkedHashSet<>(names);
@@ -318,13 +318,13 @@ final class Quorums {
     }
 
     private int configured() {
-      return Math.max(config.replicasMin(), Math.max(names.size(), enrolled));
+      return Math.max(config.replicasMin(), Math.max(names.size(), largestRosterSize));
     }
 
     // Returns the number of answers so far. This replica counts as one unless it is fenced off from
     // quorums, because it is stopping or has not caught up since it departed.
     private int votes() {
-      return answered.size() + (fence.isUp() ? 0 : 1);
+      return answered.size() + (fence.excludesFromQuorums() ? 0 : 1);
     }
 
     private int required() {
@@ -332,11 +332,11 @@ final class Quorums {
     }
 
     private void onAnswered(Link link, @Nullable Copy copy, List<String> theirs) {
-      if (waiting()) {
+      if (isPending()) {
         count(theirs);
         count(List.of(link.name));
         answered.put(link.name, copy);
-        enrolled = Math.max(enrolled, peers.enrolledAt(link.member));
+        largestRosterSize = Math.max(largestRosterSize, peers.rosterSizeOf(link.member));
         check();
       }
     }
@@ -351,7 +351,7 @@ final class Quorums {
     }
 
     private void restartIfOutdated() {
-      if (!outdated && waiting() && votes() >= level.required(replicas())) {
+      if (!outdated && isPending() && votes() >= level.required(replicas())) {
         outdated = true;
         restarts.set(this, RETRY_NANOS);
       }
@@ -359,13 +359,13 @@ final class Quorums {
 
     private void restart() {
       if (end()) {
-        new Phase(keys, level, deadlineNanos, spreads, then, failed).begin();
+        new Phase(keys, level, deadlineNanos, isSpread, then, failed).begin();
       }
     }
 
     private void fail() {
       if (end()) {
-        failed.accept(shortage(votes(), "answered in time"));
+        failed.accept(describeShortage(votes(), "answered in time"));
       }
     }
 
@@ -377,17 +377,17 @@ final class Quorums {
       return phases.remove(this);
     }
 
-    private String shortage(int found, String how) {
+    private String describeShortage(int found, String outcome) {
       return "consistency %s needs %s of %s replicas, but only %s %s%s"
-          .formatted(level, required(), configured(), found, how, hint());
+          .formatted(level, required(), configured(), found, outcome, hint());
     }
 
     private String hint() {
-      if (fence.isUp()) {
+      if (fence.excludesFromQuorums()) {
         return " (this member is stopping, or has yet to catch up with a majority)";
       }
       return 1 + peers.live().size() < counted().size()
-          ? " (`dcore crdt forget` stops counting a member that is gone for good)"
+          ? " (`dcore crdt forget` stops counting a member that is permanently lost)"
           : "";
     }
   }
@@ -407,7 +407,7 @@ final class Quorums {
     void add(Phase phase) {
       // Drop the items of finished phases. Otherwise they would pile up while the member does not
       // answer.
-      while (!queue.isEmpty() && !queue.getFirst().phase().waiting()) {
+      while (!queue.isEmpty() && !queue.getFirst().phase().isPending()) {
         queue.removeFirst();
       }
       for (int i = 0; i < phase.keys.size(); i++) {
@@ -425,9 +425,9 @@ final class Quorums {
       int bytes = 0;
       while (!queue.isEmpty() && items.size() < Message.ITEMS_MAX && bytes < Message.ROWS_BYTES) {
         Item item = queue.removeFirst();
-        if (item.phase().waiting()) {
+        if (item.phase().isPending()) {
           items.add(item);
-          if (item.phase().spreads) {
+          if (item.phase().isSpread) {
             rows.add(replica.get(item.key()));
             bytes += rows.getLast().bytes();
           } else {
@@ -454,17 +454,17 @@ final class Quorums {
       if (returned.size() > wanted.size()
           || returned.isEmpty() != wanted.isEmpty()
           || !returned.equals(wanted.subList(0, returned.size()))) {
-        throw new MalformedFrame("the rows are not those that were asked for");
+        throw new MalformedFrame("the returned rows do not match the requested keys");
       }
       var _ = replica.merge(theirs, rows, true);
       List<Item> unanswered = new ArrayList<>();
-      List<String> names = reply.counted().stream().map(Counted::name).toList();
+      List<String> names = reply.counted().stream().map(CountedMember::name).toList();
       int fetched = 0;
       for (Item item : items) {
-        if (!item.phase().spreads && fetched == rows.size()) {
+        if (!item.phase().isSpread && fetched == rows.size()) {
           unanswered.add(item);
         } else {
-          Copy copy = item.phase().spreads ? null : new Copy(theirs, rows.get(fetched++));
+          Copy copy = item.phase().isSpread ? null : new Copy(theirs, rows.get(fetched++));
           if (item.last()) {
             item.phase().onAnswered(this, copy, names);
           }

@@ -68,12 +68,12 @@ final class Repair {
 
   void onPeriod() {
     if (!running) {
-      peers.random().ifPresent(this::soon);
+      peers.random().ifPresent(this::schedulePull);
     }
   }
 
   /// Pulls from the peer now, or after the current round.
-  void soon(NodeId peer) {
+  void schedulePull(NodeId peer) {
     next = peer;
     resume();
   }
@@ -212,7 +212,7 @@ final class Repair {
       ended = true;
       if (completed) {
         counters.rounds++;
-        peers.agreed(peer);
+        peers.recordInSync(peer);
       }
       if (changed > 0) {
         host.trace(new LeaderlessTrace.ReplicaRepaired(peers.name(peer), changed));
@@ -220,8 +220,8 @@ final class Repair {
       done.accept(completed);
     }
 
-    private static void require(boolean holds) throws MalformedFrame {
-      if (!holds) {
+    private static void require(boolean condition) throws MalformedFrame {
+      if (!condition) {
         throw new MalformedFrame("the differences do not match the ranges that were asked for");
       }
     }
@@ -241,16 +241,16 @@ final class Repair {
       Summary ours = replica.tree().summary(probe.range());
       if (ours.digest() != probe.summary().digest()) {
         List<Row> rows = new ArrayList<>();
-        boolean listed = worthListing(probe, ours) && list(probe.range(), rows);
+        boolean sendsRows = shouldSendRows(probe, ours) && collectRows(probe.range(), rows);
         bytes += rows.stream().mapToInt(Row::bytes).sum();
-        examined += listed ? probe.summary().rows() : 0;
+        examined += sendsRows ? probe.summary().rows() : 0;
         differences.add(
-            listed
+            sendsRows
                 ? new Difference(compared, NO_CHILDREN, rows)
                 : new Difference(compared, children(probe.range()), List.of()));
       } else if (probe.range().equals(Range.ALL)) {
-        peers.agreed(from);
-        counters.updatesShared = counters.updates;
+        peers.recordInSync(from);
+        counters.updatesAtLastSync = counters.updates;
       }
       compared++;
     }
@@ -259,7 +259,7 @@ final class Repair {
 
   /// Returns whether to send all rows of a range instead of subdividing it. That is the case if all
   /// rows would have to be sent anyway, or if the range cannot be divided.
-  private static boolean worthListing(Probe probe, Summary ours) {
+  private static boolean shouldSendRows(Probe probe, Summary ours) {
     int theirs = probe.summary().rows();
     boolean small = Math.max(ours.rows(), theirs) <= RANGE_ROWS_MAX;
     return (small && (ours.rows() <= 1 || theirs == 0)) || !probe.range().divisible();
@@ -268,7 +268,7 @@ final class Repair {
   /// Adds the local rows in the range to `rows`.
   ///
   /// @return false if the rows are too large for one message
-  private boolean list(Range range, List<Row> rows) {
+  private boolean collectRows(Range range, List<Row> rows) {
     // Sorted keys make the lookups in both sides' storage faster.
     List<Key> keys = replica.tree().keys(range);
     keys.sort((a, b) -> Arrays.compareUnsigned(a.bytes(), b.bytes()));

@@ -71,7 +71,7 @@ final class Replica {
 
   private long bytes;
   private LongConsumer onSize = _ -> {};
-  private UnaryOperator<List<Sibling>> aging = UnaryOperator.identity();
+  private UnaryOperator<List<Sibling>> ageUpdater = UnaryOperator.identity();
   private boolean sweeping;
 
   Replica(Consumer<TraceEvent> trace, Storage storage, HybridClock clock, Counters counters) {
@@ -84,8 +84,8 @@ final class Replica {
     observe(held::onChanged);
   }
 
-  void ageWith(UnaryOperator<List<Sibling>> presentAges) {
-    aging = presentAges;
+  void setAgeUpdater(UnaryOperator<List<Sibling>> updater) {
+    ageUpdater = updater;
   }
 
   void observe(Observer observer) {
@@ -98,7 +98,7 @@ final class Replica {
   /// sent to other members are read through this method.
   Row get(Key key) {
     Stored stored = decode(stored(key));
-    return new Row(key, aging.apply(stored.siblings()), residual(stored));
+    return new Row(key, ageUpdater.apply(stored.siblings()), residual(stored));
   }
 
   /// Decodes a stored row for the application.
@@ -128,7 +128,7 @@ final class Replica {
       Row local = new Row(remote.key(), before.siblings(), residual(before));
       List<Sibling> siblings = join(local, theirs, remote);
       VersionVector residual = ahead.join(remote.residual().beyond(seen));
-      boolean same = local.hasDotsOf(siblings);
+      boolean same = local.hasSameDotsAs(siblings);
       if (!same || (withContext && !local.residual().covers(residual))) {
         residual = bounded(local.residual().join(residual));
         store(old, before, new Row(local.key(), trimToLimit(local.key(), siblings), residual));
@@ -142,7 +142,7 @@ final class Replica {
   private List<Sibling> join(Row local, VersionVector theirs, Row remote) throws MalformedFrame {
     for (Sibling sibling : remote.siblings()) {
       if (!covers(theirs, remote, sibling.dot())) {
-        throw new MalformedFrame("a row has a dot that its context lacks");
+        throw new MalformedFrame("a row contains a write that is missing from its causal context");
       }
       if (!clock.observe(sibling.timestamp())) {
         counters.skewedTimestamps++;
@@ -157,13 +157,15 @@ final class Replica {
 
   /// Returns whether `row` has seen the write `dot`, which is one of the siblings in `other`. If
   /// `row` has seen the write but does not hold it, the write counts as deleted. Normally the row's
-  /// context gives the answer, but there are two exceptions:
+  /// context gives the answer, but it can be wrong in either direction:
   ///
   /// - Compacting a counter replaces old siblings with their sum (a *fold*, see [Shares]). The fold
-  ///   has a new dot, although the row may have seen everything in it.
-  /// - Once an old writer is retired ([Retirement]), the vector covers all its dots, even those of
-  ///   writes that have yet to arrive. Discarding such a write would also lose the value that it
-  ///   replaced, so the write is kept if the row provably never saw it.
+  ///   has a new dot, so it looks unseen. It counts as seen if the row has already seen and removed
+  ///   all the siblings in the sum.
+  /// - Once an old writer is retired ([Retirement]), the vector covers all its dots, so a delayed
+  ///   write looks seen. Discarding it would lose both the write and the value that it replaced. It
+  ///   counts as unseen if that can be proved, for example because the row still holds the replaced
+  ///   value.
   private static boolean hasSeen(VersionVector vector, Row row, Dot dot, Row other) {
     boolean retired = vector.retired(dot.writer()) || row.residual().retired(dot.writer());
     boolean counter = row.key().kind().equals(Optional.of(Kind.COUNTER));
@@ -175,7 +177,7 @@ final class Replica {
       return !Ancestors.neverSeen(sibling, row.siblings(), each -> covers(vector, row, each));
     }
     boolean ahead =
-        Shares.foldsBeyond(sibling, vector) && Shares.foldsBeyond(sibling, row.residual());
+        Shares.isFoldAheadOf(sibling, vector) && Shares.isFoldAheadOf(sibling, row.residual());
     if (retired) {
       return !ahead && !Shares.replacesAny(sibling, row.siblings());
     }
@@ -221,7 +223,7 @@ final class Replica {
       storage.put(key, value);
       index(row, residual, value);
     }
-    if (!row.hasDotsOf(before.siblings())) {
+    if (!row.hasSameDotsAs(before.siblings())) {
       observers.forEach(observer -> observer.changed(before.siblings(), row));
     }
   }
@@ -282,23 +284,23 @@ final class Replica {
   void advance(VersionVector more) throws MalformedFrame {
     if (!seen.covers(more)) {
       VersionVector joined = bounded(seen.join(more));
-      counters.dotsSeen += lead(joined, seen);
+      counters.dotsSeen += countDotsAhead(joined, seen);
       growVectorTo(joined);
     }
   }
 
   /// Retires old writers, so that they no longer need their own entries in the vector. It affects
-  /// the writers in the group `ofLineage` that started before `epoch`. See [Retirement] for when
+  /// the writers in the group `lineageId` that started before `epoch`. See [Retirement] for when
   /// that is safe.
-  void retire(long ofLineage, long epoch) {
-    growVectorTo(seen.retire(ofLineage, epoch));
+  void retire(long lineageId, long epoch) {
+    growVectorTo(seen.retire(lineageId, epoch));
     unsent = unsent.beyond(new VersionVector(List.of(), seen.floors()));
   }
 
-  /// Returns how many dots of unretired writers `one` covers and `other` does not.
-  static long lead(VersionVector one, VersionVector other) {
+  /// Returns how many dots of unretired writers `vector` covers and `other` does not.
+  static long countDotsAhead(VersionVector vector, VersionVector other) {
     long lead = 0;
-    for (Dot dot : one.dots()) {
+    for (Dot dot : vector.dots()) {
       lead += other.covers(dot) ? 0 : dot.counter() - other.counter(dot.writer());
     }
     return lead;

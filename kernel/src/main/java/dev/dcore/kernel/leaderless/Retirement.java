@@ -13,23 +13,25 @@ import java.util.Objects;
 
 /// Keeps the version vector small by removing old entries. Each time a node starts, it becomes a
 /// new *writer* with its own entry in the vector. The writer's *epoch* is the time at which it
-/// began. Retirement replaces the entries of old writers with *floors*. A floor states that the
-/// replica has seen every update of the writers that began before a given epoch.
+/// began. Retirement replaces the entries of old writers with *floors*, one for each group of
+/// writers (*lineage*). A floor states that the replica has seen every update of the writers that
+/// began before a given epoch.
 ///
 /// The first member in the list of replicas ([Roster]) runs these steps, and only while all members
 /// are running:
 ///
 /// 1. **Choose** a cutoff epoch that is old enough by every member's wall clock.
 /// 2. **Close** the old writers. Every member saves the cutoff. If its current writer is older, it
-///    switches to a new one.
+/// switches to a new one.
 /// 3. **Collect** all updates of the old writers, by running anti-entropy ([Repair]) with each
-///    member.
+/// member.
 /// 4. **Confirm** that no member has restarted and that the roster has not changed.
 /// 5. **Raise** the floors to the cutoff. Other members receive them as part of the version vector.
 ///
-/// A floor marks updates as seen, so raising one too early can lose an update but can never bring
-/// back a deleted one. Clocks are used only to choose the cutoff, and the steps are safe for any
-/// choice. An attempt's progress is not saved, and attempts by different members do not conflict.
+/// A floor marks updates as seen. Raising it too early could therefore lose an update, but could
+/// never bring back a deleted value. Clocks are used only to choose the cutoff, and the steps are
+/// safe for any choice. An attempt's progress is not saved, and attempts by different members do
+/// not conflict.
 final class Retirement {
   /// Number of anti-entropy periods to wait between attempts. An attempt costs a few calls per
   /// member.
@@ -67,13 +69,13 @@ final class Retirement {
   void onPeriod() {
     if (pause > 0) {
       pause--;
-    } else if (!running && leads() && worthwhile(host.wallMillis() - ageMillis) && allLive()) {
+    } else if (!running && isFirstInRoster() && isWorthRetiring(host.wallMillis() - ageMillis) && allLive()) {
       running = true;
       new Attempt().choose();
     }
   }
 
-  private boolean leads() {
+  private boolean isFirstInRoster() {
     return roster.size() > 0 && roster.members().firstEntry().getValue().equals(self);
   }
 
@@ -87,22 +89,21 @@ final class Retirement {
         && peers.live().size() == roster.size() - 1;
   }
 
-  /// Returns whether it is worth trying to retire the writers that began before this epoch. There
-  /// are two such cases.
+  /// Returns whether it is worth trying to retire the writers that began before this epoch. That is
+  /// true in two cases:
   ///
-  /// First, there are more old writers than members. With fewer, they might all still be in use,
-  /// and would only be replaced by new ones.
-  ///
-  /// Second, a stored value reflects updates of an old writer that the version vector still does
-  /// not cover ([Residuals]). Some of that writer's updates were then lost with a disk, and only a
-  /// floor can close the gap in the vector.
-  private boolean worthwhile(long epoch) {
-    return retirable(replica.seen(), epoch) > roster.size()
+  /// - There are more old writers than members. Each member uses only one writer at a time, so some
+  ///   of them must be obsolete.
+  /// - An old writer's updates have a gap, because some were lost with a disk. The version vector
+  ///   cannot advance past the gap, so the later updates stay in [Residuals] until a floor covers
+  ///   them.
+  private boolean isWorthRetiring(long epoch) {
+    return countRetirableWriters(replica.seen(), epoch) > roster.size()
         || replica.residuals().contexts().stream()
-            .anyMatch(residual -> retirable(residual.beyond(replica.seen()), epoch) > 0);
+            .anyMatch(residual -> countRetirableWriters(residual.beyond(replica.seen()), epoch) > 0);
   }
 
-  private long retirable(VersionVector vector, long epoch) {
+  private long countRetirableWriters(VersionVector vector, long epoch) {
     return vector.dots().stream()
         .map(Dot::writer)
         .filter(writer -> writer.epoch() < epoch && replica.seen().floor(writer.lineage()) > 0)
@@ -126,7 +127,7 @@ final class Retirement {
 
     private void close() {
       epoch = Math.max(0, wallMillisMin) - ageMillis;
-      if (worthwhile(epoch)) {
+      if (isWorthRetiring(epoch)) {
         replica.closeWritersBefore(epoch);
         survey(() -> collect(0));
       } else {

@@ -85,13 +85,13 @@ final class Roster {
 
   /// Returns the members whose departure was recorded by a write that the version vector does not
   /// include.
-  List<String> departedBeyond(VersionVector vector) {
+  List<String> departuresUnknownTo(VersionVector vector) {
     return departed(departure -> !vector.covers(departure.dot()));
   }
 
-  private List<String> departed(Predicate<Sibling> wanted) {
+  private List<String> departed(Predicate<Sibling> filter) {
     return departures.entrySet().stream()
-        .filter(each -> wanted.test(each.getValue()))
+        .filter(each -> filter.test(each.getValue()))
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -63,7 +63,7 @@ record Row(Key key, List<Sibling> siblings, VersionVector residual) {
     return siblings.stream().filter(each -> each.dot().equals(dot)).findFirst().orElseThrow();
   }
 
-  boolean hasDotsOf(List<Sibling> others) {
+  boolean hasSameDotsAs(List<Sibling> others) {
     if (siblings.size() != others.size()) {
       return false;
     }

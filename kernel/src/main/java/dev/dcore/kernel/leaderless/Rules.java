@@ -76,7 +76,7 @@ final class Rules {
             what + " can have at most " + limit + " " + unit + ", not " + size);
   }
 
-  private static Refusal invalid(String why) {
-    return new Refusal(ErrorCode.INVALID_ARGUMENT, why);
+  private static Refusal invalid(String reason) {
+    return new Refusal(ErrorCode.INVALID_ARGUMENT, reason);
   }
 }

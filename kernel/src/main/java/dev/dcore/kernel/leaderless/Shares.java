@@ -65,18 +65,21 @@ final class Shares {
   /// Returns whether `sibling` was written to replace one of `others`. If so, a replica that still
   /// holds `others` cannot have seen `sibling`.
   static boolean replacesAny(Sibling sibling, List<Sibling> others) {
-    return others.stream().anyMatch(other -> follows(sibling, other) || folds(sibling, other));
+    return others.stream().anyMatch(other -> isLaterWriteOfSameWriter(sibling, other) || folds(sibling, other));
   }
 
   /// Returns whether the sibling is a fold whose floor is higher than the version vector's floor
   /// for the same lineage. If so, the replica with that vector cannot have seen the fold.
-  static boolean foldsBeyond(Sibling sibling, VersionVector vector) {
+  static boolean isFoldAheadOf(Sibling sibling, VersionVector vector) {
     return isFold(sibling) && floor(sibling) > vector.floor(lineage(sibling));
   }
 
-  /// Returns whether `sibling` is a fold that includes none of `others`, which are a replica's
-  /// current siblings. Such a fold is obsolete if the replica has already reached its floor. The
-  /// replica must then have deleted all the folded shares, or replaced them with a later fold.
+  /// Returns whether `sibling` is a fold whose sum includes none of `others`, a replica's current
+  /// siblings.
+  ///
+  /// The caller uses this to detect an obsolete fold. A replica that knows the fold's floor has
+  /// seen all the shares in the sum. If it holds none of them, it has deleted them or folded them
+  /// into a later fold.
   static boolean foldsNone(Sibling sibling, List<Sibling> others) {
     if (!isFold(sibling) || floor(sibling) < 1) {
       return false;
@@ -85,13 +88,13 @@ final class Shares {
     return others.stream().noneMatch(other -> below(floor, other));
   }
 
-  private static boolean follows(Sibling sibling, Sibling share) {
+  private static boolean isLaterWriteOfSameWriter(Sibling sibling, Sibling share) {
     return isShareOf(sibling.dot().writer(), share)
         && share.dot().counter() < sibling.dot().counter();
   }
 
-  /// Returns whether `fold` replaced `other`. It did not replace a fold with the same floor, which
-  /// may be concurrent.
+  /// Returns whether `fold` replaced `other`. Two folds with the same floor may be concurrent, so
+  /// neither replaces the other.
   private static boolean folds(Sibling fold, Sibling other) {
     return isFold(fold)
         && (isFold(other)
@@ -100,10 +103,10 @@ final class Shares {
                 && other.dot().writer().epoch() < floor(fold));
   }
 
-  private static long sum(List<Sibling> siblings, Predicate<Sibling> wanted) {
+  private static long sum(List<Sibling> siblings, Predicate<Sibling> filter) {
     TreeMap<Long, Sibling> folds = new TreeMap<>();
     for (Sibling each : siblings) {
-      if (isFold(each) && wanted.test(each)) {
+      if (isFold(each) && filter.test(each)) {
         folds.merge(lineage(each), each, (a, b) -> floor(a) >= floor(b) ? a : b);
       }
     }
@@ -115,7 +118,7 @@ final class Shares {
       Writer writer = each.dot().writer();
       Sibling fold = folds.get(writer.lineage());
       boolean folded = fold != null && writer.epoch() < floor(fold);
-      if (each.value().length == SHARE_BYTES && !folded && wanted.test(each)) {
+      if (each.value().length == SHARE_BYTES && !folded && filter.test(each)) {
         sum += Bytes.getLong(each.value(), 0);
       }
     }

@@ -7,17 +7,18 @@ import java.util.List;
 /// One current value of a replicated key. A key has several such values, called siblings, if it was
 /// written concurrently and no later update has replaced them.
 ///
-/// @param dot the id of the write
+/// Older releases drop the fields that they do not know when they relay a value. Release 0.3 drops
+/// `ancestors`, `ttlMillis` and `ageMillis`, and release 0.4 drops `ageMillis`. These fields are
+/// then empty or 0.
+///
+/// @param dot the id of the write, which consists of a writer and a sequence number
 /// @param timestamp the time of the write on a [dev.dcore.kernel.crdt.HybridClock]. It is higher
 ///   than the timestamps of all siblings that the writer had seen
 /// @param value the value's bytes, which must not be modified
-/// @param ancestors the writes that this value replaced, directly or indirectly. Only the last dot
-///   of each recent writer is listed. The list is empty for a counter, or if a node running release
-///   0.3 wrote or relayed the value
-/// @param ttlMillis the time to live ([Expiry]). It is 0 if the value does not expire, or if a node
-///   running release 0.3 relayed it
-/// @param ageMillis a lower bound on the value's age when this copy was made. It is 0 if a node
-///   running release 0.4 relayed the value
+/// @param ancestors the writes that this value replaced, directly or indirectly. Only the last
+///   write of each recent writer is listed. The list is empty for a counter
+/// @param ttlMillis the time to live ([Expiry]), or 0 if the value does not expire
+/// @param ageMillis a lower bound on the value's age when this copy was made
 public record Sibling(
     Dot dot, long timestamp, byte[] value, List<Dot> ancestors, long ttlMillis, long ageMillis)
     implements Dotted {

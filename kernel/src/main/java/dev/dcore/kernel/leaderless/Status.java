@@ -43,10 +43,11 @@ public record Status(
   /// How far a member differs from this replica, according to the last whole version vector that it
   /// sent.
   ///
-  /// @param behind updates that the member lacks; keeps growing while it is unreachable
-  /// @param ahead updates that this replica lacks
-  /// @param agreedNanos the time since the member last had the same digest, or since this replica
-  ///   last finished a repair from it; -1 if neither has happened since this node started
+  /// @param behind the number of updates that the member lacks. It keeps growing while the member
+  ///   is unreachable
+  /// @param ahead the number of the member's updates that this replica lacks
+  /// @param agreedNanos how long ago anti-entropy last found or brought this replica in sync with
+  ///   the member, or -1 if that has not happened since this node started
   public record Peer(String name, boolean reachable, long behind, long ahead, long agreedNanos) {}
 
   /// Totals since this node started.

@@ -29,11 +29,11 @@ final class Storage {
 
   private static final class Batch {
     final Map<Key, Edit> edits = new LinkedHashMap<>();
-    final List<Runnable> saved = new ArrayList<>();
+    final List<Runnable> callbacks = new ArrayList<>();
     boolean dirty;
     int bytes;
 
-    /// The memory that the callbacks in [#saved] retain.
+    /// The memory that the callbacks in [#callbacks] retain.
     long heldBytes;
   }
 
@@ -128,7 +128,7 @@ final class Storage {
     if (last == null) {
       action.run();
     } else {
-      last.saved.add(action);
+      last.callbacks.add(action);
       last.heldBytes += heldBytes;
       backlogBytes += heldBytes;
     }
@@ -169,8 +169,8 @@ final class Storage {
     batch.edits.forEach(unsaved::remove);
     // Keep the batch in `inFlight` while its actions run. Otherwise an action that is added
     // meanwhile could run immediately, ahead of earlier ones.
-    for (int i = 0; i < batch.saved.size(); i++) {
-      batch.saved.get(i).run();
+    for (int i = 0; i < batch.callbacks.size(); i++) {
+      batch.callbacks.get(i).run();
     }
     backlogBytes -= batch.heldBytes;
     inFlight.remove(batch);

@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 /// Copies the full state of a peer replica, so that the local replica can take the peer's place in
 /// a quorum. Used by [HandOver] and [CatchUp].
 ///
-/// Anti-entropy ([Repair]) alone is not enough, because its digests ignore causal contexts, which
-/// record the updates that a replica has seen. The peer may have acknowledged a deletion but
-/// recorded it only in the context of that key's row ([Residuals]). Anti-entropy would miss this
-/// deletion. So the transfer first fetches the rows that have their own context, and then runs
-/// anti-entropy.
+/// Anti-entropy ([Repair]) alone is not enough, because it compares only the values in each *row*
+/// (the state of one key). A row can also have its own *context*, which records updates that the
+/// replica's version vector does not cover yet ([Residuals]). That context may be the only record
+/// of a deletion that the peer has acknowledged. So the transfer first fetches the rows that have
+/// their own context, and then runs anti-entropy.
 record Transfer(Replica replica, Peers peers, Repair repair, Fence fence) {
   /// Starts copying the state of `peer`.
   ///

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// [Limits#PENDING_MAX] bounds the number of waiting updates.
 final class UpdateOrder {
   /// The latest unfinished turn of each lane.
-  private final Map<Object, Turn> last = new LinkedHashMap<>();
+  private final Map<Object, Turn> lastTurnByLane = new LinkedHashMap<>();
 
   private final Deque<Runnable> due = new ArrayDeque<>();
   private final List<Runnable> idleCallbacks = new ArrayList<>();
   private boolean running;
 
   boolean isIdle() {
-    return last.isEmpty();
+    return lastTurnByLane.isEmpty();
   }
 
   /// Runs the action as soon as no updates are waiting, or immediately if there are none.
@@ -39,10 +39,10 @@ final class UpdateOrder {
   Turn enter(List<?> lanes) {
     Turn turn = new Turn(lanes);
     for (Object lane : lanes) {
-      Turn earlier = last.put(lane, turn);
+      Turn earlier = lastTurnByLane.put(lane, turn);
       if (earlier != null && !earlier.equals(turn)) {
-        earlier.followers.add(turn);
-        turn.awaited++;
+        earlier.successors.add(turn);
+        turn.pendingPredecessors++;
       }
     }
     return turn;
@@ -67,9 +67,9 @@ final class UpdateOrder {
   /// One update's place in its lanes.
   final class Turn {
     private final List<?> lanes;
-    private final List<Turn> followers = new ArrayList<>();
+    private final List<Turn> successors = new ArrayList<>();
     // The number of lanes in which an earlier turn has not finished yet.
-    private int awaited;
+    private int pendingPredecessors;
     private @Nullable Runnable action;
 
     private Turn(List<?> lanes) {
@@ -91,16 +91,16 @@ final class UpdateOrder {
 
     private void enqueueIfDue() {
       Runnable ready = action;
-      if (awaited == 0 && ready != null) {
+      if (pendingPredecessors == 0 && ready != null) {
         due.add(ready);
         due.add(this::end);
       }
     }
 
     private void end() {
-      lanes.forEach(lane -> last.remove(lane, this));
-      for (Turn follower : followers) {
-        follower.awaited--;
+      lanes.forEach(lane -> lastTurnByLane.remove(lane, this));
+      for (Turn follower : successors) {
+        follower.pendingPredecessors--;
         follower.enqueueIfDue();
       }
     }

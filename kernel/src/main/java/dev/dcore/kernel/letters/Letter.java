@@ -19,7 +19,8 @@ public record Letter(String name, boolean topic, byte[] body, long timeoutNanos,
   /// The largest body. It leaves room for the name within a request.
   public static final int BODY_BYTES_MAX = RequestMessage.BODY_BYTES_MAX - (4 << 10);
 
-  /// Encodes a single request. Other letters travel in a [RequestBatch] or a [Parcel].
+  /// Encodes a request that is sent on its own. Batched requests are encoded by [RequestBatch], and
+  /// one-way messages by [Parcel].
   static final RecordCodec<Letter> CODEC =
       RecordCodec.<Letter>of("letter")
           .text(1, Letter::name)
@@ -35,7 +36,7 @@ public record Letter(String name, boolean topic, byte[] body, long timeoutNanos,
   public Letter {
     requireName(name);
     if (timeoutNanos < 0) {
-      throw new IllegalArgumentException("a timeout must be positive");
+      throw new IllegalArgumentException("a timeout must not be negative");
     }
   }
 

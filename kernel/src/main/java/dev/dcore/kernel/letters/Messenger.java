@@ -29,25 +29,28 @@ import org.jspecify.annotations.Nullable;
 /// to one member, or a broadcast to all live members. Letters and replies that accumulate while the
 /// event loop is busy are sent in batches. A batch of one-way messages is called a parcel.
 ///
-/// One-way messages are flow-controlled per [Lane]. Other threads call this service by submitting
-/// one of the nested [Question] records to the event loop. The result of such a call is its
-/// "answer".
+/// The one-way messages to a member travel in an ordered stream, a [Lane], which has its own send
+/// window. A lane is *stalled* while messages are queued because that window is full.
+///
+/// Other threads call this service by submitting one of the nested [Question] records to the event
+/// loop. The result of such a call is its "answer".
 @Internal
 public final class Messenger implements Service {
   private static final String PARCEL_SUBJECT = "letters";
   private static final String HANDLED_SUBJECT = "letters-handled";
 
-  /// The name of a probe letter, which only asks the receiver to report its progress.
+  /// The reserved name of a probe letter. A probe has no content, and only asks the receiver to
+  /// report how many of the lane's letters it has handled.
   public static final String SETTLE = "dcore-settle";
 
-  /// An application must report [Handled] each time it has handled letters of this total *cost*. A
-  /// letter's cost is its size in bytes plus a fixed overhead.
+  /// How often an application must report [Handled]: each time the *costs* of the letters that it
+  /// has handled add up to this amount. A letter's cost is its size in bytes plus a fixed overhead.
   public static final long HANDLED_COST = SendWindow.COST_MAX / 8;
 
   private static final long QUEUED_BYTES_MAX = 64L << 20;
-  private static final long EARLY_BYTES_MAX = 8L << 20;
+  private static final long BUFFERED_BYTES_MAX = 8L << 20;
 
-  private static final long EARLY_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long BUFFER_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
   /// The interval at which a stalled lane probes its receiver, in case letters or reports were
   /// lost.
@@ -57,13 +60,13 @@ public final class Messenger implements Service {
   public interface Application {
     /// Receives a request.
     ///
-    /// @param answerTo identifies the request in its [Answer]
+    /// @param answerTo the request's id, which the application passes back in its [Answer]
     void receive(Member from, Letter letter, long answerTo);
 
     /// Receives one-way messages of one [Lane], in order.
     void receive(Member from, List<Letter> letters);
 
-    /// Called when a member changes.
+    /// Called for each membership event.
     default void onChange(MemberEvent event) {}
   }
 
@@ -79,9 +82,9 @@ public final class Messenger implements Service {
   ///   messages instead of applying backpressure
   public record Lane(NodeId peer, boolean topic) {}
 
-  private record Queued(NodeId to, Letter letter, long untilNanos, Consumer<Outcome> answer) {}
+  private record DeferredRequest(NodeId to, Letter letter, long untilNanos, Consumer<Outcome> answer) {}
 
-  private record Early(int bytes, Runnable arrival) {}
+  private record BufferedInput(int bytes, Runnable process) {}
 
   private record Progress(boolean topic, long position) {
     static final RecordCodec<Progress> CODEC =
@@ -150,13 +153,13 @@ public final class Messenger implements Service {
   private final Map<Lane, SendWindow> windows = new LinkedHashMap<>();
 
   /// A cache of members by name or id. It is cleared whenever a member changes.
-  private final Map<String, Member> named = new LinkedHashMap<>();
+  private final Map<String, Member> memberCache = new LinkedHashMap<>();
 
   private final Timers<Lane> probeTimers;
   private final Set<Lane> stalled = new LinkedHashSet<>();
 
   /// Requests that wait for earlier messages to the same member.
-  private final Map<Long, Queued> queued = new LinkedHashMap<>();
+  private final Map<Long, DeferredRequest> queued = new LinkedHashMap<>();
 
   private long queuedBytes;
 
@@ -164,10 +167,10 @@ public final class Messenger implements Service {
 
   /// Buffered input from nodes that are not in this node's member list yet. A joining node can
   /// learn of this node before this node learns of it.
-  private final Map<NodeId, List<Early>> early = new LinkedHashMap<>();
+  private final Map<NodeId, List<BufferedInput>> bufferedInput = new LinkedHashMap<>();
 
-  private final Timers<NodeId> earlyInputTimers;
-  private long earlyBytes;
+  private final Timers<NodeId> bufferTimers;
+  private long bufferedBytes;
   private long lastQueuedId;
 
   public Messenger(Host host, Application application) {
@@ -177,32 +180,32 @@ public final class Messenger implements Service {
     this.responder = new Responder(host);
     host.serve(
         Requester.SUBJECT,
-        (from, body, answer) -> take(from, body.length, () -> onCall(from, body, false, answer)));
+        (from, body, answer) -> processOrBuffer(from, body.length, () -> onCall(from, body, false, answer)));
     host.serve(
         RequestBatch.SUBJECT,
-        (from, body, answer) -> take(from, body.length, () -> onCall(from, body, true, answer)));
-    this.probeTimers = host.timers(this::settle);
+        (from, body, answer) -> processOrBuffer(from, body.length, () -> onCall(from, body, true, answer)));
+    this.probeTimers = host.timers(this::probe);
     this.queuedRequestTimers = host.timers(this::onQueuedTimeout);
-    this.earlyInputTimers = host.timers(this::releaseEarly);
+    this.bufferTimers = host.timers(this::releaseBuffered);
     host.serve(
-        PARCEL_SUBJECT, (from, body, _) -> take(from, body.length, () -> receive(from, body)));
+        PARCEL_SUBJECT, (from, body, _) -> processOrBuffer(from, body.length, () -> receive(from, body)));
     host.serve(HANDLED_SUBJECT, (from, body, _) -> onHandled(from, body));
     host.answer(Handled.class, (handled, answer) -> answer.accept(tellHandled(handled)));
     host.answer(Tell.class, (tell, answer) -> answer.accept(post(tell.messages().get())));
     host.answer(Post.class, (post, answer) -> answer.accept(post(post.posted().get())));
     host.answer(Ask.class, (ask, answer) -> post(List.of(new Request(ask, answer))));
     host.answer(
-        Answer.class, (given, answer) -> answer.accept(answer(given.answerTo(), given.outcome())));
+        Answer.class, (reply, answer) -> answer.accept(answer(reply.answerTo(), reply.outcome())));
   }
 
   @Override
   public void onMember(MemberEvent event) {
     Member member = event.member();
-    named.clear();
+    memberCache.clear();
     requester.onChanged(member.id());
     application.onChange(event);
-    earlyInputTimers.cancel(member.id());
-    releaseEarly(member.id());
+    bufferTimers.cancel(member.id());
+    releaseBuffered(member.id());
     for (boolean topic : new boolean[] {false, true}) {
       Lane lane = new Lane(member.id(), topic);
       SendWindow window = member.state().participates() ? null : windows.remove(lane);
@@ -264,10 +267,10 @@ public final class Messenger implements Service {
   }
 
   private void broadcast(Outgoing message, Set<Lane> lanes) {
-    Outgoing one = new Outgoing(Outgoing.ALL, message.letter(), (_, _) -> {});
+    Outgoing withoutCallback = new Outgoing(Outgoing.ALL, message.letter(), (_, _) -> {});
     int members = 0;
     for (Member member : host.members()) {
-      if (member.state().participates() && add(member, one, lanes)) {
+      if (member.state().participates() && add(member, withoutCallback, lanes)) {
         members++;
       }
     }
@@ -295,10 +298,10 @@ public final class Messenger implements Service {
       }
       position = window.sent();
     }
-    if (window.beginWatch()) {
+    if (window.tryStartProbeTimer()) {
       probeTimers.set(lane, PROBE_INTERVAL_NANOS);
     }
-    if (window.stalls()) {
+    if (window.isStalled()) {
       stalled.add(lane);
     } else {
       stalled.remove(lane);
@@ -314,11 +317,11 @@ public final class Messenger implements Service {
 
   /// Asks the receiver of a stalled lane for its progress. The probe follows everything sent so
   /// far, so the report also covers letters that were lost in transit.
-  private void settle(Lane lane) {
+  private void probe(Lane lane) {
     SendWindow window = windows.get(lane);
     if (window != null) {
-      window.endWatch();
-      if (window.beginWatch()) {
+      window.onProbeTimerFired();
+      if (window.tryStartProbeTimer()) {
         var _ = tell(lane, window.sent(), List.of());
         probeTimers.set(lane, PROBE_INTERVAL_NANOS);
       }
@@ -354,7 +357,7 @@ public final class Messenger implements Service {
       return;
     }
     SendWindow window = windows.get(new Lane(to.id(), false));
-    if (ask.inTurn() && window != null && window.stalls()) {
+    if (ask.inTurn() && window != null && window.isStalled()) {
       queue(ask, window, to.id(), answer);
     } else {
       requester.add(to.id(), ask.letter(), answer);
@@ -365,10 +368,10 @@ public final class Messenger implements Service {
   /// holds the request's place in the send window, and the probe's callback sends the request.
   private void queue(Ask ask, SendWindow window, NodeId to, Consumer<Outcome> answer) {
     Letter letter = ask.letter();
-    Outgoing settle =
+    Outgoing placeholder =
         new Outgoing(
-            ask.to(), new Letter(SETTLE, false, new byte[0], 0), callQueued(++lastQueuedId));
-    if (queuedBytes + letter.body().length > QUEUED_BYTES_MAX || !window.add(settle)) {
+            ask.to(), new Letter(SETTLE, false, new byte[0], 0), sendDeferredCallback(++lastQueuedId));
+    if (queuedBytes + letter.body().length > QUEUED_BYTES_MAX || !window.add(placeholder)) {
       answer.accept(
           new Outcome.Rejected(
               ErrorCode.OVERLOADED, "too many messages are queued for " + ask.to()));
@@ -376,13 +379,13 @@ public final class Messenger implements Service {
     }
     queuedBytes += letter.body().length;
     queued.put(
-        lastQueuedId, new Queued(to, letter, host.nowNanos() + letter.timeoutNanos(), answer));
+        lastQueuedId, new DeferredRequest(to, letter, host.nowNanos() + letter.timeoutNanos(), answer));
     queuedRequestTimers.set(lastQueuedId, letter.timeoutNanos());
   }
 
-  private Sent callQueued(long number) {
+  private Sent sendDeferredCallback(long number) {
     return (_, refusal) -> {
-      Queued deferredRequest = takeQueued(number);
+      DeferredRequest deferredRequest = takeQueued(number);
       if (deferredRequest != null) {
         queuedRequestTimers.cancel(number);
         if (refusal.isEmpty()) {
@@ -397,7 +400,7 @@ public final class Messenger implements Service {
   }
 
   private void onQueuedTimeout(long number) {
-    Queued deferredRequest = takeQueued(number);
+    DeferredRequest deferredRequest = takeQueued(number);
     if (deferredRequest != null) {
       deferredRequest
           .answer()
@@ -407,8 +410,8 @@ public final class Messenger implements Service {
     }
   }
 
-  private @Nullable Queued takeQueued(long number) {
-    Queued deferredRequest = queued.remove(number);
+  private @Nullable DeferredRequest takeQueued(long number) {
+    DeferredRequest deferredRequest = queued.remove(number);
     if (deferredRequest != null) {
       queuedBytes -= deferredRequest.letter().body().length;
     }
@@ -416,11 +419,11 @@ public final class Messenger implements Service {
   }
 
   private @Nullable Member member(String nameOrId) {
-    Member known = named.get(nameOrId);
+    Member known = memberCache.get(nameOrId);
     if (known == null) {
       known = Member.named(nameOrId, host.members());
       if (known != null) {
-        named.put(nameOrId, known);
+        memberCache.put(nameOrId, known);
       }
     }
     return known;
@@ -431,22 +434,22 @@ public final class Messenger implements Service {
   }
 
   /// Processes input from a member at once. Input from an unknown node is buffered, if it fits.
-  private void take(NodeId from, int bytes, Runnable arrival) {
-    if (host.member(from) != null || earlyBytes + bytes > EARLY_BYTES_MAX) {
-      arrival.run();
+  private void processOrBuffer(NodeId from, int bytes, Runnable process) {
+    if (host.member(from) != null || bufferedBytes + bytes > BUFFERED_BYTES_MAX) {
+      process.run();
       return;
     }
-    earlyBytes += bytes;
-    early.computeIfAbsent(from, _ -> new ArrayList<>()).add(new Early(bytes, arrival));
-    earlyInputTimers.set(from, EARLY_NANOS);
+    bufferedBytes += bytes;
+    bufferedInput.computeIfAbsent(from, _ -> new ArrayList<>()).add(new BufferedInput(bytes, process));
+    bufferTimers.set(from, BUFFER_TIMEOUT_NANOS);
   }
 
   /// Processes a node's buffered input, because it has become a member or the wait has timed out.
-  private void releaseEarly(NodeId from) {
-    List<Early> kept = early.remove(from);
-    if (kept != null) {
-      kept.forEach(each -> earlyBytes -= each.bytes());
-      kept.forEach(each -> each.arrival().run());
+  private void releaseBuffered(NodeId from) {
+    List<BufferedInput> inputs = bufferedInput.remove(from);
+    if (inputs != null) {
+      inputs.forEach(each -> bufferedBytes -= each.bytes());
+      inputs.forEach(each -> each.process().run());
     }
   }
 
@@ -479,7 +482,7 @@ public final class Messenger implements Service {
     }
     Member sender = host.member(from);
     if (sender == null) {
-      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a member here"));
+      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a known member"));
       return;
     }
     long answerTo = responder.begin(from, batch == null ? null : batch.id(), letters, answer);

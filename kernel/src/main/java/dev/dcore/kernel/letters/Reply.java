@@ -7,12 +7,12 @@ import dev.dcore.kernel.transport.RecordCodec;
 
 /// The wire form of a request's [Outcome].
 ///
-/// @param done whether the handler ran, or may have run
+/// @param mayHaveRun false only if the request was rejected without any effect
 /// @param index the request's index in its [RequestBatch], or 0 for a single request
 /// @param takesBatches whether the replying node advertises support for [RequestBatch]. It is set
 ///   only in replies to single requests. Releases 0.2 and 0.3 never set it
 record Reply(
-    boolean ok, byte[] body, Refusal refusal, boolean done, int index, boolean takesBatches) {
+    boolean ok, byte[] body, Refusal refusal, boolean mayHaveRun, int index, boolean takesBatches) {
   static final Outcome TOO_LARGE =
       new Outcome.Indeterminate("the answer is larger than nodes can send each other");
 
@@ -21,7 +21,7 @@ record Reply(
           .flag(1, Reply::ok)
           .bytes(2, Reply::body)
           .text(3, reply -> reply.refusal.sentence())
-          .flag(4, Reply::done)
+          .flag(4, Reply::mayHaveRun)
           .number(5, reply -> reply.refusal.number())
           .number(6, Reply::index)
           .flag(7, Reply::takesBatches)
@@ -59,11 +59,11 @@ record Reply(
   Outcome outcome() {
     return ok
         ? new Outcome.Ok(body)
-        : done ? new Outcome.Indeterminate(refusal.sentence()) : Outcome.failed(refusal);
+        : mayHaveRun ? new Outcome.Indeterminate(refusal.sentence()) : Outcome.failed(refusal);
   }
 
-  /// Estimates the reply's size for batching: the body's [SendWindow#cost], plus three bytes per
-  /// character of the error message.
+  /// Estimates the reply's encoded size in bytes, to limit the size of a batch. Each character of
+  /// the error message takes at most three bytes in UTF-8.
   long cost() {
     return SendWindow.cost(body) + 3L * refusal.sentence().length();
   }

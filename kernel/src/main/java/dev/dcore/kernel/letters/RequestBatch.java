@@ -11,7 +11,7 @@ import java.util.List;
 /// ```text
 ///   requester                       server
 ///       | --- call: batch 7 [a b c] --> |
-///       | <-- tell: answers 7 [a] ----- |
+///       | <-- one-way: answers 7 [a] -- |
 ///       | <-- reply: answers 7 [b c] -- |
 /// ```
 ///
@@ -37,7 +37,7 @@ record RequestBatch(long id, long timeoutNanos, List<Parcel.Item> items) {
 
   RequestBatch {
     if (items.isEmpty()) {
-      throw new IllegalArgumentException("a batch has at least one request");
+      throw new IllegalArgumentException("a batch must have at least one request");
     }
   }
 

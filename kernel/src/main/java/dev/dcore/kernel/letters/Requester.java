@@ -29,12 +29,12 @@ final class Requester {
   private static final Outcome LOST = new Outcome.Indeterminate("the answer was lost");
 
   /// Requests that wait for [#flush].
-  private static final class Gathered {
+  private static final class UnsentBatch {
     final List<Letter> letters = new ArrayList<>();
     final List<Consumer<Outcome>> answers = new ArrayList<>();
     long cost;
 
-    boolean admits(Letter next) {
+    boolean canAdd(Letter next) {
       return next.timeoutNanos() == letters.getFirst().timeoutNanos()
           && cost + SendWindow.cost(next.body()) <= SendWindow.PARCEL_COST_MAX;
     }
@@ -50,7 +50,7 @@ final class Requester {
   /// The members that have announced support for batches since their last membership event.
   private final Set<NodeId> supportsBatches = new LinkedHashSet<>();
 
-  private final Map<NodeId, Gathered> unsentBatches = new LinkedHashMap<>();
+  private final Map<NodeId, UnsentBatch> unsentBatches = new LinkedHashMap<>();
   private final Map<Long, InFlight> batches = new LinkedHashMap<>();
   private int pending;
 
@@ -72,12 +72,12 @@ final class Requester {
   void add(NodeId to, Letter letter, Consumer<Outcome> answer) {
     if (!supportsBatches.contains(to)) {
       send(to, letter, letter.timeoutNanos(), answer);
-    } else if (admit(answer)) {
-      Gathered before = unsentBatches.get(to);
-      if (before != null && !before.admits(letter)) {
+    } else if (reserveOrReject(answer)) {
+      UnsentBatch before = unsentBatches.get(to);
+      if (before != null && !before.canAdd(letter)) {
         flush();
       }
-      Gathered next = unsentBatches.computeIfAbsent(to, _ -> new Gathered());
+      UnsentBatch next = unsentBatches.computeIfAbsent(to, _ -> new UnsentBatch());
       next.letters.add(letter);
       next.answers.add(answer);
       next.cost += SendWindow.cost(letter.body());
@@ -89,7 +89,7 @@ final class Requester {
     if (unsentBatches.containsKey(to)) {
       flush();
     }
-    if (admit(answer)) {
+    if (reserveOrReject(answer)) {
       call(to, letter, timeoutNanos, answer);
     }
   }
@@ -101,7 +101,7 @@ final class Requester {
     }
   }
 
-  private boolean admit(Consumer<Outcome> answer) {
+  private boolean reserveOrReject(Consumer<Outcome> answer) {
     if (pending >= PENDING_MAX) {
       answer.accept(
           new Outcome.Rejected(ErrorCode.OVERLOADED, PENDING_MAX + " requests are pending"));
@@ -113,7 +113,7 @@ final class Requester {
 
   private void call(NodeId to, Letter letter, long timeoutNanos, Consumer<Outcome> answer) {
     byte[] body = Letter.CODEC.encode(letter);
-    host.call(to, SUBJECT, body, timeoutNanos, outcome -> end(answer, decodeReply(to, outcome)));
+    host.call(to, SUBJECT, body, timeoutNanos, outcome -> complete(answer, decodeReply(to, outcome)));
   }
 
   private Outcome decodeReply(NodeId from, Outcome outcome) {
@@ -131,7 +131,7 @@ final class Requester {
     }
   }
 
-  private void call(NodeId to, Gathered requests) {
+  private void call(NodeId to, UnsentBatch requests) {
     Letter first = requests.letters.getFirst();
     if (requests.letters.size() == 1) {
       call(to, first, first.timeoutNanos(), requests.answers.getFirst());
@@ -143,11 +143,11 @@ final class Requester {
     lastBatch = id;
     InFlight batch = new InFlight(to, new ArrayList<>(requests.answers));
     batches.put(id, batch);
-    RequestBatch all = new RequestBatch(id, first.timeoutNanos(), Parcel.items(requests.letters));
+    RequestBatch message = new RequestBatch(id, first.timeoutNanos(), Parcel.items(requests.letters));
     host.call(
         to,
         RequestBatch.SUBJECT,
-        RequestBatch.CODEC.encode(all),
+        RequestBatch.CODEC.encode(message),
         first.timeoutNanos(),
         outcome -> onEnded(id, batch, outcome));
   }
@@ -158,7 +158,7 @@ final class Requester {
       InFlight batch = batches.get(answers.batch());
       // Only the node that was asked may answer.
       if (batch != null && batch.to().equals(from)) {
-        answers.replies().forEach(reply -> end(batch, reply.index(), reply.outcome()));
+        answers.replies().forEach(reply -> complete(batch, reply.index(), reply.outcome()));
       }
     } catch (MalformedFrame _) {
       // Treat the answers as lost in transit.
@@ -170,7 +170,7 @@ final class Requester {
     if (outcome instanceof Outcome.Ok(byte[] last)) {
       onAnswers(batch.to(), last);
       unanswered = LOST;
-    } else if (outcome instanceof Outcome.Rejected why && why.code() == ErrorCode.UNSUPPORTED) {
+    } else if (outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED) {
       onChanged(batch.to());
       unanswered =
           new Outcome.Rejected(
@@ -178,19 +178,19 @@ final class Requester {
     }
     batches.remove(id);
     for (int i = 0; i < batch.answers().size(); i++) {
-      end(batch, i, unanswered);
+      complete(batch, i, unanswered);
     }
   }
 
-  private void end(InFlight batch, int index, Outcome outcome) {
+  private void complete(InFlight batch, int index, Outcome outcome) {
     boolean exists = index >= 0 && index < batch.answers().size();
     Consumer<Outcome> answer = exists ? batch.answers().set(index, null) : null;
     if (answer != null) {
-      end(answer, outcome);
+      complete(answer, outcome);
     }
   }
 
-  private void end(Consumer<Outcome> answer, Outcome outcome) {
+  private void complete(Consumer<Outcome> answer, Outcome outcome) {
     pending--;
     answer.accept(outcome);
   }

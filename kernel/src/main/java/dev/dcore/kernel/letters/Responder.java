@@ -118,8 +118,8 @@ final class Responder {
     call.unsent.clear();
     call.unsentCost = 0;
     if (call.answered.cardinality() < call.size) {
-      // A call has only one reply, which is saved for the last answers. Send earlier ones as
-      // one-way messages.
+      // A call can be replied to only once, so the reply must wait for the last answer. Send
+      // earlier answers as one-way messages.
       var _ = host.tell(call.from, RequestBatch.ANSWERS_SUBJECT, body);
     } else {
       calls.remove(call.first);

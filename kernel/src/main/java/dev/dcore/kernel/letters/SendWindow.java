@@ -67,8 +67,8 @@ final class SendWindow {
       cost += letterCost;
       sent += letterCost;
       if (next.letter().name().equals(Messenger.SETTLE)) {
-        // This letter holds the place of a request that was deferred. End the batch here, so that
-        // the request is sent before any later letters.
+        // A SETTLE letter is a placeholder for a request that had to wait behind earlier letters.
+        // End the batch here, so that the request is sent before any later letters.
         break;
       }
     }
@@ -76,19 +76,19 @@ final class SendWindow {
     return taken;
   }
 
-  boolean stalls() {
+  boolean isStalled() {
     return !waiting.isEmpty();
   }
 
   /// Marks the probe timer as running if the lane is stalled and has no timer yet. Returns true in
   /// that case, and the caller must then start the timer.
-  boolean beginWatch() {
-    boolean begins = stalls() && !probeTimerRunning;
+  boolean tryStartProbeTimer() {
+    boolean begins = isStalled() && !probeTimerRunning;
     probeTimerRunning |= begins;
     return begins;
   }
 
-  void endWatch() {
+  void onProbeTimerFired() {
     probeTimerRunning = false;
   }
 

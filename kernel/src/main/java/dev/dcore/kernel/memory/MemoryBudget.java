@@ -8,8 +8,8 @@ package dev.dcore.kernel.memory;
 ///           heap               state      the store, its history, replicated data types
 ///                              clients    watches, connections, requests and responses
 ///                              log        entries in flight, and those kept for followers
-///                              program    classes' data, members, metrics
-///                              headroom   for the collector, and for what a checkpoint retains
+///                              program    static data, the member list, metrics
+///                              headroom   garbage collection, values pinned by a checkpoint
 /// ```
 ///
 /// The state has a fixed share of the heap. It must be able to rely on that memory, because a
@@ -24,10 +24,11 @@ public record MemoryBudget(long heapBytes) {
   /// Below this budget the JVM runs *lean*: without the optimizing compiler and the AOT cache.
   public static final long LEAN_PROCESS_BYTES_MAX = 512L << 20;
 
-  /// Maximum bytes of old values that one command may add to the store's history. It equals the
-  /// smallest default size of the history, and is the same on all replicas. Even a store on disk
-  /// loads those values into the heap to copy them, so this much of the state's memory is never
-  /// lent to clients.
+  /// Maximum bytes of old values that one command may add to the store's history. The limit is the
+  /// same on all replicas.
+  ///
+  /// Copying those values into the history loads them into the heap, even if the store is on disk.
+  /// This much of the state's memory is therefore never lent to clients.
   public static final long HISTORY_PER_COMMAND_BYTES_MAX = 32L << 20;
 
   private static final long MIB = 1 << 20;
@@ -61,8 +62,9 @@ public record MemoryBudget(long heapBytes) {
     return new MemoryBudget(heap);
   }
 
-  /// Returns the largest heap for a process of this size. A small process normally gets less, and
-  /// uses this maximum only if its existing data would not fit otherwise.
+  /// Returns the upper limit on the heap of a process of this size. [#ofProcess] gives a small
+  /// process less than this. Its heap is raised to the limit only if its existing data would not
+  /// fit otherwise.
   public static long heapBytesMax(long processBytes) {
     return processBytes / 5 * 4;
   }

@@ -10,6 +10,7 @@ import dev.dcore.kernel.base.ShownText;
 @Internal
 public record Remark(String name) implements TraceEvent {
   public Remark {
+    // Make the text safe to print on one line of a log.
     name = ShownText.of(name);
   }
 

@@ -57,7 +57,7 @@ final class TraceShape {
         }
       }
     } catch (Throwable e) {
-      throw new AssertionError("a record's accessors do not fail", e);
+      throw new AssertionError("cannot read the fields of a trace event", e);
     }
   }
 

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: only the leader decides on resignations, so concurrent ones are serialized. A leaving
 /// node waits at most [#RESIGN_NANOS] for the decision.
 final class AutomaticVoters {
-  /// The message type of a resignation request. The leader rejects the request as long as the node
-  /// may not leave yet, and the node keeps retrying.
+  /// The message type of a resignation request. The node retries the request until the leader
+  /// allows it to leave.
   private static final String RESIGN = "resign";
 
   /// The message type with which a node tells the voters that it is leaving, whether or not it was
@@ -117,16 +117,16 @@ final class AutomaticVoters {
         new GroupRequest.AskStatus(),
         answer -> {
           if (!(answer instanceof GroupAnswer.Status status)) {
-            resigning = false; // It has no replica.
+            resigning = false; // This node has no replica.
           } else if (timer == Timer.CHOOSE) {
-            choose(votePolicy, status.raft());
+            applyPolicy(votePolicy, status.raft());
           } else if (resigning) {
             resign(votePolicy, status.raft());
           }
         });
   }
 
-  private void choose(VotePolicy votePolicy, RaftStatus raft) {
+  private void applyPolicy(VotePolicy votePolicy, RaftStatus raft) {
     boolean eager = host.nowNanos() < eagerUntilNanos;
     timers.set(Timer.CHOOSE, eager ? EAGER_PERIOD_NANOS : VotePolicy.PERIOD_NANOS);
     VotePolicy.Change change = votePolicy.next(host.nowNanos(), raft, host.members());
@@ -154,8 +154,8 @@ final class AutomaticVoters {
       // present when deciding on another node's resignation.
       raft.configuration().all().forEach(voter -> host.tell(voter, LEAVING, new byte[0]));
       resigning = false;
-    } else if (outcome instanceof Outcome.Rejected why && why.code() == ErrorCode.UNSUPPORTED) {
-      resigning = false; // A leader of release 0.2.
+    } else if (outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED) {
+      resigning = false; // The leader runs release 0.2, which has no resignations.
     } else {
       timers.set(Timer.RESIGN, RETRY_NANOS);
     }
@@ -163,9 +163,9 @@ final class AutomaticVoters {
 
   private void onResignRequest(NodeId from, Consumer<Outcome> answer) {
     Consumer<Boolean> mayLeave =
-        may ->
+        allowed ->
             answer.accept(
-                may
+                allowed
                     ? new Outcome.Ok(new byte[0])
                     : new Outcome.Rejected(ErrorCode.UNAVAILABLE, "ask again"));
     replica.accept(

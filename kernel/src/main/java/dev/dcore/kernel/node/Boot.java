@@ -50,7 +50,7 @@ final class Boot {
   /// Saves the ids of the cluster that the node has joined or founded.
   void saveCluster(ClusterIds cluster) {
     SavedIdentity last =
-        Invariant.present(latest, "a node has started before it belongs to a cluster");
+        Invariant.present(latest, "the node must start before it joins a cluster");
     boolean idle = last.equals(durable);
     latest = new SavedIdentity(last.identity(), cluster);
     if (idle && !writeFailed) {
@@ -84,18 +84,18 @@ final class Boot {
           SlotPairEffect.WriteSlot _,
           SlotPairEffect.SyncSlot _,
           SlotPairEffect.SyncDirectory _ ->
-          Invariant.check(false, "SlotFiles executes disk operations itself");
+          Invariant.check(false, "SlotFiles should have executed this disk operation");
     }
   }
 
   private void onStored(long nowNanos) {
-    SavedIdentity done = Invariant.present(inFlight, "a write was in flight");
+    SavedIdentity done = Invariant.present(inFlight, "no write was in flight");
     durable = done;
     if (!booted) {
       booted = true;
       onBooted.accept(done);
     } else if (!done.equals(latest)) {
-      store(nowNanos, Invariant.present(latest, "a value was saved before"));
+      store(nowNanos, Invariant.present(latest, "there is no identity to save"));
     }
   }
 

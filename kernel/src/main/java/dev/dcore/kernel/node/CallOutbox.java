@@ -18,19 +18,20 @@ import java.util.List;
 /// iteration (*turn*) of the event loop ends, and are then sent in one frame. This requires that
 /// the peer supports [ClientMessage.Batch].
 ///
-/// Releases up to 0.4 would drop a batch. A busy node therefore advertises that it accepts batches
-/// with an *offer*: an extra field at the start of an ordinary message, which decoders skip.
-/// Sending a batch counts as an offer too.
+/// Releases up to 0.4 would drop a batch, so a node must first announce that it accepts batches.
+/// This announcement is called an *offer*. A busy node puts it in front of its ordinary messages,
+/// as an extra field that decoders skip. Sending a batch counts as an offer too.
 ///
 /// ```text
 ///   0x70 (field 14, varint) | 0x01 | message
 /// ```
 ///
-/// Invariants: a batch goes only to an address from which an offer has come. Calls keep their
-/// order, and so do replies. No message is held beyond the end of the turn.
+/// Invariants: a batch is sent only to a peer that has made an offer. Calls keep their order, and
+/// so do replies. No message is held beyond the end of the turn.
 final class CallOutbox {
-  /// The id (*ticket*) by which the transport refers to a frame, for a batch that contains calls. A
-  /// single call uses its call number as the ticket, and a frame with only replies uses 0.
+  /// The ticket of a batch that contains calls. A *ticket* is the id that the transport reports if
+  /// it has to drop a frame. A single call uses its call number as the ticket, and a frame with
+  /// only replies uses 0.
   static final long BATCH_TICKET = -1;
 
   /// A node counts as busy, and starts to send offers, once it has sent this many messages in one
@@ -57,7 +58,7 @@ final class CallOutbox {
   private record Offer(NodeId sender, long boot) {}
 
   /// The messages that wait for one peer; never empty.
-  private static final class Held {
+  private static final class PendingBatch {
     final List<ClientMessage.Call> calls = new ArrayList<>();
     final List<ClientMessage.Reply> replies = new ArrayList<>();
     int bytes;
@@ -66,13 +67,13 @@ final class CallOutbox {
   private final FrameRouter router;
   private final Address ownAddress;
   private final LinkedHashMap<Address, Offer> offers = new LinkedHashMap<>();
-  private final LinkedHashMap<Address, Held> held = new LinkedHashMap<>();
+  private final LinkedHashMap<Address, PendingBatch> held = new LinkedHashMap<>();
 
   /// The number of the Raft group to which all [#held] messages belong.
   private long heldGroup;
 
   /// The number of small messages that were sent unbatched in this turn.
-  private int singles;
+  private int unbatchedCount;
 
   CallOutbox(FrameRouter router, Address ownAddress) {
     this.router = router;
@@ -122,14 +123,14 @@ final class CallOutbox {
     }
     int bytes = payloadBytes(message);
     if (bytes >= LARGE_BYTES) {
-      // A large message is sent on its own, after the held messages.
-      flush(to); // It must not overtake them.
+      // Send a large message on its own.
+      flush(to); // It must not overtake the held messages.
       return stream(to, FrameRouter.NO_PREFIX, message);
     }
     if (!offers.containsKey(to)) {
-      return stream(to, ++singles > BUSY_MESSAGES ? OFFER : FrameRouter.NO_PREFIX, message);
+      return stream(to, ++unbatchedCount > BUSY_MESSAGES ? OFFER : FrameRouter.NO_PREFIX, message);
     }
-    Held batch = held.computeIfAbsent(to, _ -> new Held());
+    PendingBatch batch = held.computeIfAbsent(to, _ -> new PendingBatch());
     if (message instanceof ClientMessage.Call call) {
       batch.calls.add(call);
     } else {
@@ -143,7 +144,7 @@ final class CallOutbox {
   }
 
   void onTurnEnded() {
-    singles = 0;
+    unbatchedCount = 0;
     flushAll();
   }
 
@@ -155,7 +156,7 @@ final class CallOutbox {
 
   /// Sends the messages that are held for a peer.
   void flush(Address to) {
-    Held batch = held.remove(to);
+    PendingBatch batch = held.remove(to);
     if (batch == null) {
       return;
     }

@@ -17,15 +17,13 @@ import java.util.function.Consumer;
 
 /// Tracks the id of this node's cluster, and drops the frames of other clusters.
 ///
-/// ```text
-///   no cluster --admits a joiner, or starts alone--> a cluster of its own
-///      |                                                   |
-///      +------------ its own join is welcomed -------------+--> the welcoming node's cluster
-/// ```
+/// A new node has no cluster id. It *founds* a cluster, by creating an id, when it starts alone or
+/// admits another node. When its own join request is accepted, it adopts the id of the accepting
+/// node, even if it had already founded a cluster.
 ///
 /// Invariant: two clusters never merge by accident. A node moves to another cluster only while it
-/// bootstraps, or when an operator tells it to join. Its former peers then learn the new id from
-/// it, and follow.
+/// bootstraps, or when an operator tells it to join. It then announces the new id to its former
+/// peers, which move too.
 final class ClusterIdGuard {
   /// The number of peers to which a node announces a new cluster id. They spread it further.
   private static final int ANNOUNCE_FANOUT = 16;
@@ -54,7 +52,7 @@ final class ClusterIdGuard {
   }
 
   /// Returns whether the node belongs to no cluster yet.
-  boolean isNone() {
+  boolean hasNoCluster() {
     return current == 0;
   }
 
@@ -65,7 +63,7 @@ final class ClusterIdGuard {
     self = saved.identity().id();
     ids = saved.cluster();
     current = ids.current();
-    if (isNone() && !remembered.living().isEmpty()) {
+    if (hasNoCluster() && !remembered.living().isEmpty()) {
       NodeId lowestId = self;
       for (MembersSnapshot.Living each : remembered.living()) {
         lowestId = each.id().compareTo(lowestId) < 0 ? each.id() : lowestId;
@@ -75,8 +73,8 @@ final class ClusterIdGuard {
   }
 
   /// Founds a cluster if the node has none. Called when the node is up, or admits a joiner.
-  void foundIfNone() {
-    if (isNone()) {
+  void createClusterIfNone() {
+    if (hasNoCluster()) {
       adopt(ClusterIds.foundedBy(self));
     }
   }
@@ -100,7 +98,7 @@ final class ClusterIdGuard {
         // Accept a joiner from outside this cluster only if it is willing to switch to this
         // cluster.
         if (join.comesOver()) {
-          foundIfNone();
+          createClusterIfNone();
         }
         yield join.comesOver();
       }
@@ -130,7 +128,7 @@ final class ClusterIdGuard {
   /// Sends this node's cluster ids to the sender of a frame, if it is a known member. They go to
   /// the member's advertised address, because a datagram's source can be forged.
   private void announceTo(NodeId sender) {
-    Member member = isNone() ? null : swim.member(sender);
+    Member member = hasNoCluster() ? null : swim.member(sender);
     if (member != null) {
       send.accept(member.address(), ids);
     }

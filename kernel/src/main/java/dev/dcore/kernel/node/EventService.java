@@ -77,6 +77,7 @@ final class EventService implements Part {
   }
 
   private void onMessage(NodeId sender, Address from, EventMessage message) {
+    // A datagram's source can be forged, so replies over a stream go to the member's address.
     Address replyTo =
         switch (message) {
           case EventMessage.Spread _, EventMessage.AskTime _, EventMessage.TimeIs _ -> from;
@@ -102,10 +103,10 @@ final class EventService implements Part {
   }
 
   private void step(EventsInput input) {
-    events.step(loop.nowNanos(), input, this::carryOut);
+    events.step(loop.nowNanos(), input, this::execute);
   }
 
-  private void carryOut(EventsEffect effect) {
+  private void execute(EventsEffect effect) {
     // Skip the effect if the node has halted. The simulator may also inject a crash here.
     if (loop.stopsHere()) {
       return;

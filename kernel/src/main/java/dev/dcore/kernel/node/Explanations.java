@@ -87,11 +87,11 @@ final class Explanations {
   private Outcome evidence(byte[] member) {
     Evidence evidence = swim.evidence(host.nowNanos(), new String(member, StandardCharsets.UTF_8));
     if (evidence == null) {
-      return new Outcome.Rejected(ErrorCode.NOT_FOUND, "it does not know this member");
+      return new Outcome.Rejected(ErrorCode.NOT_FOUND, "the member is unknown");
     }
     byte[] body = SwimMessages.EVIDENCE.encode(evidence);
     return body.length <= RequestMessage.BODY_BYTES_MAX
         ? new Outcome.Ok(body)
-        : new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, "its record is too large to send");
+        : new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, "the evidence is too large to send");
   }
 }

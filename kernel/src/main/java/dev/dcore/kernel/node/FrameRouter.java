@@ -55,7 +55,7 @@ final class FrameRouter {
   /// Maximum total size of the stream frames that are buffered before the node has started. It
   /// leaves room for a few of the largest requests. After an overflow, all further frames are
   /// dropped until the node starts, so that the buffered part of a stream has no gap.
-  private static final long EARLY_BYTES_MAX = 4L << 20;
+  private static final long BUFFERED_BYTES_MAX = 4L << 20;
 
   /// The reason given to a node of another cluster that asks to join.
   private static final String ANOTHER_CLUSTER =
@@ -71,8 +71,8 @@ final class FrameRouter {
 
   /// Receives the reason for each frame that is dropped.
   @FunctionalInterface
-  interface Dropped {
-    void dropped(Address from, String reason);
+  interface DropListener {
+    void onDropped(Address from, String reason);
   }
 
   /// The message types of one protocol, and their receiver.
@@ -98,16 +98,16 @@ final class FrameRouter {
   private final Address ownAddress;
   private final Transport transport;
   private final Seals seals;
-  private final Dropped dropped;
+  private final DropListener dropListener;
   private final List<Family<?>> families = new ArrayList<>();
   private final ClusterIdGuard clusterIdGuard;
 
   /// Stream frames that arrived before the node had started or had a cluster, in order.
-  private final Deque<StreamReceived> early = new ArrayDeque<>();
+  private final Deque<StreamReceived> buffered = new ArrayDeque<>();
 
   private Consumer<NodeId> senderListener = _ -> {};
-  private long earlyBytes;
-  private boolean earlyOverflowed;
+  private long bufferedBytes;
+  private boolean bufferOverflowed;
   private boolean open;
   private NodeId sender = NodeId.NONE;
   private long boot;
@@ -122,14 +122,14 @@ final class FrameRouter {
       Transport transport,
       Seals seals,
       ClusterIdGuard clusterIdGuard,
-      Dropped dropped) {
+      DropListener dropListener) {
     this.label = clusterLabel;
     this.clusterIdGuard = clusterIdGuard;
     this.labelCode = Frame.clusterCode(clusterLabel);
     this.ownAddress = ownAddress;
     this.transport = transport;
     this.seals = seals;
-    this.dropped = dropped;
+    this.dropListener = dropListener;
   }
 
   /// Registers a protocol's messages.
@@ -182,7 +182,7 @@ final class FrameRouter {
   /// Returns whether this node belongs to a cluster yet. Until it does, the cluster's members drop
   /// its requests.
   boolean hasCluster() {
-    return !clusterIdGuard.isNone();
+    return !clusterIdGuard.hasNoCluster();
   }
 
   /// Returns a new request id. Ids of different boots start at unrelated offsets.
@@ -256,7 +256,7 @@ final class FrameRouter {
     if (body.length() <= Frame.STREAM_BODY_BYTES_MAX) {
       transport.sendStream(to, 0, frame(type, body).toStreamFrame());
     } else {
-      dropped.dropped(to, "a message of " + body.length() + " bytes is too large to send");
+      dropListener.onDropped(to, "a message of " + body.length() + " bytes is too large to send");
     }
   }
 
@@ -268,19 +268,19 @@ final class FrameRouter {
 
   void receiveStreamFrame(StreamReceived received) {
     int bytes = received.frame().length;
-    boolean mustBuffer = !open || (clusterIdGuard.isNone() && isMembersOnly(received.frame()));
-    earlyOverflowed |= mustBuffer && earlyBytes + bytes > EARLY_BYTES_MAX;
-    if (mustBuffer && !earlyOverflowed) {
-      earlyBytes += bytes;
-      early.add(received);
+    boolean mustBuffer = !open || (clusterIdGuard.hasNoCluster() && isMembersOnly(received.frame()));
+    bufferOverflowed |= mustBuffer && bufferedBytes + bytes > BUFFERED_BYTES_MAX;
+    if (mustBuffer && !bufferOverflowed) {
+      bufferedBytes += bytes;
+      buffered.add(received);
       return;
     }
     if (open) {
       receive(received.from(), received.frame(), false);
     }
     transport.consumed(received.inboundStream(), bytes);
-    if (!early.isEmpty() && open && !clusterIdGuard.isNone()) {
-      drainEarly(() -> false);
+    if (!buffered.isEmpty() && open && !clusterIdGuard.hasNoCluster()) {
+      drainBuffer(() -> false);
     }
   }
 
@@ -300,16 +300,16 @@ final class FrameRouter {
   ///   buffered frames are discarded
   void open(BooleanSupplier halted) {
     open = true;
-    drainEarly(halted);
+    drainBuffer(halted);
   }
 
-  private void drainEarly(BooleanSupplier halted) {
-    Deque<StreamReceived> buffered = new ArrayDeque<>(early);
-    early.clear();
-    earlyBytes = 0;
-    earlyOverflowed = false;
-    while (!buffered.isEmpty() && !halted.getAsBoolean()) {
-      receiveStreamFrame(buffered.removeFirst());
+  private void drainBuffer(BooleanSupplier halted) {
+    Deque<StreamReceived> frames = new ArrayDeque<>(buffered);
+    buffered.clear();
+    bufferedBytes = 0;
+    bufferOverflowed = false;
+    while (!frames.isEmpty() && !halted.getAsBoolean()) {
+      receiveStreamFrame(frames.removeFirst());
     }
   }
 
@@ -317,19 +317,19 @@ final class FrameRouter {
     try {
       Frame frame = datagram ? seals.ofDatagram(bytes) : Frame.ofStreamFrame(bytes);
       if (frame.label() != labelCode) {
-        dropped.dropped(from, "it is for a cluster with another label");
+        dropListener.onDropped(from, "it is for a cluster with another label");
         refuseJoin(frame, datagram, "its cluster has the label " + label + ": use the same label");
       } else if (frame.sender().equals(sender) && !acceptsFromSelf(frame.type())) {
-        dropped.dropped(from, "it carries this node's own identity");
+        dropListener.onDropped(from, "it carries this node's own identity");
       } else if (frame.sender().equals(sender) || clusterIdGuard.accepts(frame)) {
         senderListener.accept(frame.sender());
         dispatch(frame, from, datagram);
       } else {
-        dropped.dropped(from, "it comes from another cluster");
+        dropListener.onDropped(from, "it comes from another cluster");
         refuseJoin(frame, datagram, ANOTHER_CLUSTER);
       }
     } catch (MalformedFrame e) {
-      dropped.dropped(from, e.reason());
+      dropListener.onDropped(from, e.reason());
     }
   }
 
@@ -370,13 +370,13 @@ final class FrameRouter {
         if (allowedTypes.test(frame.type())) {
           family.receive(frame, from);
         } else {
-          dropped.dropped(
-              from, "message type " + frame.type() + " on a " + (datagram ? "datagram" : "stream"));
+          dropListener.onDropped(
+              from, "message type " + frame.type() + " is not allowed on a " + (datagram ? "datagram" : "stream"));
         }
         return;
       }
     }
-    dropped.dropped(from, "message type " + frame.type() + " is not known");
+    dropListener.onDropped(from, "message type " + frame.type() + " is not known");
   }
 
   private void sendDatagram(Address to, int type, Slice body) {

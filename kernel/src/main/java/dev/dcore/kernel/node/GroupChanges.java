@@ -58,7 +58,7 @@ final class GroupChanges {
   private static final int TRANSFER = 4;
 
   /// A change on the wire. `kind` is one of the four constants above.
-  private record Forwarded(
+  private record ChangeMessage(
       int kind, int hops, List<NodeId> add, List<NodeId> remove, String policy, boolean force) {}
 
   /// The leader's answer on the wire.
@@ -67,8 +67,8 @@ final class GroupChanges {
   /// @param configuration the answering node's Raft configuration after the change
   private record Result(String failure, boolean indeterminate, byte[] configuration, int code) {}
 
-  private static final RecordCodec<Forwarded> FORWARDED =
-      RecordCodec.plain("forwarded change", Forwarded.class);
+  private static final RecordCodec<ChangeMessage> CHANGE_MESSAGE =
+      RecordCodec.plain("forwarded change", ChangeMessage.class);
   private static final RecordCodec<Result> RESULT = RecordCodec.plain("result", Result.class);
 
   private record Change(
@@ -105,7 +105,7 @@ final class GroupChanges {
           POLL_NANOS,
           outcome -> {
             if (outcome instanceof Outcome.Ok(byte[] inProgress) && inProgress.length == 0) {
-              end(new Outcome.Indeterminate("the answer of " + to.name() + " is lost"));
+              end(new Outcome.Indeterminate("the reply from " + to.name() + " was lost"));
             }
           });
     }
@@ -200,7 +200,7 @@ final class GroupChanges {
       retry(change);
       return;
     }
-    byte[] body = FORWARDED.encode(forwarded(change.request(), change.hops() + 1));
+    byte[] body = CHANGE_MESSAGE.encode(forwarded(change.request(), change.hops() + 1));
     Forwarding forwarding = new Forwarding(change, member);
     timers.set(forwarding.poll, POLL_NANOS);
     host.call(to, SUBJECT, body, ANSWER_TIMEOUT_NANOS, forwarding::end);
@@ -263,7 +263,7 @@ final class GroupChanges {
   private void onForwarded(NodeId from, byte[] body, Consumer<Outcome> answer) {
     Change change;
     try {
-      Forwarded forwarded = FORWARDED.decode(body);
+      ChangeMessage forwarded = CHANGE_MESSAGE.decode(body);
       change =
           new Change(
               request(forwarded),
@@ -309,22 +309,22 @@ final class GroupChanges {
     return new GroupAnswer.Replied(new ClientReply.Indeterminate(reason));
   }
 
-  private static Forwarded forwarded(GroupRequest request, int hops) {
+  private static ChangeMessage forwarded(GroupRequest request, int hops) {
     List<NodeId> none = List.of();
     if (request instanceof GroupRequest.Reconfigure(var voters)) {
-      return new Forwarded(REPLACE, hops, voters, none, "", false);
+      return new ChangeMessage(REPLACE, hops, voters, none, "", false);
     }
     if (request instanceof GroupRequest.ChangeVoters(var add, var remove)) {
-      return new Forwarded(CHANGE, hops, add, remove, "", false);
+      return new ChangeMessage(CHANGE, hops, add, remove, "", false);
     }
     if (request instanceof GroupRequest.SetPolicy(QuorumPolicy policy, boolean force)) {
-      return new Forwarded(POLICY, hops, none, none, policy.toString(), force);
+      return new ChangeMessage(POLICY, hops, none, none, policy.toString(), force);
     }
     NodeId to = ((GroupRequest.TransferLeadership) request).to();
-    return new Forwarded(TRANSFER, hops, List.of(to), none, "", false);
+    return new ChangeMessage(TRANSFER, hops, List.of(to), none, "", false);
   }
 
-  private static GroupRequest request(Forwarded change) {
+  private static GroupRequest request(ChangeMessage change) {
     List<NodeId> add = change.add();
     return switch (change.kind()) {
       case REPLACE -> new GroupRequest.Reconfigure(add);

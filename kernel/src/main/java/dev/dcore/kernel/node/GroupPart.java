@@ -71,9 +71,9 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   /// the application's tickets, which are positive.
   private static final long CLOSE_TICKET = 0;
 
-  /// How long a client without a replica sticks to its Raft group after that group's last
-  /// successful reply. Only then does it accept replies from another group. Switching must be
-  /// possible because a store that is restored from a backup gets a new group number.
+  /// A client without a replica ignores other Raft groups for this long after the last successful
+  /// reply from its own group. After that it may switch groups. This is necessary because a store
+  /// gets a new group number when it is restored from a backup.
   private static final long GROUP_PINNED_NANOS = Duration.ofSeconds(5).toNanos();
 
   private static final String OTHER_STORE = "it belongs to another replicated store";
@@ -101,10 +101,11 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   /// back.
   private final Map<NodeId, Address> calledAddresses = new LinkedHashMap<>();
 
-  /// Counts the calls of [#substituteFor] that found a member, to rotate among the members.
-  private int lookups;
+  /// The number of times that [#substituteFor] has returned a member. It drives the round-robin
+  /// choice, in which each member is returned twice in a row.
+  private int substitutions;
 
-  private final EffectQueue<ClientEffect> fromClient = new EffectQueue<>(this::carryOut);
+  private final EffectQueue<ClientEffect> fromClient = new EffectQueue<>(this::execute);
   private NodeId self = NodeId.NONE;
   private @Nullable GroupReplica replica;
   private @Nullable EraExchange eras;
@@ -122,14 +123,14 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   private @Nullable Address sharedReplyTo;
   private boolean closed;
-  private boolean leads;
+  private boolean isLeader;
 
   /// The starting point of a store that is restored from a backup, once the bootstrap has decided
   /// it.
   private Era era = Era.NONE;
 
   /// Why the bootstrap is blocked; null if no reason is known.
-  private @Nullable String blocked;
+  private @Nullable String blockedReason;
 
   /// Requests that are held back while the outcome of the bootstrap is being written to disk. Null
   /// at all other times.
@@ -194,10 +195,10 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   }
 
   /// Opens the replica, if it was waiting for the bootstrap to choose the first voters.
-  void useVoters(List<NodeId> first) {
+  void useVoters(List<NodeId> initialVoters) {
     GroupConfig group = config.group();
     if (group != null && awaitsBootstrap()) {
-      openGroup(group.withVoters(first));
+      openGroup(group.withVoters(initialVoters));
     }
     List<Runnable> waiting = deferred;
     deferred = null;
@@ -217,7 +218,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     return new Surroundings() {
       @Override
       public List<String> unheard() {
-        return seeds.unheard();
+        return seeds.unreached();
       }
 
       @Override
@@ -232,7 +233,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
       @Override
       public void blocked(String reason) {
-        blocked = reason.isEmpty() ? null : reason;
+        blockedReason = reason.isEmpty() ? null : reason;
       }
 
       @Override
@@ -252,7 +253,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
       @Override
       public List<NodeId> ledVoters() {
-        return leads && replica != null ? replica.voters() : List.of();
+        return isLeader && replica != null ? replica.voters() : List.of();
       }
     };
   }
@@ -395,8 +396,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
       return new Refusal(ErrorCode.FAILED_PRECONDITION, "this node has no replica of its group");
     }
     String cause =
-        blocked != null
-            ? blocked
+        blockedReason != null
+            ? blockedReason
             : "it waits until the expected number of nodes have found each other; all of them must"
                 + " expect the same number";
     return new Refusal(ErrorCode.UNAVAILABLE, "the replicated store has not begun: " + cause);
@@ -502,11 +503,11 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     if (oversizeBytes > 0) {
       // The reply is too large, so send an error. A write has already taken effect, so it must not
       // be reported as rejected.
-      ClientReply instead =
+      ClientReply error =
           reply instanceof ClientReply.Written
               ? new ClientReply.Indeterminate(tooLarge(oversizeBytes))
               : new ClientReply.Rejected(ErrorCode.LIMIT_EXCEEDED, tooLarge(oversizeBytes));
-      outbox.send(to, new ClientMessage.Reply(call, instead), group());
+      outbox.send(to, new ClientMessage.Reply(call, error), group());
     }
   }
 
@@ -553,9 +554,9 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     }
   }
 
-  /// Reopens the stream to the leader by sending `Learn`, which asks the leader to replicate to
-  /// this node. The request is harmless, because leaders of all releases ignore it if they already
-  /// do.
+  /// Reopens the stream to the leader by sending a `Learn` message, which asks the leader to
+  /// replicate to this node. The message is harmless, because a leader of any release ignores it if
+  /// it is already replicating to the node.
   @Override
   public void reconnect(NodeId leader, long term) {
     send(leader, new RaftMessage.Learn(term, self));
@@ -629,15 +630,15 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     return occupant == null || occupant.equals(id) ? member.address() : null;
   }
 
-  /// Picks a member to contact in place of a node that has left or died, rotating through the
-  /// members. If all voters known to this node have been replaced, any member may know the current
-  /// ones. Returns [NodeId#NONE] if the node is still a member, or if there is no other member.
+  /// Picks a member to contact in place of a node that has left or died, in round-robin order. This
+  /// is how a node finds the current voters after all the voters that it knew have been replaced.
+  /// Returns [NodeId#NONE] if `gone` is still a member, or if there is no other member.
   private NodeId substituteFor(NodeId gone) {
     if (byId.containsKey(gone)) {
       return NodeId.NONE;
     }
     List<NodeId> others = byId.keySet().stream().filter(id -> !id.equals(self)).toList();
-    return others.isEmpty() ? NodeId.NONE : others.get(Math.floorMod(lookups++ / 2, others.size()));
+    return others.isEmpty() ? NodeId.NONE : others.get(Math.floorMod(substitutions++ / 2, others.size()));
   }
 
   // ----------------------------------------------------------------------------------- the client
@@ -651,7 +652,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     }
   }
 
-  private void carryOut(ClientEffect effect) {
+  private void execute(ClientEffect effect) {
     switch (effect) {
       case ClientEffect.WakeAt(long nanos) -> clientWakeNanos = nanos;
       case ClientEffect.Completed(long ticket, Outcome outcome) -> {
@@ -674,8 +675,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
         NodeId other = substituteFor(to);
         // If the target is gone, alternate between a substitute and the target itself, which may be
         // back.
-        boolean asksOther = !other.equals(NodeId.NONE) && lookups % 2 == 1;
-        if (address == null || asksOther) {
+        boolean useSubstitute = !other.equals(NodeId.NONE) && substitutions % 2 == 1;
+        if (address == null || useSubstitute) {
           ClientReply unknown = new ClientReply.NotLeader("the node is not known", other);
           toClient(new ClientInput.Replied(call, to, unknown));
           return;
@@ -785,8 +786,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   @Override
   public void roleChanged(RaftEffect.RoleChanged role) {
-    leads = role.role() == Role.LEADER;
-    leaderExit.onLeader(leads || role.leader() == null ? NodeId.NONE : role.leader(), role.term());
+    isLeader = role.role() == Role.LEADER;
+    leaderExit.onLeader(isLeader || role.leader() == null ? NodeId.NONE : role.leader(), role.term());
     if (!hasPrivateStore()) {
       loop.deliver(new Delivery.LeaderChanged(role.role(), role.term(), role.leader()));
     }

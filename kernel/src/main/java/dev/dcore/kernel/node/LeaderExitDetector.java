@@ -49,7 +49,7 @@ final class LeaderExitDetector {
   private long deadlineNanos = NEVER;
 
   /// Whether a frame has arrived from the leader since the connection was refused.
-  private boolean heard;
+  private boolean heardFromLeader;
 
   LeaderExitDetector(RaftConfig config, Outputs outputs) {
     this.config = config;
@@ -58,13 +58,13 @@ final class LeaderExitDetector {
 
   /// Records a change of leader or term.
   ///
-  /// @param followed the new leader, or [NodeId#NONE] if this replica is the leader or knows of
+  /// @param newLeader the new leader, or [NodeId#NONE] if this replica is the leader or knows of
   ///   none
-  void onLeader(NodeId followed, long newTerm) {
+  void onLeader(NodeId newLeader, long newTerm) {
     if (newTerm != term) {
       episodeEndNanos = Long.MIN_VALUE;
     }
-    leader = followed;
+    leader = newLeader;
     term = newTerm;
     deadlineNanos = NEVER;
   }
@@ -81,13 +81,13 @@ final class LeaderExitDetector {
       extendEpisode(nowNanos);
       if (!reported && deadlineNanos == NEVER) {
         deadlineNanos = nowNanos + config.exitNanos();
-        heard = false;
+        heardFromLeader = false;
       }
     }
   }
 
   void onFrame(NodeId sender) {
-    heard |= deadlineNanos != NEVER && sender.equals(leader);
+    heardFromLeader |= deadlineNanos != NEVER && sender.equals(leader);
   }
 
   long deadlineNanos() {
@@ -99,7 +99,7 @@ final class LeaderExitDetector {
       return;
     }
     deadlineNanos = NEVER;
-    if (heard) {
+    if (heardFromLeader) {
       // A frame has arrived, but the leader may have sent it just before it died. Check again.
       reconnect();
     } else {

@@ -3,9 +3,9 @@ package dev.dcore.kernel.node;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.runtime.Delivery;
 
-/// What a node's event loop offers to the components that run on it. They can read the current
-/// time, emit results and trace events, and halt the node. [NodeRuntime] implements it. All calls
-/// come from the loop's thread.
+/// The interface between a node's event loop and the components that run on it. They can read the
+/// current time, emit results and trace events, and halt the node. [NodeRuntime] implements it. All
+/// calls come from the loop's thread.
 interface Loop {
   long nowNanos();
 

@@ -116,7 +116,7 @@ final class MembersSnapshotter implements Part {
           SlotPairEffect.WriteSlot _,
           SlotPairEffect.SyncSlot _,
           SlotPairEffect.SyncDirectory _ ->
-          Invariant.check(false, "SlotFiles executes disk operations itself");
+          Invariant.check(false, "SlotFiles should have executed this disk operation");
     }
   }
 

@@ -54,8 +54,8 @@ final class Membership {
   private final FrameRouter router;
   private final long firstRequestId;
   private final FrameRouter.Family<StableMessage> stableMessages;
-  private final Effects<SwimEffect> swimEffects = this::carryOut;
-  private final Effects<StableEffect> stableEffects = this::carryOut;
+  private final Effects<SwimEffect> swimEffects = this::execute;
+  private final Effects<StableEffect> stableEffects = this::execute;
   private final TimerQueue<SwimTimer> swimTimers = new TimerQueue<>();
   private final TimerQueue<StableTimer> stableTimers = new TimerQueue<>();
 
@@ -167,7 +167,7 @@ final class Membership {
 
   /// Executes an effect, unless `stopsHere` reports that the node has halted. The calls to `steps`
   /// only trace the effect.
-  private void carryOut(SwimEffect effect) {
+  private void execute(SwimEffect effect) {
     if (loop.stopsHere()) {
       return;
     }
@@ -200,7 +200,7 @@ final class Membership {
       case SwimEffect.Replaced(String reason) -> loop.halt(reason);
       case SwimEffect.PhaseChanged(Phase phase, String detail) -> {
         if (phase == Phase.UP) {
-          clusterIdGuard.foundIfNone();
+          clusterIdGuard.createClusterIfNone();
         }
         toStable(new StableInput.PhaseChanged(phase));
         loop.deliver(new Delivery.PhaseChanged(phase, detail));
@@ -210,7 +210,7 @@ final class Membership {
     }
   }
 
-  private void carryOut(StableEffect effect) {
+  private void execute(StableEffect effect) {
     if (loop.stopsHere()) {
       return;
     }

@@ -38,15 +38,15 @@ import dev.dcore.kernel.transport.TransportEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One node: composes its protocols, and routes each input to them. Confined to the node's loop,
-/// which calls [#step] with one input at a time.
+/// The runtime of one node. It creates the node's protocols, and routes each input to them. It is
+/// confined to the node's event loop, which calls [#step] with one input at a time.
 ///
-/// Invariant: the node sends nothing until its boot number is durable and its saved state is
-/// loaded. After it has halted, it ignores all inputs.
+/// Invariant: the node sends nothing until its saved state is loaded and its boot number (the count
+/// of its starts) is durable. After it has halted, it ignores all inputs.
 ///
 /// ```text
 ///   Start -> Boot (identity on disk) -> Membership (Swim, Stable) <-> FrameRouter -> Transport
-///                                           |  changes of members      ^
+///                                           |  membership events       ^
 ///                                           v                          |
 ///      Outlet <-- EventService, GroupPart, Services -------------------+
 ///                                                   (one Host for each Service)
@@ -178,7 +178,7 @@ public final class NodeRuntime implements Loop {
   ///
   /// @param now nanoseconds of a monotonic clock
   public void step(long now, RuntimeInput input) {
-    Invariant.check(now >= nowNanos, "the monotonic clock went back");
+    Invariant.check(now >= nowNanos, "the monotonic clock went backwards");
     nowNanos = now;
     if (halted) {
       return;
@@ -357,7 +357,7 @@ public final class NodeRuntime implements Loop {
       parts.forEach(part -> part.start(nodeIdentity));
       membership.start(savedIdentity, snapshot);
       seeds.remember(snapshot);
-      services.ask(new Questions.UseAbsent(seeds::unheardSeeds, seeds::formerMembers), _ -> {});
+      services.ask(new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
       services.startAll(nodeIdentity);
       services.ask(new Surroundings.Attach(group.surroundings(seeds)), _ -> {});
       services.ask(new Era.Ask(), group::useEra);

@@ -8,7 +8,7 @@ import dev.dcore.kernel.transport.Address;
 /// all parts in a fixed order, on the node's event loop. If a protocol needs nothing beyond what
 /// [dev.dcore.kernel.service.Host] offers, implement it as a `Service` instead.
 interface Part {
-  default void start(NodeIdentity own) {}
+  default void start(NodeIdentity identity) {}
 
   default void onMember(MemberEvent event) {}
 

@@ -118,7 +118,7 @@ final class SavedValue implements DurableValue {
           SlotPairEffect.WriteSlot _,
           SlotPairEffect.SyncSlot _,
           SlotPairEffect.SyncDirectory _ ->
-          Invariant.check(false, "SlotFiles executes disk operations itself");
+          Invariant.check(false, "SlotFiles should have executed this disk operation");
     }
   }
 }

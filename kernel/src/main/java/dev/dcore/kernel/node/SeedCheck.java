@@ -19,9 +19,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Reports the seeds (configured contact addresses) and former members that this node has not
-/// reached. A node waits for them before it bootstraps a new store, because they may already hold
-/// one. In method names, *unheard* means not reached. *Silent* also includes seeds that were
-/// reached, but are now suspected or dead.
+/// reached. A node waits for them before it bootstraps a new store, because they may already hold a
+/// store.
 ///
 /// A seed may be listed under an address other than the one it advertises, and may be this node
 /// itself. So a seed whose address matches no member is probed with a request, and the reply
@@ -85,15 +84,15 @@ final class SeedCheck {
 
   /// Describes the unreached seeds and former members. Also probes the seeds, at most once a
   /// second.
-  List<String> unheard() {
-    List<String> unheard = unheardSeeds();
-    missingMembers.forEach(each -> unheard.add("the former member " + each.name()));
-    return unheard;
+  List<String> unreached() {
+    List<String> unreached = unreachedSeeds();
+    missingMembers.forEach(each -> unreached.add("the former member " + each.name()));
+    return unreached;
   }
 
   /// Describes the seeds that are unreached, or are now suspected or dead.
   List<String> silentSeeds() {
-    List<String> silent = unheardSeeds();
+    List<String> silent = unreachedSeeds();
     List<Member> members = swim.members();
     for (Address seed : swim.seeds()) {
       List<Member> atSeed =
@@ -112,7 +111,7 @@ final class SeedCheck {
   /// Describes the former members that may still return. These are the members that are dead or
   /// stopped, and those that this node has not seen since it restarted.
   List<String> formerMembers() {
-    var _ = unheardSeeds(); // Drops the remembered members that are back.
+    var _ = unreachedSeeds(); // Called only to update missingMembers.
     return Stream.concat(
             missingMembers.stream().map(MembersSnapshot.Living::name),
             swim.members().stream()
@@ -124,7 +123,7 @@ final class SeedCheck {
 
   /// Describes the unreached seeds. As side effects, sends probes to them (at most once a second),
   /// and forgets the former members that have returned.
-  List<String> unheardSeeds() {
+  List<String> unreachedSeeds() {
     Set<Address> memberAddresses = new LinkedHashSet<>();
     swim.members().stream()
         .filter(this::countsAsContact)
@@ -145,12 +144,12 @@ final class SeedCheck {
                 || swim.member(each.name()) != null
                 || memberAddresses.contains(each.address()));
 
-    List<String> unheard = new ArrayList<>();
+    List<String> unreached = new ArrayList<>();
     if (swim.awaitsSeeds()) {
-      unheard.add("the seeds of its file or DNS name");
+      unreached.add("the seeds of its file or DNS name");
     }
-    seeds.forEach(seed -> unheard.add("the seed " + seed));
-    return unheard;
+    seeds.forEach(seed -> unreached.add("the seed " + seed));
+    return unreached;
   }
 
   /// Returns whether an operator has removed the given member, either by forcing the member to
@@ -186,9 +185,11 @@ final class SeedCheck {
   }
 
   /// Returns whether an unreached seed is probably just a second address of a node that has been
-  /// reached. This applies only if no reached address has the seed's kind of host. For example, a
-  /// host name often resolves to both an IPv4 and an IPv6 address, and a machine's own name may
-  /// resolve to its loopback address.
+  /// reached. A host name often resolves to both an IPv4 and an IPv6 address, and a machine's own
+  /// name may resolve to its loopback address.
+  ///
+  /// If some node was reached at the same kind of address, that kind is in use in this cluster, and
+  /// the seed is taken to be a separate node.
   private boolean isAlias(Address seed, List<Address> reached) {
     HostKind kind = HostKind.of(seed);
     if (kind == HostKind.NAME || reached.stream().anyMatch(each -> HostKind.of(each) == kind)) {

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   private static final String LOG = "wal";
 
-  /// The pause before a rejected batch is proposed again. It is short compared with the replay of a
-  /// long log.
+  /// The delay before a rejected batch is proposed again. Batches are rejected while the replica
+  /// replays a long log, which takes much longer than this.
   private static final long RETRY_NANOS = 10_000_000;
 
   private record Write(List<Edit> edits, int bytes, Consumer<String> saved) {}
@@ -63,7 +63,7 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   private @Nullable GroupReplica replica;
 
   /// Whether an earlier run of the node has left files of this store on disk.
-  private boolean kept;
+  private boolean filesExist;
 
   private boolean open;
   private boolean isLeader;
@@ -107,14 +107,14 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
       replica.onDisk(nowNanos, event);
     } else {
       // If the listing failed, assume that files exist. Opening them then reports the error.
-      kept = !(event instanceof DiskEvent.Listed listed) || !listed.files().isEmpty();
+      filesExist = !(event instanceof DiskEvent.Listed listed) || !listed.files().isEmpty();
       onLoaded.run();
     }
   }
 
   @Override
   public boolean kept() {
-    return kept;
+    return filesExist;
   }
 
   @Override
@@ -150,14 +150,14 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
 
   @Override
   public StateReader read() {
-    return opened().reader();
+    return requireOpen().reader();
   }
 
   /// Returns a snapshot of the keys. It need not be closed, because the state is in memory.
   @Override
   public StateReader snapshot() {
     List<GroupAnswer> answers = new ArrayList<>();
-    opened().request(loop.nowNanos(), new GroupRequest.TakeAll(true), answers::add);
+    requireOpen().request(loop.nowNanos(), new GroupRequest.TakeAll(true), answers::add);
     if (!answers.isEmpty() && answers.getFirst() instanceof GroupAnswer.Snapshot(StateView view)) {
       return new StateHistory(view);
     }
@@ -165,7 +165,7 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   }
 
   /// Returns the replica, or throws if the store is not open yet.
-  private GroupReplica opened() {
+  private GroupReplica requireOpen() {
     GroupReplica current = replica;
     if (current == null || !open) {
       throw new IllegalStateException("the keys are not open");

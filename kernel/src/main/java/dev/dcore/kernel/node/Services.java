@@ -205,7 +205,7 @@ final class Services implements Part {
 
   /// Passes a question to the service that handles its type, and the answer to `onAnswer`. Does
   /// nothing if there is no such service.
-  @SuppressWarnings("unchecked") // A question has the type of its answer.
+  @SuppressWarnings("unchecked") // The handler of a Question<A> answers with an A.
   <A> void ask(Question<A> question, Consumer<A> onAnswer) {
     BiConsumer<Object, Consumer<Object>> handler = questionHandlers.get(question.getClass());
     if (handler != null) {
@@ -264,7 +264,7 @@ final class Services implements Part {
       timers.cancel(new Timer(this, key));
     }
 
-    @SuppressWarnings("unchecked") // Only set puts keys there.
+    @SuppressWarnings("unchecked") // Every key was passed to set(), so it is a K.
     void fire(Object key) {
       due.accept((K) key);
     }
@@ -375,7 +375,7 @@ final class Services implements Part {
         queue.handle(
             () -> done.accept(new Outcome.Rejected(ErrorCode.NOT_FOUND, to + " is not a member")));
       } else if (body.length > RequestMessage.BODY_BYTES_MAX) {
-        String why = "more than " + RequestMessage.BODY_BYTES_MAX + " bytes";
+        String why = "the body has more than " + RequestMessage.BODY_BYTES_MAX + " bytes";
         queue.handle(() -> done.accept(new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, why)));
       } else {
         requests.call(to, member.address(), subject, body, timeoutNanos, done);
@@ -391,7 +391,7 @@ final class Services implements Part {
       } else if (member == null) {
         return to + " is not a member";
       } else if (body.length > RequestMessage.BODY_BYTES_MAX) {
-        return "more than " + RequestMessage.BODY_BYTES_MAX + " bytes";
+        return "the body has more than " + RequestMessage.BODY_BYTES_MAX + " bytes";
       } else {
         requests.tell(member.address(), subject, body);
       }

@@ -42,7 +42,7 @@ final class StreamFailureLog {
     this.trace = trace;
   }
 
-  /// A frame was rejected because its stream is full.
+  /// Records that a frame was rejected because its stream is full.
   void onRefused(long nowNanos, Address to) {
     if (shouldReport(full, to, nowNanos, 0)) {
       trace.accept(new RuntimeTrace.StreamRefused(to.toString()));

@@ -77,8 +77,8 @@ final class Surveys {
     inFlight++;
     Survey survey = new Survey(command);
     for (Member member : swim.members()) {
-      boolean wanted = command.asked().isEmpty() || command.asked().contains(member.id());
-      if (!wanted) {
+      boolean selected = command.asked().isEmpty() || command.asked().contains(member.id());
+      if (!selected) {
         continue;
       }
       if (swim.isSelf(member.id())) {
@@ -100,7 +100,7 @@ final class Surveys {
       return new Outcome.Ok(TopologyMessages.REPORT.encode(report));
     } catch (MalformedFrame e) {
       return new Outcome.Rejected(
-          ErrorCode.INVALID_ARGUMENT, "the question cannot be read: " + e.reason());
+          ErrorCode.INVALID_ARGUMENT, "the query cannot be read: " + e.reason());
     }
   }
 
@@ -111,7 +111,7 @@ final class Surveys {
         try {
           recordReply(survey, member, TopologyMessages.REPORT.decode(body), "");
         } catch (MalformedFrame e) {
-          recordReply(survey, member, null, "its answer cannot be read: " + e.reason());
+          recordReply(survey, member, null, "the reply cannot be read: " + e.reason());
         }
       }
       case Outcome.Rejected(String reason) -> recordReply(survey, member, null, reason);
@@ -141,8 +141,8 @@ final class Surveys {
     PeerPaths paths = swim.paths();
     List<PeerReport.Row> rows = new ArrayList<>();
     for (Member member : swim.members()) {
-      boolean wanted = query.about().isEmpty() || query.about().contains(member.id());
-      if (wanted && !swim.isSelf(member.id()) && rows.size() < PeerReport.ROWS_MAX) {
+      boolean selected = query.about().isEmpty() || query.about().contains(member.id());
+      if (selected && !swim.isSelf(member.id()) && rows.size() < PeerReport.ROWS_MAX) {
         PeerReport.Row row = paths.row(host.nowNanos(), member);
         if (row.missed() || !query.missedOnly()) {
           rows.add(row);

@@ -30,12 +30,12 @@ final class CopyWait {
   }
 
   /// Registers two callbacks with the local replica. `AwaitFirstCopy` fires when the first copy
-  /// arrives, and ends the wait. `AwaitUnasked` fires only if the replica starts empty without
+  /// arrives, and ends the wait. `AwaitEmptyStart` fires only if the replica starts empty without
   /// having reached every member that may have data, and logs a warning.
   synchronized void begin() {
     begun =
         begun
-            || (context.tell(new Questions.AwaitUnasked(), this::warn)
+            || (context.tell(new Questions.AwaitEmptyStart(), this::warn)
                 && context.tell(new Questions.AwaitFirstCopy(), _ -> end()));
   }
 

@@ -111,7 +111,7 @@ final class OneStoreTest {
     SimProcess later = nodes.start(1, "n3");
     nodes.runFor(10);
     assertEquals(List.of(), nodes.askAll(new Founding.AskVoters()));
-    nodes.assertRefuses(later, "members remember one on n1");
+    nodes.assertRefuses(later, "members remember a store on n1");
 
     holder.start();
     nodes.runFor(2);
@@ -130,7 +130,7 @@ final class OneStoreTest {
     nodes.runFor(5);
     SimProcess later = nodes.start(1, "n1");
     nodes.runFor(5);
-    nodes.assertRefuses(later, "members remember one on n2");
+    nodes.assertRefuses(later, "members remember a store on n2");
 
     plain.ask(ticket -> new Command.ForceLeave(ticket, "n2"), _ -> {});
     nodes.runFor(5);

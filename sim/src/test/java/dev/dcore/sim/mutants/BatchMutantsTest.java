@@ -27,7 +27,7 @@ class BatchMutantsTest {
           new Mutant(
               "large-call-overtakes-held-batches",
               OUTBOX,
-              "flush(to); // It must not overtake them.",
+              "flush(to); // It must not overtake the held messages.",
               ";",
               1),
           new Mutant(

@@ -35,7 +35,7 @@ class CrdtMutantsTest {
           new Mutant(
               "resumes-its-dots-from-the-disk",
               PACKAGE + "LocalWriter.java",
-              "writer = new Writer(lineage, epoch, unique());",
+              "writer = new Writer(lineage, epoch, newUniqueId());",
               "writer = new Writer(lineage, Math.max(epochMin, 1), self.id().low());",
               14),
           new Mutant(
@@ -72,7 +72,7 @@ class CrdtMutantsTest {
               "retires-writers-by-their-age-alone",
               PACKAGE + "Retirement.java",
               "if (pause > 0) {",
-              "if (worthwhile(host.wallMillis() - ageMillis)) { replica.seen().floors().forEach("
+              "if (isWorthRetiring(host.wallMillis() - ageMillis)) { replica.seen().floors().forEach("
                   + "each -> replica.retire(each.lineage(), host.wallMillis() - ageMillis));"
                   + " } else if (pause > 0) {",
               1),
@@ -105,11 +105,11 @@ class CrdtMutantsTest {
               PACKAGE + "LocalWriter.java",
               """
               private @Nullable Writer writer;
-              this.run = unique();
+              this.run = newUniqueId();
               List<Sibling> siblings = List.copyOf(after);""",
               """
               private @Nullable Writer writer; private boolean warned; private boolean listed;
-              this.run = unique(); replica.observe((old, row) -> { \
+              this.run = newUniqueId(); replica.observe((old, row) -> { \
               if (row.key().equals(Roster.key(name))) { \
               listed = row.siblings().stream().anyMatch(each -> each.value().length > 0); \
               warned |= !listed && old.stream().anyMatch(each -> !row.entry().dots().contains(each.dot())); } });
@@ -120,14 +120,14 @@ class CrdtMutantsTest {
           new Mutant(
               "counts-only-the-living-in-a-quorum",
               PACKAGE + "Quorums.java",
-              "return Math.max(config.replicasMin(), Math.max(names.size(), enrolled));",
+              "return Math.max(config.replicasMin(), Math.max(names.size(), largestRosterSize));",
               "return 1 + peers.live().size();",
               1),
           new Mutant(
               "reads-a-quorum-without-repairing-it",
               PACKAGE + "Operations.java",
-              "fetched -> fetched.repair(answering(answer, replica.get(key).entry()), failed),",
-              "fetched -> answering(answer, replica.get(key).entry()).run(),",
+              "fetched -> fetched.repair(successCallback(answer, replica.get(key).entry()), failed),",
+              "fetched -> successCallback(answer, replica.get(key).entry()).run(),",
               27),
           new Mutant(
               "expires-a-concurrent-write-too",
@@ -138,8 +138,8 @@ class CrdtMutantsTest {
           new Mutant(
               "restarts-a-time-to-live-at-each-copy",
               PACKAGE + "Expiry.java",
-              "replica.ageWith(this::aged);",
-              "replica.ageWith(siblings -> siblings);",
+              "replica.setAgeUpdater(this::withCurrentAges);",
+              "replica.setAgeUpdater(siblings -> siblings);",
               66),
           new Mutant(
               "keeps-the-rows-of-deleted-keys",

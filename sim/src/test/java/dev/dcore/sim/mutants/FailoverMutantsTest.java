@@ -30,7 +30,7 @@ class FailoverMutantsTest {
 
   /// Only timeouts and membership start elections.
   private static final Mutant WITHOUT_DETECTION =
-      new Mutant("refused-connections-are-ignored", DETECTOR, "leader = followed;", ";", 2);
+      new Mutant("refused-connections-are-ignored", DETECTOR, "leader = newLeader;", ";", 2);
 
   private static final List<Mutant> MUTANTS =
       List.of(
@@ -54,7 +54,7 @@ class FailoverMutantsTest {
               "return 0;",
               2),
           new Mutant(
-              "leader-that-answers-counts-as-exited", DETECTOR, "if (heard) {", "if (false) {", 1),
+              "leader-that-answers-counts-as-exited", DETECTOR, "if (heardFromLeader) {", "if (false) {", 1),
           new Mutant("every-refusal-starts-a-pre-vote", DETECTOR, "reported = true;", ";", 1));
 
   @Test

@@ -42,8 +42,8 @@ class GossipMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "new-member-answers-before-its-first-copy",
               "kernel/src/main/java/dev/dcore/kernel/leaderless/Leaderless.java",
-              "firstCopy.whenComplete(() -> call.onceSaved(true));",
-              "call.onceSaved(true);",
+              "firstCopy.whenComplete(() -> call.answerOnceSaved(true));",
+              "call.answerOnceSaved(true);",
               10));
 
   GossipMutantsTest() {

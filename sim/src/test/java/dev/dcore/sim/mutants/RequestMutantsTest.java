@@ -25,7 +25,7 @@ class RequestMutantsTest {
           new Mutant(
               "request-takes-the-timeout-of-its-batch",
               LETTERS + "Requester.java",
-              "if (before != null && !before.admits(letter)) {",
+              "if (before != null && !before.canAdd(letter)) {",
               "if (false) {",
               1),
           new Mutant(

@@ -95,8 +95,8 @@ final class SearchedMutantsTest {
             mutant(
                 "acceptor-answers-before-it-has-saved",
                 "founding/Founding.java",
-                "own = next;",
-                "own = next; saved = next; then.run();"),
+                "state = next;",
+                "state = next; saved = next; then.run();"),
             "a majority"));
   }
 

@@ -122,7 +122,7 @@ class NewMemberTest {
     }
     try (Node again = member("n1").start().awaitUp(SOON)) {
       assertUnavailable(() -> again.keyValues().get("colour"));
-      var unasked = again.ask(new Questions.AwaitUnasked());
+      var unasked = again.ask(new Questions.AwaitEmptyStart());
       Thread.sleep(Duration.ofSeconds(35));
       assertEquals(List.of("the former member n2"), unasked.getNow(List.of()));
       assertEquals(List.of(), Health.ready(again).reasons());
