@@ -79,22 +79,20 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--quick",
       description =
-          "Runs a short form, which ends within a minute and writes no report. "
-              + "all: runs each part once, only to check that it works.")
+          "Runs a short version that finishes within a minute and writes no report. " + "For the benchmark all, runs each part once as a smoke test.")
   private boolean quick;
 
   @Option(
       names = "--real",
       description =
-          "membership: measures real agents, and those of Serf, instead of simulated ones.")
+          "For membership: measures real dcore and Serf agents instead of simulated nodes.")
   private boolean real;
 
   @Option(
       names = "--part",
       paramLabel = "PART",
       description =
-          "Measures only this part; repeatable. all: store, etcd, failover, membership, locks, "
-              + "queues, simulator, and only if named: "
+          "Measures only this part of the benchmark; repeatable. Each benchmark has its own parts. " + "all: store, etcd, failover, membership, locks, queues, simulator, " + "and these optional parts, which do not run by default: "
               + "messaging, crdt-puts, crdt-simulated, aggregates, log, races, "
               + "seeds, detection, redis, killed-holders, crdt. "
               + "ground: starts, idle, simulator. "
@@ -112,24 +110,21 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--peer",
       paramLabel = "STORE",
       description =
-          "kv: compares the part load only with this store: etcd, zookeeper, ratis, jraft or"
-              + " aeron; repeatable (default: all, and etcd with --quick).")
+          "For kv: the store to compare with in the 'load' part (etcd, zookeeper, ratis, jraft or" + " aeron); repeatable. The default is all of them, or only etcd with --quick.")
   private List<String> peers = new ArrayList<>();
 
   @Option(
       names = "--curve",
       paramLabel = "DIRECTORY",
       description =
-          "membership: measures only detection time against false positives, and writes it "
-              + "to membership-curve.md and membership-curve.json there.")
+          "For membership: measures only the trade-off between detection time and false positives," + " and writes membership-curve.md and membership-curve.json to this directory.")
   private @Nullable Path curve;
 
   @Option(
       names = "--report",
       paramLabel = "DIRECTORY",
       description =
-          "Also saves each part, as it finishes, to NAME-bench.json and (except for all) "
-              + "NAME-bench.md in this directory. Other parts keep their earlier figures.")
+          "Saves the results of each finished part to NAME-bench.json and NAME-bench.md in this " + "directory. Parts that are not run keep their earlier results. " + "The benchmark all writes only the JSON file.")
   private @Nullable Path report;
 
   @Override
@@ -151,7 +146,7 @@ public final class BenchCommand implements Callable<Integer> {
       // With --quick, `all` still runs its parts. Other benchmarks run one short measurement
       // instead.
       boolean inParts = !quick || name.equals(Published.NAME);
-      List<Row> rows = inParts ? measured(benchmark) : benchmark.quick().measure();
+      List<Row> rows = inParts ? measureParts(benchmark) : benchmark.quick().measure();
       System.out.print(output.json() ? Row.json(rows) : benchmark.table().text(rows));
       if (quick && !benchmark.slow().isEmpty()) {
         System.err.println("left out by --quick: " + String.join(", ", benchmark.slow()));
@@ -182,7 +177,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   /// Runs the parts of the benchmark that `--part` selects. If a report was requested, saves each
   /// part's results as soon as it finishes.
-  private List<Row> measured(Benchmark benchmark) throws CommandFailed, InterruptedException {
+  private List<Row> measureParts(Benchmark benchmark) throws CommandFailed, InterruptedException {
     List<Benchmark.Part> chosen = benchmark.chosen(parts);
     @Nullable Report reportFile = report == null || quick ? null : Report.in(report, benchmark);
     // Record the Git commit before measuring, because the user may check out a different commit
@@ -191,19 +186,19 @@ public final class BenchCommand implements Callable<Integer> {
     List<Row> rows = new ArrayList<>();
     for (Benchmark.Part part : chosen) {
       String machine = Machine.description();
-      long began = System.nanoTime();
-      List<Row> measured = part.measurement().measure();
-      double seconds = (System.nanoTime() - began) / 1e9;
+      long startNanos = System.nanoTime();
+      List<Row> partRows = part.measurement().measure();
+      double seconds = (System.nanoTime() - startNanos) / 1e9;
       progress(String.format(Locale.ROOT, "part %s took %.0f s", part.name(), seconds));
-      measured.stream()
+      partRows.stream()
           .map(Row::error)
           .filter(Objects::nonNull)
           .distinct()
           .forEach(error -> System.err.println("part " + part.name() + " failed: " + error));
       if (reportFile != null) {
-        reportFile.put(part.name(), measured, seconds, commit, machine);
+        reportFile.put(part.name(), partRows, seconds, commit, machine);
       }
-      rows.addAll(measured);
+      rows.addAll(partRows);
     }
     return rows;
   }

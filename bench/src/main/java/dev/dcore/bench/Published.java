@@ -143,16 +143,16 @@ final class Published {
             return part.measurement.measure(dcore, extent, progress);
           }
         };
-    return guarded(part.name, Duration.ofSeconds((long) TIMEOUT_FACTOR * part.seconds), work)
+    return runWithTimeout(part.name, Duration.ofSeconds((long) TIMEOUT_FACTOR * part.seconds), work)
         .stream()
         .filter(row -> Ratio.isPaired(row) || !RATIOS.contains(row.fields().get("unit")))
-        .map(Published::published)
+        .map(Published::forPublication)
         .toList();
   }
 
   /// Runs `work` on a new thread and returns its rows. If it throws or exceeds `limit`, returns a
   /// single row that describes the error.
-  static List<Row> guarded(String name, Duration limit, Callable<List<Row>> work)
+  static List<Row> runWithTimeout(String name, Duration limit, Callable<List<Row>> work)
       throws InterruptedException {
     FutureTask<List<Row>> task = new FutureTask<>(work);
     Thread thread = Thread.ofPlatform().daemon().name("part-" + name).start(task);
@@ -161,7 +161,7 @@ final class Published {
     } catch (ExecutionException e) {
       return failed(name, String.valueOf(e.getCause()));
     } catch (TimeoutException _) {
-      return failed(name, "it did not end within " + limit.toSeconds() + " s");
+      return failed(name, "timed out after " + limit.toSeconds() + " s");
     } finally {
       task.cancel(true);
       requireEnded(name, thread);
@@ -173,7 +173,7 @@ final class Published {
   private static void requireEnded(String name, Thread thread) throws InterruptedException {
     if (!thread.join(STOP_TIMEOUT)) {
       throw new IllegalStateException(
-          "the part " + name + " does not stop: measure the remaining parts with --part");
+          "the part " + name + " could not be stopped; measure the remaining parts with --part");
     }
   }
 
@@ -181,9 +181,10 @@ final class Published {
     return List.of(Row.of(Figure.atLeast(name, "-", Figure.NONE), Samples.NONE.withErrors(error)));
   }
 
-  /// Prepares a row for publication: removes its target, and replaces "under way" in its name with
-  /// "in flight". The other benchmarks keep the old names, because scripts look up rows by name.
-  private static Row published(Row row) {
+  /// Prepares a row for publication. Removes its target, and replaces "under way" in its name with
+  /// "in flight". The name is changed here and not at its source, because scripts that run the
+  /// individual benchmarks look up rows by their original names.
+  private static Row forPublication(Row row) {
     String name = row.figure().replace("under way", "in flight");
     return row.with("figure", name).with("target", null).with("met", false);
   }

@@ -1,7 +1,7 @@
-/// `dcore bench NAME`: measurements of the product, compared with other systems. Start with
-/// [BenchCommand].
+/// Implements `dcore bench NAME`, which measures the product and compares it with other systems.
+/// Start with [BenchCommand].
 ///
-/// Invariant: the command exits 1 if any figure has an error.
+/// Invariant: the command exits with status 1 if any measurement fails.
 @NullMarked
 package dev.dcore.bench;
 

@@ -15,7 +15,7 @@ class PublishedTest {
   @Test
   void aPartThatThrowsGivesARowWithItsError() throws InterruptedException {
     List<Row> rows =
-        Published.guarded(
+        Published.runWithTimeout(
             "store",
             Duration.ofMinutes(1),
             () -> {
@@ -29,7 +29,7 @@ class PublishedTest {
   @Test
   void aPartThatHangsGivesARowWithAnError() throws InterruptedException {
     List<Row> rows =
-        Published.guarded(
+        Published.runWithTimeout(
             "store",
             Duration.ofMillis(10),
             () -> {
@@ -37,6 +37,6 @@ class PublishedTest {
               return List.of();
             });
 
-    assertEquals(List.of("it did not end within 0 s"), rows.stream().map(Row::error).toList());
+    assertEquals(List.of("timed out after 0 s"), rows.stream().map(Row::error).toList());
   }
 }

@@ -29,13 +29,13 @@ record Connection(String endpoint, ManagedChannel channel, Context.CancellableCo
 
   /// gRPC loggers that are turned off, because our own errors report the same failures: unknown
   /// hosts and oversized responses.
-  private static final List<Logger> SILENT =
+  private static final List<Logger> SILENCED_LOGGERS =
       List.of(
           Logger.getLogger("io.grpc.internal.ManagedChannelImpl"),
           Logger.getLogger("io.grpc.internal.AbstractClientStream"));
 
   static {
-    SILENT.forEach(logger -> logger.setLevel(Level.OFF));
+    SILENCED_LOGGERS.forEach(logger -> logger.setLevel(Level.OFF));
   }
 
   /// Creates a connection to the server at `endpoint`.

@@ -42,23 +42,24 @@ import org.jspecify.annotations.Nullable;
 /// within ten seconds. Thread-safe.
 final class EtcdCalls implements AutoCloseable {
   /// The timeout of a call, including retries. Longer than etcd's own request timeout of 7 seconds.
-  private static final long CALL_NANOS = 9_500_000_000L;
+  private static final long CALL_TIMEOUT_NANOS = 9_500_000_000L;
 
   /// No retry starts once an operation has run this long, so that the last attempt has time to
   /// complete.
-  private static final long RETRY_NANOS = 5_000_000_000L;
+  private static final long RETRY_WINDOW_NANOS = 5_000_000_000L;
 
   /// The timeout of one read attempt.
-  private static final long READ_NANOS = 3_000_000_000L;
+  private static final long READ_TIMEOUT_NANOS = 3_000_000_000L;
 
   /// A request that waits longer than this for a connection fails over to the next server.
-  private static final long CONNECT_NANOS = 3_000_000_000L;
+  private static final long CONNECT_TIMEOUT_NANOS = 3_000_000_000L;
 
-  /// How often a background thread checks requests for timeouts. gRPC deadlines are not used,
-  /// because they cost each request a timer at both ends and a header that cannot be compressed.
+  /// How often a background thread checks requests for timeouts. This is cheaper than gRPC
+  /// deadlines, which need a timer on the client and on the server for every request, and add a
+  /// header that cannot be compressed.
   private static final int EXPIRY_MILLIS = 200;
 
-  private static final String NO_ANSWER = "no answer in time";
+  private static final String REQUEST_TIMED_OUT = "the request timed out";
   private static final String NO_USER = "etcdserver: user name is empty";
 
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
@@ -75,25 +76,25 @@ final class EtcdCalls implements AutoCloseable {
 
   /// The time at which the current store operation started, by `System.nanoTime()`. An operation
   /// may send several requests, and they all compute their deadline from this time.
-  static final ScopedValue<Long> BEGAN = ScopedValue.newInstance();
+  static final ScopedValue<Long> OPERATION_START = ScopedValue.newInstance();
 
   private final KvServers servers;
-  private final ReentrantLock signingIn = new ReentrantLock();
+  private final ReentrantLock signInLock = new ReentrantLock();
   private final Set<Attempt<?, ?>> inFlight = ConcurrentHashMap.newKeySet();
-  private final Thread expiry;
+  private final Thread timeoutThread;
   private volatile @Nullable String token;
   private volatile Connection current;
   private @Nullable SslContext tls;
-  private int endpoint;
+  private int endpointIndex;
   private boolean closed;
 
   EtcdCalls(KvServers servers, @Nullable SslContext tls) {
     this.servers = servers;
     this.tls = tls;
     // A random first server spreads clients across the cluster.
-    this.endpoint = ThreadLocalRandom.current().nextInt(servers.endpoints().size());
-    this.current = next();
-    this.expiry = Thread.ofVirtual().name("dcore-etcd-expiry").start(this::expire);
+    this.endpointIndex = ThreadLocalRandom.current().nextInt(servers.endpoints().size());
+    this.current = connectToNext();
+    this.timeoutThread = Thread.ofVirtual().name("dcore-etcd-expiry").start(this::expire);
   }
 
   private void expire() {
@@ -108,17 +109,17 @@ final class EtcdCalls implements AutoCloseable {
   }
 
   /// Advances to the next server in the list, and returns a new connection to it.
-  private Connection next() {
-    endpoint = (endpoint + 1) % servers.endpoints().size();
-    return Connection.to(servers.endpoints().get(endpoint), tls, () -> token);
+  private Connection connectToNext() {
+    endpointIndex = (endpointIndex + 1) % servers.endpoints().size();
+    return Connection.to(servers.endpoints().get(endpointIndex), tls, () -> token);
   }
 
   /// Switches later calls to the next server, unless another thread has already done so.
-  private synchronized void failOver(Connection left) {
-    if (!closed && left.equals(current)) {
+  private synchronized void failOver(Connection failed) {
+    if (!closed && failed.equals(current)) {
       renewTls();
-      current = next();
-      left.retire();
+      current = connectToNext();
+      failed.retire();
     }
   }
 
@@ -135,7 +136,7 @@ final class EtcdCalls implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     current.close();
-    expiry.interrupt();
+    timeoutThread.interrupt();
   }
 
   // ----------------------------------------------------------------------------------------- calls
@@ -145,7 +146,7 @@ final class EtcdCalls implements AutoCloseable {
   /// @throws StatusException if the server rejects it, or the response is too large
   <Q, A> A read(MethodDescriptor<Q, A> method, Q request)
       throws KvStoreFailed, StatusException, InterruptedException {
-    return end(new Attempt<>(method, request, true, began()));
+    return await(new Attempt<>(method, request, true, operationStart()));
   }
 
   /// Executes a request at most once.
@@ -153,20 +154,20 @@ final class EtcdCalls implements AutoCloseable {
   /// @throws StatusException if the server rejects it
   <Q, A> A write(MethodDescriptor<Q, A> method, Q request)
       throws KvStoreFailed, StatusException, InterruptedException {
-    if (System.nanoTime() - began() > CALL_NANOS) {
-      Status late = Status.DEADLINE_EXCEEDED.withDescription(NO_ANSWER);
-      throw new KvStoreFailed(ErrorCode.UNAVAILABLE, Failures.describeUnreachable(servers, late));
+    if (System.nanoTime() - operationStart() > CALL_TIMEOUT_NANOS) {
+      Status timedOut = Status.DEADLINE_EXCEEDED.withDescription(REQUEST_TIMED_OUT);
+      throw new KvStoreFailed(ErrorCode.UNAVAILABLE, Failures.describeUnreachable(servers, timedOut));
     }
-    return end(beginWrite(method, request));
+    return await(beginWrite(method, request));
   }
 
-  /// Sends a write without blocking. Pass the result to [#end] to wait for the response.
+  /// Sends a write without blocking. Pass the result to [#await] to wait for the response.
   <Q, A> Attempt<Q, A> beginWrite(MethodDescriptor<Q, A> method, Q request) {
-    return new Attempt<>(method, request, false, began());
+    return new Attempt<>(method, request, false, operationStart());
   }
 
-  private static long began() {
-    return BEGAN.isBound() ? BEGAN.get() : System.nanoTime();
+  private static long operationStart() {
+    return OPERATION_START.isBound() ? OPERATION_START.get() : System.nanoTime();
   }
 
   /// Returns the store's latest revision, which is obtained by counting the keys in `range`. The
@@ -178,31 +179,32 @@ final class EtcdCalls implements AutoCloseable {
   }
 
   /// Waits for the response to a request, and retries as long as that is safe.
-  <Q, A> A end(Attempt<Q, A> first) throws KvStoreFailed, StatusException, InterruptedException {
+  <Q, A> A await(Attempt<Q, A> first) throws KvStoreFailed, StatusException, InterruptedException {
     Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     for (Attempt<Q, A> attempt = first; ; attempt = attempt.retry()) {
       Status status;
       try {
-        return attempt.answer.get();
+        return attempt.response.get();
       } catch (ExecutionException e) {
         status = Status.fromThrowable(e.getCause());
       }
-      // The request had no token: it was sent during a login, or before auth was enabled.
-      boolean anonymous = servers.user() != null && Outcome.sentence(status).equals(NO_USER);
+      // etcd returns this error for a request without a token. If a user is configured, the request
+      // was sent during a login or before authentication was enabled, so log in and retry.
+      boolean anonymous = servers.user() != null && Outcome.message(status).equals(NO_USER);
       Outcome outcome = anonymous ? Outcome.SIGNED_OUT : Outcome.of(status, attempt.sent);
       boolean tooLarge = first.idempotent && status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
       if (outcome == Outcome.REFUSED || tooLarge) {
         throw status.asException();
       }
       if (outcome == Outcome.SIGNED_OUT) {
-        signIn(attempt.usedToken, first.began);
+        signIn(attempt.usedToken, first.operationStart);
       } else if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
         failOver(attempt.connection);
       }
       if (outcome == Outcome.UNKNOWN && !first.idempotent) {
         throw new KvStoreFailed(ErrorCode.INDETERMINATE, Failures.describeUnknown(status));
       }
-      if (System.nanoTime() - first.began > RETRY_NANOS) {
+      if (System.nanoTime() - first.operationStart > RETRY_WINDOW_NANOS) {
         throw new KvStoreFailed(
             ErrorCode.UNAVAILABLE, Failures.describeUnreachable(servers, status));
       }
@@ -218,9 +220,9 @@ final class EtcdCalls implements AutoCloseable {
     private final MethodDescriptor<Q, A> method;
     private final Q request;
     private final boolean idempotent;
-    private final long began;
+    private final long operationStart;
     private final ClientCall<Q, A> call;
-    private final ListenableFuture<A> answer;
+    private final ListenableFuture<A> response;
 
     /// Whether any part of the request may have reached the server. It is false until gRPC has
     /// opened a stream for the request.
@@ -228,12 +230,12 @@ final class EtcdCalls implements AutoCloseable {
 
     /// Sends the request without waiting for the response.
     ///
-    /// @param began the start time of the whole operation
-    private Attempt(MethodDescriptor<Q, A> method, Q request, boolean idempotent, long began) {
+    /// @param operationStart the start time of the whole operation
+    private Attempt(MethodDescriptor<Q, A> method, Q request, boolean idempotent, long operationStart) {
       this.method = method;
       this.request = request;
       this.idempotent = idempotent;
-      this.began = began;
+      this.operationStart = operationStart;
       CallOptions options =
           CallOptions.DEFAULT
               .withMaxInboundMessageSize(
@@ -241,36 +243,37 @@ final class EtcdCalls implements AutoCloseable {
               // The callback only wakes or starts a thread, so it can run on gRPC's I/O thread.
               .withExecutor(Runnable::run)
               .withStreamTracerFactory(this);
-      // If the caller is itself serving a gRPC request, do not inherit that request's deadline.
-      Context callers = Context.ROOT.attach();
+      // Use the root context. The caller may itself be serving a gRPC request, and this call must
+      // not inherit that request's deadline.
+      Context callerContext = Context.ROOT.attach();
       try {
         this.call = connection.channel().newCall(method, options);
-        this.answer = ClientCalls.futureUnaryCall(call, request);
+        this.response = ClientCalls.futureUnaryCall(call, request);
       } finally {
-        Context.ROOT.detach(callers);
+        Context.ROOT.detach(callerContext);
       }
       inFlight.add(this);
-      whenEnded(() -> inFlight.remove(this));
+      onCompletion(() -> inFlight.remove(this));
     }
 
     private Attempt<Q, A> retry() {
-      return new Attempt<>(method, request, idempotent, began);
+      return new Attempt<>(method, request, idempotent, operationStart);
     }
 
     /// Runs `action` when this attempt succeeds or fails. The action may run on gRPC's I/O thread,
     /// so it must not block.
-    void whenEnded(Runnable action) {
-      answer.addListener(action, Runnable::run);
+    void onCompletion(Runnable action) {
+      response.addListener(action, Runnable::run);
     }
 
     /// Cancels the call if it has timed out. The future fails only after gRPC has closed the call,
     /// so [#sent] can no longer change when the caller sees the failure.
     private void expire() {
       long now = System.nanoTime();
-      if (!sent && now - startNanos > CONNECT_NANOS) {
-        call.cancel("no connection in time", null);
-      } else if (now - began > CALL_NANOS || (idempotent && now - startNanos > READ_NANOS)) {
-        call.cancel(NO_ANSWER, null);
+      if (!sent && now - startNanos > CONNECT_TIMEOUT_NANOS) {
+        call.cancel("the connection attempt timed out", null);
+      } else if (now - operationStart > CALL_TIMEOUT_NANOS || (idempotent && now - startNanos > READ_TIMEOUT_NANOS)) {
+        call.cancel(REQUEST_TIMED_OUT, null);
       }
     }
 
@@ -296,14 +299,14 @@ final class EtcdCalls implements AutoCloseable {
   /// Logs in, unless another thread has already replaced the token.
   ///
   /// @param usedToken the token that the server rejected
-  private void signIn(@Nullable String usedToken, long began)
+  private void signIn(@Nullable String usedToken, long operationStart)
       throws KvStoreFailed, InterruptedException {
     String user = servers.user();
     if (user == null) {
       return;
     }
     String password = servers.password() == null ? "" : servers.password();
-    if (!signingIn.tryLock(RETRY_NANOS, TimeUnit.NANOSECONDS)) {
+    if (!signInLock.tryLock(RETRY_WINDOW_NANOS, TimeUnit.NANOSECONDS)) {
       return;
     }
     try {
@@ -312,17 +315,17 @@ final class EtcdCalls implements AutoCloseable {
         AuthenticateRequest request =
             AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
         token =
-            end(new Attempt<>(AuthGrpc.getAuthenticateMethod(), request, true, began)).getToken();
+            await(new Attempt<>(AuthGrpc.getAuthenticateMethod(), request, true, operationStart)).getToken();
       }
     } catch (StatusException e) {
       // If authentication is disabled, the credentials are not needed.
-      if (!Outcome.sentence(e.getStatus()).equals("etcdserver: authentication is not enabled")) {
+      if (!Outcome.message(e.getStatus()).equals("etcdserver: authentication is not enabled")) {
         throw new KvStoreFailed(
             ErrorCode.UNAUTHENTICATED,
             "etcd does not accept the user " + user + " or the password");
       }
     } finally {
-      signingIn.unlock();
+      signInLock.unlock();
     }
   }
 
@@ -381,7 +384,7 @@ final class EtcdCalls implements AutoCloseable {
         Attempt<?, ?> attempt =
             new Attempt<>(KVGrpc.getRangeMethod(), request, true, System.nanoTime());
         try {
-          var _ = attempt.answer.get();
+          var _ = attempt.response.get();
         } catch (ExecutionException e) {
           Outcome outcome = Outcome.of(Status.fromThrowable(e.getCause()), attempt.sent);
           if (outcome == Outcome.NOT_EXECUTED || outcome == Outcome.UNKNOWN) {

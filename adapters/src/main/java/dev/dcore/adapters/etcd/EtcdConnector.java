@@ -48,15 +48,15 @@ public final class EtcdConnector implements KvConnector {
 
   /// Builds the TLS context from the configured files. Returns null if no CA certificate is given.
   static @Nullable SslContext tls(KvServers servers) throws KvStoreFailed {
-    Path authority = servers.authority();
+    Path caFile = servers.authority();
     Path certificate = servers.certificate();
     Path key = servers.key();
-    if (authority == null) {
+    if (caFile == null) {
       return null;
     }
     try {
       SslContextBuilder builder =
-          GrpcSslContexts.forClient().trustManager(requireReadable(authority));
+          GrpcSslContexts.forClient().trustManager(requireReadable(caFile));
       if (certificate != null && key != null) {
         ClientCertificate clientCertificate = ClientCertificate.read(certificate, key);
         builder.keyManager(clientCertificate.key(), clientCertificate.chain());

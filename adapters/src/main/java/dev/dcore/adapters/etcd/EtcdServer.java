@@ -33,7 +33,7 @@ public record EtcdServer(Path directory, int port, int index, List<Integer> peer
         "etcd",
         "--name=" + index,
         "--data-dir=" + directory,
-        // Without compaction, the history would fill the quota.
+        // Without compaction, old revisions would eventually fill etcd's storage quota.
         "--auto-compaction-retention=1h",
         "--listen-client-urls=" + clientUrl,
         "--advertise-client-urls=" + clientUrl,

@@ -92,22 +92,22 @@ final class EtcdSpace {
   TxnRequest txn(KvMutation.Txn txn) {
     return TxnRequest.newBuilder()
         .addAllCompare(txn.compares().stream().map(this::compare).toList())
-        .addAllSuccess(txn.then().stream().map(this::step).toList())
-        .addAllFailure(txn.otherwise().stream().map(this::step).toList())
+        .addAllSuccess(txn.then().stream().map(this::requestOp).toList())
+        .addAllFailure(txn.otherwise().stream().map(this::requestOp).toList())
         .build();
   }
 
-  private RequestOp step(KvOp op) {
-    RequestOp.Builder step = RequestOp.newBuilder();
+  private RequestOp requestOp(KvOp op) {
+    RequestOp.Builder operation = RequestOp.newBuilder();
     var _ =
         switch (op) {
-          case KvOp.Put put -> step.setRequestPut(put(put));
-          case KvOp.Delete(KeyRange range) -> step.setRequestDeleteRange(delete(range));
-          case KvOp.Get(byte[] key) -> step.setRequestRange(get(key));
+          case KvOp.Put put -> operation.setRequestPut(put(put));
+          case KvOp.Delete(KeyRange range) -> operation.setRequestDeleteRange(delete(range));
+          case KvOp.Get(byte[] key) -> operation.setRequestRange(get(key));
           case KvOp.Scan(KeyRange range, int limit, boolean descending) ->
-              step.setRequestRange(scan(range, limit, descending));
+              operation.setRequestRange(scan(range, limit, descending));
         };
-    return step.build();
+    return operation.build();
   }
 
   private Compare compare(KvCompare compare) {
@@ -140,25 +140,25 @@ final class EtcdSpace {
   // --------------------------------------------------------------------------------------- answers
 
   /// Whether a key belongs to this namespace.
-  boolean has(ByteString key) {
+  boolean contains(ByteString key) {
     return key.startsWith(prefix);
   }
 
   /// Removes the namespace's prefix from a key.
-  byte[] ownKey(ByteString key) {
+  byte[] stripPrefix(ByteString key) {
     return key.substring(prefix.size()).toByteArray();
   }
 
-  static KvAnswer.Stored stored(long revision, PutResponse response) {
+  static KvAnswer.Stored putAnswer(long revision, PutResponse response) {
     return new KvAnswer.Stored(revision, version(response.getPrevKv().getVersion() + 1));
   }
 
-  static KvAnswer.Deleted deleted(long revision, DeleteRangeResponse response) {
+  static KvAnswer.Deleted deleteAnswer(long revision, DeleteRangeResponse response) {
     return new KvAnswer.Deleted(revision, Math.toIntExact(response.getDeleted()));
   }
 
   /// Converts as many keys as fit into one answer. The first key is included whatever its size.
-  KvAnswer.Found found(long revision, RangeResponse response) {
+  KvAnswer.Found rangeAnswer(long revision, RangeResponse response) {
     List<KvItem> items = new ArrayList<>();
     long bytes = 0;
     for (KeyValue each : response.getKvsList()) {
@@ -172,19 +172,19 @@ final class EtcdSpace {
   }
 
   /// Converts the response to a transaction: which branch ran, and the result of each operation.
-  KvAnswer.Decided decided(TxnResponse response) {
+  KvAnswer.Decided txnAnswer(TxnResponse response) {
     long revision = response.getHeader().getRevision();
     return new KvAnswer.Decided(
         revision,
         response.getSucceeded(),
-        response.getResponsesList().stream().map(step -> answer(revision, step)).toList());
+        response.getResponsesList().stream().map(operation -> answer(revision, operation)).toList());
   }
 
-  private KvAnswer.OfOp answer(long revision, ResponseOp step) {
-    return switch (step.getResponseCase()) {
-      case RESPONSE_PUT -> stored(revision, step.getResponsePut());
-      case RESPONSE_DELETE_RANGE -> deleted(revision, step.getResponseDeleteRange());
-      case RESPONSE_RANGE -> found(revision, step.getResponseRange());
+  private KvAnswer.OfOp answer(long revision, ResponseOp operation) {
+    return switch (operation.getResponseCase()) {
+      case RESPONSE_PUT -> putAnswer(revision, operation.getResponsePut());
+      case RESPONSE_DELETE_RANGE -> deleteAnswer(revision, operation.getResponseDeleteRange());
+      case RESPONSE_RANGE -> rangeAnswer(revision, operation.getResponseRange());
       case RESPONSE_TXN, RESPONSE_NOT_SET ->
           throw new IllegalStateException("etcd returned an unexpected kind of response");
     };
@@ -194,14 +194,14 @@ final class EtcdSpace {
     return new KvEvent(item(event.getKv()));
   }
 
-  private KvItem item(KeyValue found) {
+  private KvItem item(KeyValue keyValue) {
     return new KvItem(
-        ownKey(found.getKey()),
-        found.getValue().toByteArray(),
-        found.getCreateRevision(),
-        found.getModRevision(),
-        version(found.getVersion()),
-        found.getLease());
+        stripPrefix(keyValue.getKey()),
+        keyValue.getValue().toByteArray(),
+        keyValue.getCreateRevision(),
+        keyValue.getModRevision(),
+        version(keyValue.getVersion()),
+        keyValue.getLease());
   }
 
   private static int version(long version) {

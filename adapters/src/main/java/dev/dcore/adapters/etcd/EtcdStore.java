@@ -47,8 +47,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/// A [KvStore] on an external etcd cluster, within one namespace ([EtcdSpace]). Each call waits for
-/// its response on a virtual thread of its own.
+/// A [KvStore] on an external etcd cluster, within one namespace ([EtcdSpace]). Each operation runs
+/// on its own virtual thread, which blocks until etcd responds.
 final class EtcdStore implements KvStore {
   private static final long SECOND_NANOS = 1_000_000_000L;
 
@@ -62,12 +62,12 @@ final class EtcdStore implements KvStore {
   private static final long LEASE_ID_LIMIT = 1L << 53;
 
   /// etcd's default limit of operations per transaction.
-  private static final int STEPS_MAX = 128;
+  private static final int TXN_OPS_MAX = 128;
 
   private static final Guarantees GUARANTEES =
       new Guarantees(
           Guarantees.Reads.LINEARIZABLE,
-          STEPS_MAX,
+          TXN_OPS_MAX,
           true,
           Guarantees.Watches.EVERY_CHANGE,
           Guarantees.Leases.SHARED,
@@ -81,10 +81,10 @@ final class EtcdStore implements KvStore {
 
   /// An in-memory store that stays empty. It is used only to validate commands, so that this
   /// adapter enforces the same limits as the other stores.
-  private final MemoryKeys limits = new MemoryKeys(StoreLimits.DEFAULT, 0);
+  private final MemoryKeys validator = new MemoryKeys(StoreLimits.DEFAULT, 0);
 
   private final SecureRandom random = new SecureRandom();
-  private final RangeRequest all;
+  private final RangeRequest allKeys;
   private final Set<EtcdWatch> watches = ConcurrentHashMap.newKeySet();
 
   /// An operation that may need several calls to etcd.
@@ -97,7 +97,7 @@ final class EtcdStore implements KvStore {
   EtcdStore(EtcdCalls calls, EtcdSpace space) {
     this.calls = calls;
     this.space = space;
-    this.all = space.scan(KeyRange.ALL, 1, false);
+    this.allKeys = space.scan(KeyRange.ALL, 1, false);
     executor.execute(() -> calls.probe(space.key(new byte[0])));
   }
 
@@ -111,16 +111,17 @@ final class EtcdStore implements KvStore {
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
     if (executor.isShutdown()) {
-      return CompletableFuture.failedFuture(closed());
+      return CompletableFuture.failedFuture(closedException());
     }
     Refusal refusal = refusal(command);
     if (!refusal.isEmpty()) {
       return CompletableFuture.failedFuture(new KvStoreFailed(refusal.code(), refusal.sentence()));
     }
     if (command instanceof KvOp.Put put) {
-      // A fast path for the most frequent write: start the thread only when the response arrives.
-      var sent = calls.beginWrite(KVGrpc.getPutMethod(), space.put(put));
-      return run(sent::whenEnded, translatingErrors(command, () -> stored(calls.end(sent))));
+      // Puts are the most frequent writes, so they have a fast path. The caller's thread sends the
+      // request, and the virtual thread starts only when the response has arrived.
+      var attempt = calls.beginWrite(KVGrpc.getPutMethod(), space.put(put));
+      return run(attempt::onCompletion, translatingErrors(command, () -> putAnswer(calls.await(attempt))));
     }
     return run(translatingErrors(command, () -> apply(command)));
   }
@@ -130,7 +131,7 @@ final class EtcdStore implements KvStore {
       try {
         return work.run();
       } catch (StatusException e) {
-        return failed(e, leaseOf(command));
+        return translateError(e, leaseOf(command));
       }
     };
   }
@@ -141,8 +142,8 @@ final class EtcdStore implements KvStore {
     return command instanceof KvMutation.Compact
         ? new Refusal(
             ErrorCode.UNSUPPORTED,
-            "other programs may need etcd's history: compact it with etcdctl")
-        : limits.codedRefusal(command);
+            "compaction is not supported because other programs may need etcd's history;" + " use `etcdctl compact`")
+        : validator.codedRefusal(command);
   }
 
   private KvAnswer apply(KvMutation command)
@@ -150,7 +151,7 @@ final class EtcdStore implements KvStore {
     return switch (command) {
       case KvOp.Put put -> put(put);
       case KvOp.Delete(KeyRange range) -> delete(space.delete(range));
-      case KvMutation.Txn txn -> space.decided(calls.write(KVGrpc.getTxnMethod(), space.txn(txn)));
+      case KvMutation.Txn txn -> space.txnAnswer(calls.write(KVGrpc.getTxnMethod(), space.txn(txn)));
       case KvMutation.PutForTime(byte[] key, byte[] value, long ttlNanos) ->
           // If the put fails, no cleanup is needed: the unused lease will expire.
           put(new KvOp.Put(key, value, grant(0, ttlNanos).lease()));
@@ -165,22 +166,23 @@ final class EtcdStore implements KvStore {
 
   private KvAnswer.Stored put(KvOp.Put put)
       throws KvStoreFailed, StatusException, InterruptedException {
-    return stored(calls.write(KVGrpc.getPutMethod(), space.put(put)));
+    return putAnswer(calls.write(KVGrpc.getPutMethod(), space.put(put)));
   }
 
-  private static KvAnswer.Stored stored(PutResponse stored) {
-    return EtcdSpace.stored(stored.getHeader().getRevision(), stored);
+  private static KvAnswer.Stored putAnswer(PutResponse response) {
+    return EtcdSpace.putAnswer(response.getHeader().getRevision(), response);
   }
 
   private KvAnswer.Deleted delete(DeleteRangeRequest request)
       throws KvStoreFailed, StatusException, InterruptedException {
     DeleteRangeResponse deleted = calls.write(KVGrpc.getDeleteRangeMethod(), request);
-    return EtcdSpace.deleted(deleted.getHeader().getRevision(), deleted);
+    return EtcdSpace.deleteAnswer(deleted.getHeader().getRevision(), deleted);
   }
 
-  /// Deletes roughly the first `keysMax` keys of a range: reads those keys, and then deletes the
-  /// subrange that they span. Concurrent writes may change the number of deleted keys. That number
-  /// is below `keysMax` only if the whole range was deleted.
+  /// Deletes about `keysMax` keys from the start of a range. etcd's delete request has no limit, so
+  /// this first reads the keys, and then deletes the subrange that they span. Concurrent writes
+  /// make the count inexact, but a count below `keysMax` always means that the whole range was
+  /// deleted.
   private KvAnswer deletePart(KeyRange range, int keysMax)
       throws KvStoreFailed, StatusException, InterruptedException {
     int keys = 0;
@@ -188,17 +190,18 @@ final class EtcdStore implements KvStore {
       RangeRequest first =
           space.scan(range, keysMax - keys, false).toBuilder().setKeysOnly(true).build();
       try {
-        RangeResponse found = range(first);
+        RangeResponse response = range(first);
         DeleteRangeRequest.Builder part = space.delete(range).toBuilder();
-        if (found.getMore()) {
-          part.setRangeEnd(after(found.getKvs(found.getKvsCount() - 1).getKey()));
+        if (response.getMore()) {
+          part.setRangeEnd(successor(response.getKvs(response.getKvsCount() - 1).getKey()));
         }
         KvAnswer.Deleted deleted = delete(part.build());
         keys += deleted.keys();
-        if (!found.getMore() || keys >= keysMax) {
+        if (!response.getMore() || keys >= keysMax) {
           return new KvAnswer.Deleted(deleted.revision(), keys);
         }
       } catch (KvStoreFailed e) {
+        // If some keys are already deleted, the command has been partly executed.
         throw keys == 0
             ? e
             : new KvStoreFailed(ErrorCode.INDETERMINATE, String.valueOf(e.getMessage()));
@@ -206,7 +209,7 @@ final class EtcdStore implements KvStore {
     }
   }
 
-  private static ByteString after(ByteString key) {
+  private static ByteString successor(ByteString key) {
     return key.concat(ByteString.copyFrom(new byte[1]));
   }
 
@@ -225,12 +228,13 @@ final class EtcdStore implements KvStore {
         granted.getHeader().getRevision(), granted.getID(), granted.getTTL() * SECOND_NANOS);
   }
 
-  /// Revokes a lease in one step, however many keys it has. The reported number of deleted keys is
-  /// capped at `keysMax - 1`, because the caller takes a number below `keysMax` to mean that no
-  /// keys are left.
+  /// Revokes a lease and deletes all its keys at once, even if there are more than `keysMax`.
+  ///
+  /// The caller repeats the command until it reports fewer than `keysMax` deleted keys. Since no
+  /// keys remain, the reported count is capped at `keysMax - 1`.
   private KvAnswer revoke(long lease, int keysMax)
       throws KvStoreFailed, StatusException, InterruptedException {
-    int keys = attached(lease).size();
+    int keys = attachedKeys(lease).size();
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
     long revision =
         calls.write(LeaseGrpc.getLeaseRevokeMethod(), request).getHeader().getRevision();
@@ -242,24 +246,24 @@ final class EtcdStore implements KvStore {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return run(
         () -> {
-          LeaseKeepAliveResponse kept = calls.read(LeaseGrpc.getLeaseKeepAliveMethod(), request);
-          long revision = kept.getHeader().getRevision();
-          return kept.getTTL() > 0
-              ? new KvAnswer.Granted(revision, lease, kept.getTTL() * SECOND_NANOS)
+          LeaseKeepAliveResponse response = calls.read(LeaseGrpc.getLeaseKeepAliveMethod(), request);
+          long revision = response.getHeader().getRevision();
+          return response.getTTL() > 0
+              ? new KvAnswer.Granted(revision, lease, response.getTTL() * SECOND_NANOS)
               : new KvAnswer.Failed(revision, KvFailure.NO_SUCH_LEASE, lease);
         });
   }
 
   @Override
   public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
-    return run(() -> attached(lease).stream().filter(space::has).map(space::ownKey).toList());
+    return run(() -> attachedKeys(lease).stream().filter(space::contains).map(space::stripPrefix).toList());
   }
 
-  private List<ByteString> attached(long lease)
+  private List<ByteString> attachedKeys(long lease)
       throws KvStoreFailed, StatusException, InterruptedException {
-    LeaseTimeToLiveRequest question =
+    LeaseTimeToLiveRequest request =
         LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
-    return calls.read(LeaseGrpc.getLeaseTimeToLiveMethod(), question).getKeysList();
+    return calls.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getKeysList();
   }
 
   /// Returns the id of the first lease that a command refers to, or 0 if it refers to none.
@@ -289,28 +293,28 @@ final class EtcdStore implements KvStore {
         () -> {
           boolean local = level == ReadLevel.LOCAL;
           return switch (query) {
-            case KvQuery.Get(byte[] key, long at) -> found(space.get(key), at, local);
+            case KvQuery.Get(byte[] key, long at) -> readAt(space.get(key), at, local);
             case KvQuery.Scan(KeyRange range, int limit, boolean descending, long at) ->
-                found(space.scan(range, limit, descending), at, local);
+                readAt(space.scan(range, limit, descending), at, local);
             case KvQuery.Predecessor(KeyRange range, long revision) ->
                 predecessor(range, revision, local);
             case KvQuery.Leases _ ->
                 throw new KvStoreFailed(
                     ErrorCode.UNSUPPORTED,
-                    "etcd has one list of leases for all its users: see `etcdctl lease list`");
+                    "listing leases is not supported because all users of etcd share them;" + " use `etcdctl lease list`");
           };
         });
   }
 
   /// Reads a range as of revision `at`, where 0 means the current revision.
-  private KvAnswer found(RangeRequest request, long at, boolean local)
+  private KvAnswer readAt(RangeRequest request, long at, boolean local)
       throws KvStoreFailed, StatusException, InterruptedException {
     try {
-      RangeResponse found =
+      RangeResponse response =
           range(request.toBuilder().setRevision(at).setSerializable(local).build());
-      return space.found(found.getHeader().getRevision(), found);
+      return space.rangeAnswer(response.getHeader().getRevision(), response);
     } catch (StatusException e) {
-      return failed(e, 0);
+      return translateError(e, 0);
     }
   }
 
@@ -320,16 +324,16 @@ final class EtcdStore implements KvStore {
     RangeRequest last =
         space.scan(range, 1, true).toBuilder()
             .setSortTarget(RangeRequest.SortTarget.CREATE)
-            // etcd treats 0 as "no limit", so pass at least 1. A limit of 1 matches no key, since
-            // etcd is empty at revision 1.
+            // A maximum of 0 would disable this filter. Use 1 instead, which also matches no key
+            // because etcd is empty at revision 1.
             .setMaxCreateRevision(Math.max(1, revision - 1))
             .setSerializable(local)
             .build();
-    RangeResponse found = range(last);
-    long now = found.getHeader().getRevision();
-    return found.getCount() > KvQuery.Predecessor.KEYS_MAX
-        ? new KvAnswer.Failed(now, KvFailure.TOO_MANY_WAIT, KvQuery.Predecessor.KEYS_MAX)
-        : new KvAnswer.Found(now, space.found(now, found).items(), false);
+    RangeResponse response = range(last);
+    long currentRevision = response.getHeader().getRevision();
+    return response.getCount() > KvQuery.Predecessor.KEYS_MAX
+        ? new KvAnswer.Failed(currentRevision, KvFailure.TOO_MANY_WAIT, KvQuery.Predecessor.KEYS_MAX)
+        : new KvAnswer.Found(currentRevision, space.rangeAnswer(currentRevision, response).items(), false);
   }
 
   /// Reads as many keys of a range as fit into one response.
@@ -353,26 +357,26 @@ final class EtcdStore implements KvStore {
   /// Translates an etcd error to the equivalent [KvFailure].
   ///
   /// @throws StatusException the original error, if it has no equivalent
-  private KvAnswer failed(StatusException refusal, long lease)
+  private KvAnswer translateError(StatusException refusal, long lease)
       throws KvStoreFailed, StatusException, InterruptedException {
-    long now = calls.revision(all);
-    return switch (Outcome.sentence(refusal.getStatus())) {
+    long currentRevision = calls.revision(allKeys);
+    return switch (Outcome.message(refusal.getStatus())) {
       case "etcdserver: requested lease not found" ->
-          new KvAnswer.Failed(now, KvFailure.NO_SUCH_LEASE, lease);
+          new KvAnswer.Failed(currentRevision, KvFailure.NO_SUCH_LEASE, lease);
       case "etcdserver: lease already exists" ->
-          new KvAnswer.Failed(now, KvFailure.LEASE_EXISTS, lease);
+          new KvAnswer.Failed(currentRevision, KvFailure.LEASE_EXISTS, lease);
       case "etcdserver: mvcc: required revision is a future revision" ->
-          new KvAnswer.Failed(now, KvFailure.FUTURE_REVISION, now);
+          new KvAnswer.Failed(currentRevision, KvFailure.FUTURE_REVISION, currentRevision);
       case "etcdserver: mvcc: required revision has been compacted" ->
-          new KvAnswer.Failed(now, KvFailure.COMPACTED, oldest(now));
+          new KvAnswer.Failed(currentRevision, KvFailure.COMPACTED, oldestRevision(currentRevision));
       default -> throw refusal;
     };
   }
 
-  /// Returns the oldest revision that etcd retains. To find it, this starts a watch at a compacted
-  /// revision, which etcd rejects with the current compaction revision.
-  private long oldest(long now) throws KvStoreFailed, InterruptedException {
-    EtcdWatch watch = watch(all, now, 1);
+  /// Returns the oldest revision that etcd retains. Call this only after a compaction. It starts a
+  /// watch at revision 1, and reads the compaction revision from etcd's rejection of that watch.
+  private long oldestRevision(long currentRevision) throws KvStoreFailed, InterruptedException {
+    EtcdWatch watch = watch(allKeys, currentRevision, 1);
     try {
       return watch
           .next()
@@ -393,26 +397,26 @@ final class EtcdStore implements KvStore {
     RangeRequest range = space.scan(watch.range(), 1, false);
     return run(
         () -> {
-          long now = calls.revision(range);
-          return watch(range, now, watch.from() == 0 ? now + 1 : watch.from());
+          long currentRevision = calls.revision(range);
+          return watch(range, currentRevision, watch.from() == 0 ? currentRevision + 1 : watch.from());
         });
   }
 
-  private EtcdWatch watch(RangeRequest range, long now, long from) throws KvStoreFailed {
+  private EtcdWatch watch(RangeRequest range, long currentRevision, long from) throws KvStoreFailed {
     watches.removeIf(EtcdWatch::hasEnded);
-    int most = WatchLimits.DEFAULT.watchersMax();
-    if (watches.size() >= most) {
+    int limit = WatchLimits.DEFAULT.watchersMax();
+    if (watches.size() >= limit) {
       throw new KvStoreFailed(
           ErrorCode.LIMIT_EXCEEDED,
-          "this program has reached its limit of " + most + " watches: close one");
+          "this program has reached its limit of " + limit + " watches: close one");
     }
     WatchResume resume = new WatchResume(from, WatchLimits.DEFAULT);
-    EtcdWatch begun = new EtcdWatch(space, calls, executor, range, now, resume);
-    watches.add(begun);
+    EtcdWatch newWatch = new EtcdWatch(space, calls, executor, range, currentRevision, resume);
+    watches.add(newWatch);
     if (executor.isShutdown()) {
-      begun.end(closed());
+      newWatch.end(closedException());
     }
-    return begun;
+    return newWatch;
   }
 
   // ------------------------------------------------------------------------------------------- end
@@ -420,11 +424,11 @@ final class EtcdStore implements KvStore {
   @Override
   public void close() {
     executor.shutdownNow();
-    watches.forEach(watch -> watch.end(closed()));
+    watches.forEach(watch -> watch.end(closedException()));
     calls.close();
   }
 
-  private static IllegalStateException closed() {
+  private static IllegalStateException closedException() {
     return new IllegalStateException("the store is closed");
   }
 
@@ -434,31 +438,30 @@ final class EtcdStore implements KvStore {
 
   /// Runs an operation on a new virtual thread.
   ///
-  /// @param when the executor of the task that starts the thread. It may delay that task, for
-  ///   example until a response has arrived
-  private <T> CompletableFuture<T> run(Executor when, Work<T> work) {
-    long began = System.nanoTime();
+  /// @param trigger decides when the thread starts, for example once a response has arrived
+  private <T> CompletableFuture<T> run(Executor trigger, Work<T> work) {
+    long operationStart = System.nanoTime();
     CompletableFuture<T> answer = new CompletableFuture<>();
-    when.execute(() -> start(work, began, answer));
+    trigger.execute(() -> start(work, operationStart, answer));
     return answer;
   }
 
-  private <T> void start(Work<T> work, long began, CompletableFuture<T> answer) {
+  private <T> void start(Work<T> work, long operationStart, CompletableFuture<T> answer) {
     try {
       executor.execute(
           () -> {
             try {
-              answer.complete(ScopedValue.where(EtcdCalls.BEGAN, began).call(work::run));
+              answer.complete(ScopedValue.where(EtcdCalls.OPERATION_START, operationStart).call(work::run));
             } catch (StatusException e) {
               answer.completeExceptionally(Failures.refused(e.getStatus()));
             } catch (InterruptedException _) {
-              answer.completeExceptionally(closed());
+              answer.completeExceptionally(closedException());
             } catch (Exception e) {
               answer.completeExceptionally(e);
             }
           });
     } catch (RejectedExecutionException _) {
-      answer.completeExceptionally(closed());
+      answer.completeExceptionally(closedException());
     }
   }
 }

@@ -33,7 +33,7 @@ final class EtcdWatch implements KvStore.Notices {
   // The fields below are guarded by this.
   private final WatchResume resume;
   private CompletableFuture<List<WatchNotice>> pendingNext = new CompletableFuture<>();
-  private @Nullable ClientCall<WatchRequest, WatchResponse> open;
+  private @Nullable ClientCall<WatchRequest, WatchResponse> currentCall;
   private long latestStreamNumber;
   private @Nullable Exception endCause;
 
@@ -76,23 +76,24 @@ final class EtcdWatch implements KvStore.Notices {
     end(new IllegalStateException("the watch has ended"));
   }
 
-  void end(Exception why) {
-    CompletableFuture<List<WatchNotice>> last;
+  void end(Exception cause) {
+    CompletableFuture<List<WatchNotice>> pending;
     synchronized (this) {
       if (endCause != null) {
         return;
       }
-      endCause = why;
+      endCause = cause;
       cancel();
-      last = pendingNext;
+      pending = pendingNext;
     }
-    last.completeExceptionally(why);
+    pending.completeExceptionally(cause);
   }
 
   synchronized boolean hasEnded() {
     return endCause != null;
   }
 
+  /// Passes an input to the `resume` state machine, and executes the resulting effects.
   private synchronized void step(Input input) {
     if (endCause != null) {
       return;
@@ -116,34 +117,36 @@ final class EtcdWatch implements KvStore.Notices {
   }
 
   private void cancel() {
-    if (open != null) {
-      open.cancel("no longer needed", null);
-      open = null;
+    if (currentCall != null) {
+      currentCall.cancel("no longer needed", null);
+      currentCall = null;
     }
   }
 
   /// Makes `call` the current stream. Cancels the call at once if a newer stream has been requested
   /// or the watch has ended.
-  private synchronized void begin(long stream, ClientCall<WatchRequest, WatchResponse> call) {
+  private synchronized void setCurrentCall(long stream, ClientCall<WatchRequest, WatchResponse> call) {
     if (stream == latestStreamNumber) {
-      open = call;
+      currentCall = call;
     }
     if (stream != latestStreamNumber || endCause != null) {
       call.cancel("no longer needed", null);
     }
   }
 
-  /// Opens a stream that delivers the changes from revision `from` on. The stream normally starts
-  /// one revision earlier, because `from` might be the compaction revision, and etcd silently omits
-  /// that revision's deletions from a stream that starts there (etcd issue 18089).
+  /// Opens a stream that delivers the changes from revision `from` onward.
   ///
-  /// The exception is the watch's first stream when `from` is a future revision. It starts exactly
-  /// at `from`, because an early start would only delay its events. That stream is replaced if the
-  /// store has already reached `from` by the time etcd creates the stream.
+  /// This works around etcd issue 18089: a stream that starts exactly at the compaction revision
+  /// silently misses the deletions of that revision. Streams therefore start at `from - 1`.
+  ///
+  /// There is one exception. If `from` is still in the future, it cannot be the compaction
+  /// revision, and starting early would only delay the events. In that case the watch's first
+  /// stream starts at `from`. If the store reaches `from` before etcd has created that stream, the
+  /// stream is replaced.
   private void open(long stream, long from) {
     boolean startsInFuture = stream == 1 && from > position;
     WatchRequest request = request(startsInFuture ? from : Math.max(1, from - 1));
-    begin(stream, calls.watch(request, new Stream(stream, startsInFuture ? from : Long.MAX_VALUE)));
+    setCurrentCall(stream, calls.watch(request, new Stream(stream, startsInFuture ? from : Long.MAX_VALUE)));
   }
 
   private WatchRequest request(long start) {
@@ -159,8 +162,8 @@ final class EtcdWatch implements KvStore.Notices {
   private final class Stream implements StreamObserver<WatchResponse> {
     private final long number;
 
-    /// If the store has reached this revision when the stream is created, the stream may lack
-    /// deletions and must be replaced.
+    /// The stream may miss deletions if the store had already reached this revision when etcd
+    /// created the stream. `Long.MAX_VALUE` means that the stream is always safe.
     private final long unsafeRevision;
 
     Stream(long number, long unsafeRevision) {

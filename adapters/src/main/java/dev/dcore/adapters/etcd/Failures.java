@@ -12,13 +12,13 @@ final class Failures {
 
   /// Returns the exception for a request that the server rejected.
   static KvStoreFailed refused(Status status) {
-    return new KvStoreFailed(code(status), describeRefusal(Outcome.sentence(status)));
+    return new KvStoreFailed(code(status), describeRefusal(Outcome.message(status)));
   }
 
   private static ErrorCode code(Status status) {
     return switch (status.getCode()) {
       case INVALID_ARGUMENT ->
-          switch (Outcome.sentence(status)) {
+          switch (Outcome.message(status)) {
             case "etcdserver: user name is empty" -> ErrorCode.UNAUTHENTICATED;
             case "etcdserver: request is too large",
                 "etcdserver: too many operations in txn request" ->
@@ -35,23 +35,23 @@ final class Failures {
     };
   }
 
-  private static String describeRefusal(String why) {
-    return switch (why) {
+  private static String describeRefusal(String message) {
+    return switch (message) {
       case "etcdserver: user name is empty" -> "etcd requires a user and a password";
-      case "etcdserver: permission denied" -> "the user may not do this in etcd";
+      case "etcdserver: permission denied" -> "the etcd user does not have permission for this operation";
       case "etcdserver: duplicate key given in txn request" ->
           "a transaction can write a key only once in etcd";
-      default -> "etcd rejected the request: " + why;
+      default -> "etcd rejected the request: " + message;
     };
   }
 
   /// The message for a write that may or may not have been executed.
   static String describeUnknown(Status status) {
-    String why = Outcome.sentence(status);
-    return why.equals("etcdserver: mvcc: database space exceeded")
+    String message = Outcome.message(status);
+    return message.equals("etcdserver: mvcc: database space exceeded")
         ? "etcd is full (database space exceeded): compact and defragment it, then run `etcdctl"
             + " alarm disarm`"
-        : "it is not known whether etcd executed this: " + why;
+        : "it is not known whether etcd executed the request: " + message;
   }
 
   /// The message for a request that no server completed.
@@ -62,32 +62,30 @@ final class Failures {
   }
 
   private static String describe(KvServers servers, Status status) {
-    String why = Outcome.sentence(status).lines().findFirst().orElse("");
-    StringBuilder all = new StringBuilder(why);
+    String message = Outcome.message(status).lines().findFirst().orElse("");
+    StringBuilder messages = new StringBuilder(message);
     for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
-      all.append(cause.getMessage());
+      messages.append(cause.getMessage());
     }
-    if (contains(all, "Connection refused")) {
+    if (contains(messages, "Connection refused")) {
       return "connection refused";
     }
-    if (contains(all, "Received fatal alert")) {
+    if (contains(messages, "Received fatal alert")) {
       return servers.certificate() == null
           ? "it requires a client certificate"
           : "it does not accept the certificate in " + servers.certificate();
     }
-    if (contains(all, "PKIX path")) {
+    if (contains(messages, "PKIX path")) {
       return "its certificate is not signed by the authority in " + servers.authority();
     }
-    if (contains(all, "No subject alternative") || contains(all, "No name matching")) {
+    if (contains(messages, "No subject alternative") || contains(messages, "No name matching")) {
       return "its certificate is for another host";
     }
     // If only one side uses TLS, the server closes the connection, with varying errors.
-    if (contains(all, "closed") || contains(all, "reset") || contains(all, "SSL/TLS record")) {
-      return "it closes the connection; does it "
-          + (servers.authority() == null ? "" : "not ")
-          + "use TLS?";
+    if (contains(messages, "closed") || contains(messages, "reset") || contains(messages, "SSL/TLS record")) {
+      return "the server closed the connection; it may " + (servers.authority() == null ? "require" : "not support") + " TLS";
     }
-    return why;
+    return message;
   }
 
   private static boolean contains(StringBuilder text, String part) {

@@ -28,14 +28,14 @@ enum Outcome {
   ///
   /// @param sent whether any part of the request may have reached the server
   static Outcome of(Status status, boolean sent) {
-    String why = sentence(status);
-    if (!sent || NOT_PROPOSED.contains(why)) {
+    String error = message(status);
+    if (!sent || NOT_PROPOSED.contains(error)) {
       return NOT_EXECUTED;
     }
     return switch (status.getCode()) {
       case UNAUTHENTICATED -> SIGNED_OUT;
       case INVALID_ARGUMENT ->
-          why.equals("etcdserver: revision of auth store is old") ? SIGNED_OUT : REFUSED;
+          error.equals("etcdserver: revision of auth store is old") ? SIGNED_OUT : REFUSED;
       case NOT_FOUND,
           ALREADY_EXISTS,
           OUT_OF_RANGE,
@@ -51,8 +51,8 @@ enum Outcome {
   }
 
   /// Returns the error message of the status, or the name of its code if it has no message.
-  static String sentence(Status status) {
-    String why = status.getDescription();
-    return why == null ? status.getCode().toString() : why;
+  static String message(Status status) {
+    String error = status.getDescription();
+    return error == null ? status.getCode().toString() : error;
   }
 }

@@ -14,17 +14,18 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Detects corruption of RocksDB's manifest, its list of SST files, before RocksDB opens it.
-/// RocksDB treats a truncated manifest, and some corrupt ones, as a torn write: it silently opens
-/// an earlier state and deletes the later files.
+/// Detects corruption of RocksDB's manifest (its list of SST files) before the database is opened.
+/// RocksDB itself mistakes a truncated manifest, and some kinds of corruption, for a torn write. It
+/// then silently opens an earlier state and deletes the newer files.
 ///
-/// After each flush the file `FLUSHED` records how much of the manifest is durable:
+/// After each flush, the file `FLUSHED` records how much of the manifest is durable:
 ///
 /// ```text
-/// MANIFEST-000005 1234 3735928559       name, length, CRC32C of that prefix
+/// MANIFEST-000005 1234 3735928559       name, durable length, CRC32C of the durable bytes
 /// ```
 ///
-/// The record is ignored if RocksDB or an earlier release has started another manifest since.
+/// The record is ignored if it does not name the current manifest. That happens if RocksDB has
+/// since started a new manifest, or if an earlier release has opened the database.
 final class ManifestCheck {
   private static final String FILE = "FLUSHED";
   private static final Pattern RECORD = Pattern.compile("(MANIFEST-\\d+) (\\d{1,9}) (\\d{1,10})");
@@ -57,7 +58,7 @@ final class ManifestCheck {
   /// report.
   ///
   /// @return the manifest's path if it is corrupt, and otherwise null
-  static @Nullable Path damaged(Path directory) throws IOException {
+  static @Nullable Path findCorruptManifest(Path directory) throws IOException {
     try {
       Matcher recorded = RECORD.matcher(text(directory.resolve(FILE)));
       if (!recorded.matches() || !recorded.group(1).equals(currentManifestName(directory))) {

@@ -46,14 +46,14 @@ final class NativeLibrary {
       }
       loaded = true;
     } catch (LinkageError | RuntimeException e) {
-      throw new IOException(refusal(file, e), e);
+      throw new IOException(loadErrorMessage(file, e), e);
     }
   }
 
   /// Returns the error message for a library that failed to load.
   ///
   /// @param file the name of this system's library
-  static String refusal(String file, Throwable cause) {
+  static String loadErrorMessage(String file, Throwable cause) {
     String classifier =
         switch (file) {
           case String name when name.contains("-osx") -> "osx";
@@ -79,13 +79,13 @@ final class NativeLibrary {
   private static Path temporaryDirectory() throws IOException {
     Path newDirectory = Files.createTempDirectory(TEMP_DIRECTORY_PREFIX);
     Instant cutoff = Instant.now().minus(ABANDONED_AFTER);
-    try (DirectoryStream<Path> all =
+    try (DirectoryStream<Path> copies =
         Files.newDirectoryStream(newDirectory.getParent(), TEMP_DIRECTORY_PREFIX + "*")) {
-      for (Path each : all) {
-        if (each.toFile().lastModified() < cutoff.toEpochMilli()) {
+      for (Path copy : copies) {
+        if (copy.toFile().lastModified() < cutoff.toEpochMilli()) {
           // Both deletions fail while a process has the library loaded.
-          boolean _ = each.resolve(Environment.getJniLibraryFileName("rocksdb")).toFile().delete();
-          boolean _ = each.toFile().delete();
+          boolean _ = copy.resolve(Environment.getJniLibraryFileName("rocksdb")).toFile().delete();
+          boolean _ = copy.toFile().delete();
         }
       }
     }

@@ -50,7 +50,8 @@ public final class RocksBytes implements OrderedBytes {
   private static final long WRITE_BUFFER_BYTES =
       new MemoryBudget(Runtime.getRuntime().maxMemory()).engineBufferBytes();
 
-  /// RocksDB stops writes at this many unflushed memtables, and slows them at one fewer.
+  /// The maximum number of unflushed memtables. RocksDB throttles writes when it is one memtable
+  /// short of this limit, and stops them at the limit.
   private static final int WRITE_BUFFERS_MAX = 4;
 
   /// The size of the block cache, including indexes and filters. It does not grow with the data,
@@ -85,9 +86,10 @@ public final class RocksBytes implements OrderedBytes {
 
   private static final long INFO_LOGS_MAX = 2;
 
-  /// The name of an empty column family that keeps releases up to 0.3 from opening the database,
-  /// because they would misread [SplitValues]. RocksDB opens a database only if the caller lists
-  /// all its column families, and those releases do not list this one.
+  /// The name of an empty column family that serves as a format marker. Releases up to 0.3 would
+  /// misread [SplitValues], so they must not open this database. They do not know this column
+  /// family, and RocksDB refuses to open a database unless the caller lists all of its column
+  /// families.
   private static final byte[] FORMAT = Bytes.utf8("format-2");
 
   /// The open snapshots, which other threads may read. They must be closed before the database.
@@ -97,12 +99,12 @@ public final class RocksBytes implements OrderedBytes {
   private final Options options;
   private final RocksDB db;
   private final WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
-  private final ReadOptions reads = new ReadOptions();
+  private final ReadOptions readOptions = new ReadOptions();
   private boolean closed;
 
   /// Whether the database may contain a value that is stored apart from its key ([SplitValues]). If
   /// not, a write need not read the value that it replaces.
-  private boolean anySplit;
+  private boolean mayHaveSplitValues;
 
   private RocksBytes(Path directory, Options options) throws RocksDBException {
     this.directory = directory;
@@ -131,12 +133,12 @@ public final class RocksBytes implements OrderedBytes {
     }
     Files.createDirectories(directory);
     NativeLibrary.load(directory);
-    Path damaged = ManifestCheck.damaged(directory);
+    Path damaged = ManifestCheck.findCorruptManifest(directory);
     if (damaged != null) {
-      String why = damaged.getFileName() + ", its list of tables, is damaged";
+      String reason = damaged.getFileName() + ", its list of tables, is damaged";
       throw new IOException(
-          "RocksDB cannot open " + directory + ": " + why,
-          new RocksDBException(why, new Status(Status.Code.Corruption, Status.SubCode.None, why)));
+          "RocksDB cannot open " + directory + ": " + reason,
+          new RocksDBException(reason, new Status(Status.Code.Corruption, Status.SubCode.None, reason)));
     }
     // Never create a database where SST files exist. If the old database has only lost its CURRENT
     // file, RocksDB would delete those files.
@@ -152,7 +154,7 @@ public final class RocksBytes implements OrderedBytes {
       // RocksDB creates a new manifest whenever it opens the database. Record it for the next
       // damage check.
       ManifestCheck.record(directory);
-      opened.anySplit = opened.hasKeysFrom(SplitValues.BODIES);
+      opened.mayHaveSplitValues = opened.hasKeysFrom(SplitValues.BODIES);
     } catch (IOException | StateFailed e) {
       opened.close();
       throw e;
@@ -162,7 +164,7 @@ public final class RocksBytes implements OrderedBytes {
 
   private boolean hasKeysFrom(byte[] from) {
     try (Cursor keys =
-        new RocksCursor(db(), reads, from, SplitValues.BODIES_END, Order.ASCENDING)) {
+        new RocksCursor(db(), readOptions, from, SplitValues.BODIES_END, Order.ASCENDING)) {
       return keys.next();
     }
   }
@@ -220,12 +222,12 @@ public final class RocksBytes implements OrderedBytes {
   }
 
   private SplitValues values() {
-    return new SplitValues(db(), reads);
+    return new SplitValues(db(), readOptions);
   }
 
   @Override
   public Cursor cursor(byte[] from, byte @Nullable [] to, Order order) {
-    return new RocksCursor(db(), reads, from, RocksCursor.end(to), order);
+    return new RocksCursor(db(), readOptions, from, RocksCursor.end(to), order);
   }
 
   @Override
@@ -235,8 +237,8 @@ public final class RocksBytes implements OrderedBytes {
       writes.forEach(
           (key, value) -> {
             try {
-              values.write(batch, key, value, anySplit);
-              anySplit |= value != null && SplitValues.splits(value);
+              values.write(batch, key, value, mayHaveSplitValues);
+              mayHaveSplitValues |= value != null && SplitValues.shouldSplit(value);
             } catch (RocksDBException e) {
               throw failed(e);
             }
@@ -249,9 +251,9 @@ public final class RocksBytes implements OrderedBytes {
 
   @Override
   public OrderedView snapshot() {
-    RocksSnapshot taken = new RocksSnapshot(db(), snapshots::remove);
-    snapshots.add(taken);
-    return taken;
+    RocksSnapshot snapshot = new RocksSnapshot(db(), snapshots::remove);
+    snapshots.add(snapshot);
+    return snapshot;
   }
 
   @Override
@@ -262,7 +264,7 @@ public final class RocksBytes implements OrderedBytes {
     } catch (RocksDBException e) {
       throw failed(e);
     } catch (IOException e) {
-      throw new StateFailed("a flush of RocksDB cannot be recorded: " + e.getMessage(), e);
+      throw new StateFailed("cannot record the RocksDB flush: " + e.getMessage(), e);
     }
   }
 
@@ -279,10 +281,10 @@ public final class RocksBytes implements OrderedBytes {
 
   @Override
   public void clear() {
-    try (WriteBatch all = new WriteBatch()) {
+    try (WriteBatch batch = new WriteBatch()) {
       if (hasKeysFrom(new byte[0])) {
-        all.deleteRange(new byte[0], SplitValues.BODIES_END);
-        db.write(withoutWal, all);
+        batch.deleteRange(new byte[0], SplitValues.BODIES_END);
+        db.write(withoutWal, batch);
       }
     } catch (RocksDBException e) {
       throw failed(e);
@@ -294,7 +296,7 @@ public final class RocksBytes implements OrderedBytes {
     if (!closed) {
       closed = true;
       snapshots.forEach(RocksSnapshot::close);
-      reads.close();
+      readOptions.close();
       withoutWal.close();
       db.close();
       options.close();

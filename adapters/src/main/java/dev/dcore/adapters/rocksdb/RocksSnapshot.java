@@ -64,7 +64,7 @@ final class RocksSnapshot implements OrderedView {
 
   private void requireOpen() {
     if (closed) {
-      throw new StateFailed("the state was closed while it was read");
+      throw new StateFailed("the state was closed during a read");
     }
   }
 

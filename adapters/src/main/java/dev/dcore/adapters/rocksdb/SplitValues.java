@@ -10,10 +10,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/// Stores large values apart from their keys. RocksDB reads a whole value to reach its key, so a
-/// deletion of many large values would otherwise stall the node's loop.
+/// Stores large values separately from their keys. When RocksDB iterates over keys, it also reads
+/// their values in full. Without the split, deleting a range of large values would stall the node's
+/// event loop.
 ///
-/// The value is stored under [#BODIES] followed by its key, and the key itself holds a stub:
+/// The full value (the *body*) is stored under the key `BODIES + key`. The original key holds a
+/// stub:
 ///
 /// ```text
 /// offset  0       16       20                    84
@@ -22,8 +24,8 @@ import org.rocksdb.WriteBatch;
 ///         +-------+--------+---------------------+
 /// ```
 ///
-/// A value that looks like a stub is split too. Releases up to 0.3 split nothing, so a large value
-/// may also be stored whole.
+/// A small value that could be mistaken for a stub is split too. Releases up to 0.3 did not split
+/// values, so a database may also contain large values that are stored inline.
 final class SplitValues {
   /// Maximum size of a value that is stored inline. With this limit, the largest deletion reads at
   /// most 100 MiB of inline values, which takes a few tenths of a second.
@@ -37,8 +39,8 @@ final class SplitValues {
   private static final byte[] MAGIC = HexFormat.of().parseHex("ff9d41c7e2085b36a1f47c93d05e28b6");
   private static final int START_OFFSET = MAGIC.length + Integer.BYTES;
 
-  /// The number of a value's leading bytes that its stub repeats. They cover the store's version
-  /// header and lease id, which can therefore be read without the full value.
+  /// The number of bytes that a stub copies from the start of its value. They include the store's
+  /// version header and lease id, so both can be read without loading the body.
   private static final int START_BYTES = 64;
 
   private static final int STUB_BYTES = START_OFFSET + START_BYTES;
@@ -51,7 +53,7 @@ final class SplitValues {
     this.reads = reads;
   }
 
-  static boolean splits(byte[] value) {
+  static boolean shouldSplit(byte[] value) {
     return value.length > INLINE_BYTES_MAX || isStub(value);
   }
 
@@ -105,9 +107,9 @@ final class SplitValues {
   void write(WriteBatch batch, byte[] key, byte @Nullable [] value, boolean mayBeSplit)
       throws RocksDBException {
     if (Arrays.compareUnsigned(key, BODIES) >= 0) {
-      throw new IllegalArgumentException("keys that begin with 31 bytes FF are reserved");
+      throw new IllegalArgumentException("keys that begin with 31 bytes of 0xFF are reserved");
     }
-    if (value != null && splits(value)) {
+    if (value != null && shouldSplit(value)) {
       byte[] stub = Arrays.copyOf(MAGIC, STUB_BYTES);
       Bytes.putInt(stub, MAGIC.length, value.length);
       System.arraycopy(value, 0, stub, START_OFFSET, START_BYTES);

@@ -27,7 +27,7 @@ record Destination(URI address, Map<String, String> headers, Duration timeout, b
   /// Appends a signal's path to the collector's base URL, which may end with a slash.
   ///
   /// @param signal `metrics`, `logs` or `traces`
-  static URI below(URI collector, String signal) {
+  static URI signalUrl(URI collector, String signal) {
     requireHttp(collector);
     String query = collector.getRawQuery();
     return URI.create(
@@ -40,8 +40,8 @@ record Destination(URI address, Map<String, String> headers, Duration timeout, b
             + (query == null ? "" : "?" + query));
   }
 
-  /// Returns the URL without its user info and query. Those may contain secrets, as may the
-  /// headers, which are also omitted.
+  /// Returns the URL without its user info and query, which may contain secrets. The headers are
+  /// omitted for the same reason.
   @Override
   public String toString() {
     String port = address.getPort() < 0 ? "" : ":" + address.getPort();

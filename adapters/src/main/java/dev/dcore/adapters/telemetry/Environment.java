@@ -32,14 +32,14 @@ record Environment(Map<String, String> variables, Consumer<String> warnings) {
   /// @param collector the collector's URL, or null to use the endpoints from the environment
   /// @throws IllegalArgumentException if `collector` is not an HTTP or HTTPS URL
   Map<String, Destination> destinations(@Nullable URI collector) {
-    Map<String, Destination> all = new HashMap<>();
+    Map<String, Destination> result = new HashMap<>();
     for (String signal : List.of(METRICS, LOGS, TRACES)) {
       String upper = signal.toUpperCase(Locale.ROOT);
       String exporters = text("OTEL_" + upper + "_EXPORTER").toLowerCase(Locale.ROOT);
       Optional<URI> address =
-          collector != null ? Optional.of(Destination.below(collector, signal)) : address(signal);
+          collector != null ? Optional.of(Destination.signalUrl(collector, signal)) : address(signal);
       if (address.isPresent() && (exporters.isEmpty() || exporters.contains("otlp"))) {
-        all.put(
+        result.put(
             signal,
             new Destination(
                 address.get(),
@@ -48,7 +48,7 @@ record Environment(Map<String, String> variables, Consumer<String> warnings) {
                 !text(variable(signal, "COMPRESSION")).equalsIgnoreCase("none")));
       }
     }
-    return all;
+    return result;
   }
 
   private Optional<URI> address(String signal) {
@@ -68,16 +68,16 @@ record Environment(Map<String, String> variables, Consumer<String> warnings) {
         text -> {
           URI address = URI.create(text);
           Destination.requireHttp(address);
-          return endpoint.equals(OTLP + "ENDPOINT") ? Destination.below(address, signal) : address;
+          return endpoint.equals(OTLP + "ENDPOINT") ? Destination.signalUrl(address, signal) : address;
         });
   }
 
   /// Returns the resource attributes. The environment overrides the defaults.
   Map<String, String> attributes(Map<String, String> defaults) {
-    Map<String, String> all = new HashMap<>(defaults);
-    read("OTEL_RESOURCE_ATTRIBUTES", Environment::pairs).ifPresent(all::putAll);
-    read("OTEL_SERVICE_NAME", name -> name).ifPresent(name -> all.put("service.name", name));
-    return all;
+    Map<String, String> result = new HashMap<>(defaults);
+    read("OTEL_RESOURCE_ATTRIBUTES", Environment::pairs).ifPresent(result::putAll);
+    read("OTEL_SERVICE_NAME", name -> name).ifPresent(name -> result.put("service.name", name));
+    return result;
   }
 
   /// Returns the name of the signal-specific variable if it is set, and otherwise the general name.
@@ -95,7 +95,7 @@ record Environment(Map<String, String> variables, Consumer<String> warnings) {
       return Optional.of(text(variable)).filter(text -> !text.isEmpty()).map(parser);
     } catch (IllegalArgumentException _) {
       warnings.accept(
-          variable + " is ignored: its value is not of the form that OpenTelemetry defines");
+          variable + " is ignored: its value does not have the format that OpenTelemetry requires");
       return Optional.empty();
     }
   }

@@ -55,8 +55,10 @@ final class Outbox implements AutoCloseable {
 
   private record Message(Destination to, byte[] body) {}
 
+  /// A failed attempt that should be retried.
+  ///
   /// @param after the delay that the collector requested, or zero
-  private record Retry(String why, Duration after) {}
+  private record Retry(String reason, Duration after) {}
 
   /// Waits between two attempts.
   interface Pause {
@@ -78,7 +80,7 @@ final class Outbox implements AutoCloseable {
 
   private final Thread sender;
   // Guarded by this.
-  private final Deque<Message> waiting = new ArrayDeque<>();
+  private final Deque<Message> queue = new ArrayDeque<>();
   private long bytes;
   private long dropped;
   private boolean closed;
@@ -95,10 +97,10 @@ final class Outbox implements AutoCloseable {
   void add(Destination to, byte[] body) {
     Message message = new Message(to, to.gzip() ? compress(body) : body);
     synchronized (this) {
-      waiting.addLast(message);
+      queue.addLast(message);
       bytes += message.body().length;
-      while (bytes > bytesMax && waiting.size() > 1) {
-        bytes -= waiting.removeFirst().body().length;
+      while (bytes > bytesMax && queue.size() > 1) {
+        bytes -= queue.removeFirst().body().length;
         if (dropped++ == 0) {
           warnings.accept(
               "The buffer for metrics, logs and spans is full, so the oldest are dropped");
@@ -122,7 +124,7 @@ final class Outbox implements AutoCloseable {
     Backoff backoff = new Backoff(shortestPause, LONGEST_PAUSE);
     boolean failing = false;
     try {
-      for (Message next = first(); next != null; next = first()) {
+      for (Message next = awaitOldest(); next != null; next = awaitOldest()) {
         Retry retry = send(next);
         if (retry == null) {
           dequeue(next);
@@ -138,7 +140,7 @@ final class Outbox implements AutoCloseable {
                 "The collector "
                     + next.to()
                     + " is unavailable, so data is buffered: "
-                    + retry.why());
+                    + retry.reason());
           }
           failing = true;
           pause.sleep(retry.after().plus(backoff.next()));
@@ -158,16 +160,16 @@ final class Outbox implements AutoCloseable {
   /// Waits for a message, and returns the oldest without removing it.
   ///
   /// @return null if the queue is empty and closed
-  private synchronized Message first() throws InterruptedException {
-    while (waiting.isEmpty() && !closed) {
+  private synchronized Message awaitOldest() throws InterruptedException {
+    while (queue.isEmpty() && !closed) {
       wait();
     }
-    return waiting.peekFirst();
+    return queue.peekFirst();
   }
 
   private synchronized void dequeue(Message message) {
-    if (message.equals(waiting.peekFirst())) { // Otherwise it has been dropped.
-      waiting.removeFirst();
+    if (message.equals(queue.peekFirst())) { // Otherwise it has been dropped.
+      queue.removeFirst();
       bytes -= message.body().length;
     }
   }
@@ -189,14 +191,14 @@ final class Outbox implements AutoCloseable {
     }
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     try {
-      HttpResponse<Void> answer =
+      HttpResponse<Void> response =
           client.send(
               request.build(),
               HttpResponse.BodyHandlers.ofByteArrayConsumer(
                   part -> part.ifPresent(bytes -> appendUpToLimit(bytes, body))));
-      int status = answer.statusCode();
+      int status = response.statusCode();
       if (RETRYABLE.contains(status)) {
-        String after = answer.headers().firstValue("Retry-After").orElse("");
+        String after = response.headers().firstValue("Retry-After").orElse("");
         return new Retry("HTTP status " + status, retryAfter(after, Instant.now()));
       }
       warnIfRefused(
@@ -213,25 +215,25 @@ final class Outbox implements AutoCloseable {
 
   /// Parses `Retry-After`, which is a number of seconds or a date. Returns zero if it is neither.
   static Duration retryAfter(String header, Instant now) {
-    Duration asked;
+    Duration requested;
     try {
-      asked =
+      requested =
           header.matches("\\d{1,18}")
               ? Duration.ofSeconds(Long.parseLong(header))
               : Duration.between(now, RFC_1123_DATE_TIME.parse(header, Instant::from));
     } catch (DateTimeException _) {
       return Duration.ZERO;
     }
-    return Duration.ofSeconds(Math.clamp(asked.toSeconds(), 0, RETRY_AFTER_MAX.toSeconds()));
+    return Duration.ofSeconds(Math.clamp(requested.toSeconds(), 0, RETRY_AFTER_MAX.toSeconds()));
   }
 
   /// Describes the items that the collector rejected despite a successful HTTP status. Returns an
   /// empty string if there are none. The responses for metrics, logs and spans have the same wire
   /// format, so all are parsed as a response for logs.
-  private static String describeRejection(byte[] answer) {
+  private static String describeRejection(byte[] response) {
     try {
       ExportLogsPartialSuccess part =
-          ExportLogsServiceResponse.parseFrom(answer).getPartialSuccess();
+          ExportLogsServiceResponse.parseFrom(response).getPartialSuccess();
       return part.getRejectedLogRecords() == 0
           ? ""
           : "%d of a message's items (%s)"
@@ -243,9 +245,9 @@ final class Outbox implements AutoCloseable {
   }
 
   private void warnIfRefused(Destination to, String refusal) {
-    Long warned = warnedNanos.get(to);
+    Long lastWarning = warnedNanos.get(to);
     if (!refusal.isEmpty()
-        && (warned == null || System.nanoTime() - warned > WARNING_INTERVAL.toNanos())) {
+        && (lastWarning == null || System.nanoTime() - lastWarning > WARNING_INTERVAL.toNanos())) {
       warnedNanos.put(to, System.nanoTime());
       warnings.accept(
           "The collector %s refused data, which is dropped: %s. Further refusals are logged once a day"

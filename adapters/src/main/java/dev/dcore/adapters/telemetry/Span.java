@@ -10,6 +10,8 @@ import java.util.Map;
 /// @param traceId 32 hexadecimal digits
 /// @param id 16 hexadecimal digits
 /// @param parentId 16 hexadecimal digits, or empty for a root span
+/// @param at the start time
+/// @param took the duration
 @Internal
 public record Span(
     String traceId,

@@ -53,7 +53,7 @@ public final class Telemetry implements AutoCloseable {
   /// variables.
   ///
   /// @param collector the base URL, or null to take it from the variables
-  /// @return the exporter, or empty if the export of metrics, logs and traces is all disabled
+  /// @return the exporter, or empty if neither metrics nor logs nor traces are to be exported
   public static Optional<Telemetry> of(
       @Nullable URI collector, Map<String, String> attributes, Map<String, String> variables) {
     Set<String> warnings = new LinkedHashSet<>();

@@ -52,8 +52,8 @@ final class Call {
   /// is about 100 KB.
   private static final int DELETE_BATCH_MAX = 100;
 
-  /// How long after the start of a call new requests may still be sent. Together with the request
-  /// timeout, this limits a call to ten seconds.
+  /// A call sends no new requests once it has run this long. Together with the request timeout,
+  /// this limits a call to ten seconds.
   static final long START_TIMEOUT_NANOS = 5_000_000_000L;
 
   private final Ensemble ensemble;
@@ -137,7 +137,7 @@ final class Call {
       } catch (KeeperException.NoNodeException _) {
         makeSpace();
       } catch (KeeperException e) {
-        throw failed(e);
+        throw translateError(e);
       }
     }
   }
@@ -151,8 +151,10 @@ final class Call {
     return ensemble.acl();
   }
 
-  /// Reads znodes: atomically if they fit into one request, and otherwise in order. Before this
-  /// method returns, the watch events for all changes in its result have been delivered.
+  /// Reads znodes. The read is atomic if the paths fit into one request. Otherwise they are read in
+  /// order, in several requests.
+  ///
+  /// If the result reflects a change, the watch event for that change has already been delivered.
   ///
   /// @return the znodes, with null for each that does not exist
   List<@Nullable Znode> nodes(List<String> paths) throws KvStoreFailed, InterruptedException {
@@ -163,9 +165,9 @@ final class Call {
       List<Op> reads = reads(space, batch);
       try {
         nodes.addAll(
-            found(space, batch, sendWithRetries(client -> readInEventOrder(client, reads))));
+            decode(space, batch, sendWithRetries(client -> readInEventOrder(client, reads))));
       } catch (KeeperException e) {
-        throw failed(e);
+        throw translateError(e);
       }
     }
     return nodes;
@@ -175,7 +177,7 @@ final class Call {
   /// counted whatever its size.
   int countPerRequest(List<String> paths) {
     // Reading a key also reads its binding, the znode that names its lease. All binding paths have
-    // the same length, so the path for the empty key stands for any of them.
+    // the same length, so the size is computed only once.
     int binding = READ_BYTES + bytes(space.binding(""));
     int bytes = 0;
     for (int i = 0; i < paths.size(); i++) {
@@ -205,13 +207,13 @@ final class Call {
   }
 
   /// Decodes the results of [#reads].
-  static List<@Nullable Znode> found(Space space, List<String> paths, List<OpResult> results)
+  static List<@Nullable Znode> decode(Space space, List<String> paths, List<OpResult> results)
       throws KeeperException {
     List<@Nullable Znode> nodes = new ArrayList<>();
     Iterator<OpResult> each = results.iterator();
     for (String path : paths) {
-      Znode node = found(space, each.next());
-      Znode binding = Space.isKey(path) ? found(space, each.next()) : null;
+      Znode node = decode(space, each.next());
+      Znode binding = Space.isKey(path) ? decode(space, each.next()) : null;
       nodes.add(
           node == null || binding == null
               ? node
@@ -220,10 +222,10 @@ final class Call {
     return nodes;
   }
 
-  private static @Nullable Znode found(Space space, OpResult result) throws KeeperException {
+  private static @Nullable Znode decode(Space space, OpResult result) throws KeeperException {
     return switch (result) {
-      case OpResult.GetDataResult found ->
-          new Znode(found.getData() == null ? NO_BYTES : found.getData(), found.getStat(), 0);
+      case OpResult.GetDataResult data ->
+          new Znode(data.getData() == null ? NO_BYTES : data.getData(), data.getStat(), 0);
       case OpResult.ErrorResult error
           when error.getErr() == KeeperException.Code.NONODE.intValue() ->
           null;
@@ -259,15 +261,15 @@ final class Call {
                     }
                   },
                   null);
-              List<@Nullable Znode> nodes = found(space, paths, readInEventOrder(client, reads));
-              long revision = answer(clock).getMzxid();
+              List<@Nullable Znode> nodes = decode(space, paths, readInEventOrder(client, reads));
+              long revision = await(clock).getMzxid();
               connection.observe(revision);
               return new Snapshot(revision, nodes);
             });
       } catch (KeeperException.NoNodeException _) {
         makeSpace();
       } catch (KeeperException e) {
-        throw failed(e);
+        throw translateError(e);
       }
     }
   }
@@ -291,24 +293,24 @@ final class Call {
   /// order with watch events. A synchronous call could return before earlier events are delivered.
   private static List<OpResult> readInEventOrder(ZooKeeper client, List<Op> reads)
       throws KeeperException, InterruptedException {
-    CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
+    CompletableFuture<List<OpResult>> future = new CompletableFuture<>();
     client.multi(
         reads,
         (code, _, _, results) -> {
           if (results == null) {
-            answer.completeExceptionally(KeeperException.create(KeeperException.Code.get(code)));
+            future.completeExceptionally(KeeperException.create(KeeperException.Code.get(code)));
           } else {
-            answer.complete(results);
+            future.complete(results);
           }
         },
         null);
-    return answer(answer);
+    return await(future);
   }
 
-  private static <T> T answer(CompletableFuture<T> answer)
+  private static <T> T await(CompletableFuture<T> future)
       throws KeeperException, InterruptedException {
     try {
-      return answer.get(Ensemble.REQUEST_MILLIS, TimeUnit.MILLISECONDS);
+      return future.get(Ensemble.REQUEST_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException _) {
       throw new KeeperException.RequestTimeoutException();
     } catch (ExecutionException e) {
@@ -332,7 +334,7 @@ final class Call {
       if (statBeforeListing.getNumChildren() > CHILDREN_MAX) {
         throw new KvStoreFailed(
             ErrorCode.LIMIT_EXCEEDED,
-            "%s has %d keys and directories; ZooKeeper can list %d: use more directories"
+            "%s has %d keys and directories; at most %d can be listed, so split the directory"
                 .formatted(directory, statBeforeListing.getNumChildren(), CHILDREN_MAX));
       }
       Stat stat = new Stat();
@@ -341,7 +343,7 @@ final class Call {
     } catch (KeeperException.NoNodeException _) {
       return null;
     } catch (KeeperException e) {
-      throw failed(e);
+      throw translateError(e);
     }
   }
 
@@ -354,7 +356,7 @@ final class Call {
     } catch (KeeperException.NoNodeException _) {
       return List.of();
     } catch (KeeperException e) {
-      throw failed(e);
+      throw translateError(e);
     }
   }
 
@@ -370,7 +372,7 @@ final class Call {
     } catch (KeeperException.NoNodeException _) {
       return false;
     } catch (KeeperException e) {
-      throw failed(e);
+      throw translateError(e);
     }
   }
 
@@ -388,7 +390,7 @@ final class Call {
       } catch (KeeperException.SessionExpiredException _) {
         // It was not executed, so retry in the next session.
       } catch (KeeperException e) {
-        throw failed(e);
+        throw translateError(e);
       }
     }
   }
@@ -398,14 +400,14 @@ final class Call {
   ///
   /// @return the results, or null on a conflict. In that case nothing was executed, and the caller
   ///   must read again
-  @Nullable List<OpResult> commit(List<Op> steps) throws KvStoreFailed, InterruptedException {
+  @Nullable List<OpResult> commit(List<Op> ops) throws KvStoreFailed, InterruptedException {
     try {
-      return sendAtMostOnce(client -> client.multi(steps));
+      return sendAtMostOnce(client -> client.multi(ops));
     } catch (KeeperException.NoNodeException e) {
-      for (int i = 0; i < steps.size(); i++) {
+      for (int i = 0; i < ops.size(); i++) {
         if (e.getResults().get(i) instanceof OpResult.ErrorResult error
             && error.getErr() == KeeperException.Code.NONODE.intValue()) {
-          onMissing(steps.get(i));
+          onMissing(ops.get(i));
         }
       }
       return null;
@@ -415,16 +417,16 @@ final class Call {
         | KeeperException.SessionExpiredException _) {
       return null;
     } catch (KeeperException e) {
-      throw failed(e);
+      throw translateError(e);
     }
   }
 
   /// Like [#commit], but returns only whether the `multi` succeeded. After a success, [#seen]
   /// returns the revision of the `multi` or a later one.
-  boolean tryCommit(List<Op> steps) throws KvStoreFailed, InterruptedException {
-    List<Op> all = new ArrayList<>(steps);
-    all.add(space.tick());
-    List<OpResult> results = commit(all);
+  boolean tryCommit(List<Op> ops) throws KvStoreFailed, InterruptedException {
+    List<Op> opsWithTick = new ArrayList<>(ops);
+    opsWithTick.add(space.tick());
+    List<OpResult> results = commit(opsWithTick);
     if (results != null) {
       long _ = revision(results);
     }
@@ -441,14 +443,14 @@ final class Call {
 
   /// Creates the znodes that an operation needs after it failed with `NoNode`. These are either a
   /// key's parent directories, or the fixed znodes that every namespace has.
-  private void onMissing(Op step) throws KvStoreFailed, InterruptedException {
-    boolean creates = step.getType() == ZooDefs.OpCode.create;
-    if (!step.getPath().startsWith(space.keys() + "/")) {
-      if (creates || space.fixed().contains(step.getPath())) {
+  private void onMissing(Op op) throws KvStoreFailed, InterruptedException {
+    boolean creates = op.getType() == ZooDefs.OpCode.create;
+    if (!op.getPath().startsWith(space.keys() + "/")) {
+      if (creates || space.fixed().contains(op.getPath())) {
         makeSpace();
       }
     } else if (creates) {
-      makeDirectories(space.ancestors(step.getPath()).reversed());
+      makeDirectories(space.ancestors(op.getPath()).reversed());
     }
   }
 
@@ -456,20 +458,20 @@ final class Call {
   void makeSpace() throws KvStoreFailed, InterruptedException {
     List<String> paths = space.fixed();
     List<@Nullable Znode> nodes = nodes(paths);
-    List<Op> steps = new ArrayList<>();
+    List<Op> ops = new ArrayList<>();
     for (int i = 0; i < paths.size(); i++) {
       if (nodes.get(i) == null) {
         // The first path is the root, which all namespaces share.
         List<ACL> acl = i == 0 ? ensemble.sharedAcl() : ensemble.acl();
-        steps.add(Op.create(paths.get(i), NO_BYTES, acl, CreateMode.PERSISTENT));
+        ops.add(Op.create(paths.get(i), NO_BYTES, acl, CreateMode.PERSISTENT));
       }
     }
     try {
-      sendWithRetries(client -> client.multi(steps));
+      sendWithRetries(client -> client.multi(ops));
     } catch (KeeperException.NodeExistsException _) {
       // Another client was faster. The caller's retry finds what is still missing.
     } catch (KeeperException e) {
-      throw failed(e);
+      throw translateError(e);
     }
   }
 
@@ -480,19 +482,19 @@ final class Call {
       sendWithRetries(
           client -> {
             for (var each : paths.stream().map(path -> makeDirectory(client, path)).toList()) {
-              var _ = answer(each);
+              var _ = await(each);
             }
             return true;
           });
     } catch (KeeperException e) {
-      throw failed(e);
+      throw translateError(e);
     }
   }
 
   /// Creates one directory. An existing directory is not an error. Neither is a missing parent,
   /// which the servers may just have removed for being empty.
   private CompletableFuture<Boolean> makeDirectory(ZooKeeper client, String path) {
-    CompletableFuture<Boolean> made = new CompletableFuture<>();
+    CompletableFuture<Boolean> created = new CompletableFuture<>();
     client.create(
         path,
         NO_BYTES,
@@ -501,12 +503,12 @@ final class Call {
         (number, _, _, _, _) -> {
           KeeperException.Code code = KeeperException.Code.get(number);
           switch (code) {
-            case OK, NODEEXISTS, NONODE -> made.complete(true);
-            default -> made.completeExceptionally(KeeperException.create(code, path));
+            case OK, NODEEXISTS, NONODE -> created.complete(true);
+            default -> created.completeExceptionally(KeeperException.create(code, path));
           }
         },
         null);
-    return made;
+    return created;
   }
 
   /// Deletes keys in batches, not atomically.
@@ -514,12 +516,12 @@ final class Call {
   /// @return how many of them existed
   int delete(List<String> keys) throws KvStoreFailed, InterruptedException {
     int deleted = 0;
-    for (int at = 0; at < keys.size(); ) {
-      List<String> batch = keys.subList(at, Math.min(keys.size(), at + DELETE_BATCH_MAX));
+    for (int offset = 0; offset < keys.size(); ) {
+      List<String> batch = keys.subList(offset, Math.min(keys.size(), offset + DELETE_BATCH_MAX));
       try {
         int deletedInBatch = deleteBatch(batch);
         deleted += Math.max(0, deletedInBatch);
-        at += deletedInBatch < 0 ? 0 : batch.size();
+        offset += deletedInBatch < 0 ? 0 : batch.size();
       } catch (KvStoreFailed e) {
         throw deleted == 0 ? e : partlyExecuted(e);
       }
@@ -532,21 +534,21 @@ final class Call {
   /// @return how many of them existed, or -1 if a conflict prevented the deletion
   private int deleteBatch(List<String> keys) throws KvStoreFailed, InterruptedException {
     List<@Nullable Znode> nodes = nodes(keys);
-    List<Op> steps = new ArrayList<>();
+    List<Op> ops = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
       if (nodes.get(i) != null) {
-        steps.add(Op.delete(keys.get(i), -1));
+        ops.add(Op.delete(keys.get(i), -1));
       }
     }
-    if (steps.isEmpty()) {
+    if (ops.isEmpty()) {
       return 0;
     }
-    return tryCommit(steps) ? steps.size() : -1;
+    return tryCommit(ops) ? ops.size() : -1;
   }
 
   /// Marks a failure as indeterminate, because part of the command was executed.
-  static KvStoreFailed partlyExecuted(KvStoreFailed failed) {
-    return new KvStoreFailed(ErrorCode.INDETERMINATE, String.valueOf(failed.getMessage()));
+  static KvStoreFailed partlyExecuted(KvStoreFailed cause) {
+    return new KvStoreFailed(ErrorCode.INDETERMINATE, String.valueOf(cause.getMessage()));
   }
 
   // --------------------------------------------------------------------------------------- watches
@@ -562,7 +564,7 @@ final class Call {
             return true;
           });
     } catch (KeeperException e) {
-      throw failed(e);
+      throw translateError(e);
     }
   }
 
@@ -578,7 +580,7 @@ final class Call {
     }
   }
 
-  private KvStoreFailed failed(KeeperException e) {
+  private KvStoreFailed translateError(KeeperException e) {
     return switch (e) {
       case KeeperException.NoAuthException _ -> ensemble.permissionDenied(space.root());
       case KeeperException.UnimplementedException _ ->

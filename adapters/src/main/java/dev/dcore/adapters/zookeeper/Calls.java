@@ -16,8 +16,9 @@ import org.apache.zookeeper.ZooKeeper;
 /// Runs the store's operations, each on its own virtual thread, with admission control.
 /// Thread-safe.
 ///
-/// Invariant: at most [#ACTIVE_MAX] operations submitted through `run` are active at a time. One
-/// that cannot start in time fails with [ErrorCode#OVERLOADED], and has sent nothing.
+/// Invariant: at most [#ACTIVE_MAX] operations submitted through `run` are active at a time. An
+/// operation that cannot start in time fails with [ErrorCode#OVERLOADED] before it sends any
+/// request.
 final class Calls implements AutoCloseable {
   /// Maximum number of active operations. With more, requests would queue for so long that
   /// ZooKeeper's client would consider the server dead.
@@ -63,12 +64,12 @@ final class Calls implements AutoCloseable {
         });
   }
 
-  /// Runs an operation on the fast path if the client is connected and a permit is free, and
-  /// otherwise runs `fallback`. The fast path sends the requests from the caller's thread, which
-  /// saves about a tenth of their cost.
+  /// Runs an operation on the fast path if the client is connected and a permit is free. Otherwise
+  /// runs `fallback`. The fast path sends the requests from the caller's thread, which is about 10%
+  /// cheaper.
   ///
-  /// @param requests a function that takes the client and a callback, and sends the requests. When
-  ///   the responses arrive, it must call the callback with a task that processes them
+  /// @param requests sends the requests through the given client. When the responses arrive, it
+  ///   must hand the given consumer a task that computes the result
   <T> CompletableFuture<T> run(
       BiConsumer<ZooKeeper, Consumer<Task<T>>> requests, Task<T> fallback) {
     ZooKeeper client = connection.clientIfConnected();

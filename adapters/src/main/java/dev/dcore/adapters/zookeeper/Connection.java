@@ -25,14 +25,14 @@ final class Connection implements AutoCloseable {
   private final Listener listener;
 
   /// The highest zxid (ZooKeeper transaction id) returned by this connection's writes.
-  private final AtomicLong seen = new AtomicLong();
+  private final AtomicLong highestZxid = new AtomicLong();
 
   // The client of the current session. This field and those below are guarded by `this`.
   private @Nullable ZooKeeper client;
 
   /// The sequence number of the current session. It is used to ignore state changes of earlier
   /// sessions.
-  private int sessions;
+  private int currentSession;
 
   /// Whether any session has ever connected.
   private boolean everConnected;
@@ -54,7 +54,7 @@ final class Connection implements AutoCloseable {
   }
 
   private synchronized void open() throws KvStoreFailed {
-    int session = ++sessions;
+    int session = ++currentSession;
     client = ensemble.open(SESSION_MILLIS, event -> onEvent(session, event));
   }
 
@@ -69,7 +69,7 @@ final class Connection implements AutoCloseable {
 
   /// Handles a change in the session's state, and returns whether the change is a reconnection.
   private synchronized boolean onState(int session, WatchedEvent event) {
-    if (session != sessions || closed) {
+    if (session != currentSession || closed) {
       return false;
     }
     connected = false;
@@ -104,8 +104,8 @@ final class Connection implements AutoCloseable {
       if (closed) {
         throw new KeeperException.SessionExpiredException();
       }
-      long left = untilNanos - System.nanoTime();
-      if (left <= 0) {
+      long remainingNanos = untilNanos - System.nanoTime();
+      if (remainingNanos <= 0) {
         throw new KvStoreFailed(
             connected ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
             connected
@@ -116,7 +116,7 @@ final class Connection implements AutoCloseable {
       if (connected && current != null) {
         return current;
       }
-      TimeUnit.NANOSECONDS.timedWait(this, left);
+      TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
     }
   }
 
@@ -127,12 +127,12 @@ final class Connection implements AutoCloseable {
 
   /// Records a zxid that the servers have reached.
   void observe(long revision) {
-    long _ = seen.accumulateAndGet(revision, Math::max);
+    long _ = highestZxid.accumulateAndGet(revision, Math::max);
   }
 
   /// Returns the highest zxid that has been passed to `observe`.
   long seen() {
-    return seen.get();
+    return highestZxid.get();
   }
 
   synchronized boolean isClosed() {
@@ -143,30 +143,30 @@ final class Connection implements AutoCloseable {
   /// the session to end only if a server is connected.
   @Override
   public void close() {
-    ZooKeeper last;
+    ZooKeeper clientToClose;
     boolean reachable;
     synchronized (this) {
-      last = closed ? null : client;
+      clientToClose = closed ? null : client;
       closed = true;
       reachable = connected;
       notifyAll();
     }
-    if (last != null) {
+    if (clientToClose != null) {
       ensemble.cleanUp(); // The program may exit before the client has ended.
-      Thread end = Thread.ofVirtual().name("dcore-zookeeper").start(() -> end(last));
+      Thread closer = Thread.ofVirtual().name("dcore-zookeeper").start(() -> closeClient(clientToClose));
       if (reachable) {
         // This wait is bounded, because ZooKeeper's client gives up when its connection times out.
         boolean _ =
             Uninterruptibly.await(
                 () -> {
-                  end.join();
+                  closer.join();
                   return true;
                 });
       }
     }
   }
 
-  private void end(ZooKeeper client) {
+  private void closeClient(ZooKeeper client) {
     try {
       client.close();
     } catch (InterruptedException _) {

@@ -142,7 +142,7 @@ final class Ensemble {
       // Avoid `List.of`: ZooKeeper's client calls `contains(null)`, which throws for such a list.
       return Collections.singletonList(new ACL(ZooDefs.Perms.ALL, new Id(DIGEST, digest)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-1", e);
+      throw new IllegalStateException("SHA-1 is not available in this JVM", e);
     }
   }
 

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// rewrites ([Leases]). ZooKeeper never expires such a znode, so every connected client keeps a
 /// timer for every lease, and the first timer to fire deletes the lease.
 ///
-/// Invariant: a lease never expires early. A timer starts when this client reads a version of the
-/// lease's znode, and therefore after that version was written. The deletion is conditional on that
-/// version. So late or lost events do no harm, and no two clocks are compared.
+/// Invariant: a lease never expires early. A timer starts when this client reads the lease's znode,
+/// which is after the renewal that wrote it. The deletion succeeds only if the znode's version is
+/// unchanged, so it fails if the lease has been renewed again. This holds even if watch events are
+/// late or lost, and it does not require synchronized clocks.
 final class Expiry implements AutoCloseable {
   /// Leases read per request.
   private static final int BATCH = 256;
@@ -43,8 +44,8 @@ final class Expiry implements AutoCloseable {
   /// outage, so each gets another full TTL to do so, up to this limit.
   private static final long GRACE_NANOS_MAX = 30_000_000_000L;
 
-  /// [#close] waits for an abandoned lease only if its TTL is at most this long. The value is the
-  /// default TTL of a lock.
+  /// A lease with a longer TTL is never treated as abandoned (see `abandoned` below). This bounds
+  /// how long [#close] waits. The value is the default TTL of a lock.
   private static final long ABANDONED_NANOS_MAX = 10_000_000_000L;
 
   /// Expires the lease at `dueNanos` if its znode still has this version.
@@ -121,8 +122,8 @@ final class Expiry implements AutoCloseable {
     }
   }
 
-  /// Records that a lease has ended or was renewed.
-  private synchronized void onSettled(String path) {
+  /// Stops treating a lease as abandoned, because it has ended or was renewed.
+  private synchronized void clearAbandoned(String path) {
     abandoned.remove(path);
     if (blocking.remove(path)) {
       notifyAll();
@@ -167,7 +168,7 @@ final class Expiry implements AutoCloseable {
       readAll();
       for (Timer timer : List.copyOf(byDeadline)) {
         long grace = Math.min(timer.ttlNanos, GRACE_NANOS_MAX);
-        set(timer.dueAt(Math.max(timer.dueNanos, now() + grace)));
+        schedule(timer.dueAt(Math.max(timer.dueNanos, now() + grace)));
       }
     } else {
       read(paths);
@@ -189,26 +190,26 @@ final class Expiry implements AutoCloseable {
 
   private void read(List<String> paths) throws KvStoreFailed, InterruptedException {
     for (int at = 0; at < paths.size(); at += BATCH) {
-      List<String> part = new ArrayList<>(paths.subList(at, Math.min(paths.size(), at + BATCH)));
-      part.add(space.clock());
-      List<@Nullable Znode> nodes = calls.get().nodes(part);
-      for (int i = 0; i < part.size() - 1; i++) {
-        onRead(part.get(i), nodes.get(i), nodes.getLast());
+      List<String> batch = new ArrayList<>(paths.subList(at, Math.min(paths.size(), at + BATCH)));
+      batch.add(space.clock());
+      List<@Nullable Znode> nodes = calls.get().nodes(batch);
+      for (int i = 0; i < batch.size() - 1; i++) {
+        onRead(batch.get(i), nodes.get(i), nodes.getLast());
       }
     }
   }
 
   private void onRead(String path, @Nullable Znode lease, @Nullable Znode clock) {
-    Timer known = timers.get(path);
+    Timer existing = timers.get(path);
     long ttl = lease == null ? 0 : Leases.ttlNanos(lease);
     if (lease == null || ttl <= 0) {
       remove(path);
-      onSettled(path);
-    } else if (known == null || known.version != lease.stat().getVersion()) {
+      clearAbandoned(path);
+    } else if (existing == null || existing.version != lease.stat().getVersion()) {
       long now = now();
       long due = now + Math.min(ttl, Long.MAX_VALUE - now); // The TTL may be huge.
-      set(new Timer(path, lease.stat().getVersion(), ttl, due));
-      onSettled(path);
+      schedule(new Timer(path, lease.stat().getVersion(), ttl, due));
+      clearAbandoned(path);
       if (clock != null && isAbandoned(lease.stat(), ttl, clock.stat())) {
         synchronized (this) {
           abandoned.put(path, due + RETRY.toNanos());
@@ -228,7 +229,7 @@ final class Expiry implements AutoCloseable {
     return ttlNanos <= ABANDONED_NANOS_MAX && ageNanos > ttlNanos + RETRY.toNanos();
   }
 
-  private void set(Timer timer) {
+  private void schedule(Timer timer) {
     remove(timer.path);
     timers.put(timer.path, timer);
     byDeadline.add(timer);
@@ -255,7 +256,7 @@ final class Expiry implements AutoCloseable {
     for (Timer timer : due) {
       if (timer.equals(timers.get(timer.path))) {
         expiring.acquire();
-        set(timer.dueAt(now() + RETRY.toNanos()));
+        schedule(timer.dueAt(now() + RETRY.toNanos()));
         Thread.startVirtualThread(() -> expire(timer));
       }
     }
@@ -273,8 +274,10 @@ final class Expiry implements AutoCloseable {
     }
   }
 
-  /// Waits until the abandoned leases that have blocked this client expire, and then stops. Without
-  /// the wait, a crashed client's lock would never be released if only short-lived clients connect.
+  /// Waits for the leases in `blocking` to expire, and then stops.
+  ///
+  /// A client must run for a full TTL before it can expire a lease. Without this wait, short-lived
+  /// clients would all exit too early, and a crashed client's lock might never be released.
   @Override
   public void close() {
     boolean _ = Uninterruptibly.await(this::awaitBlocking);

@@ -17,11 +17,12 @@ import org.apache.zookeeper.ZooKeeper;
 record FastPaths(Connection connection, Space space, Leases leases) {
   /// Overwrites an existing key with one `setData`, as [Call#set] does.
   ///
-  /// @param then called when ZooKeeper responds, with a task that computes the result of the put
-  void set(ZooKeeper client, KvOp.Put put, Task<KvAnswer> fallback, Consumer<Task<KvAnswer>> then) {
+  /// @param continuation called when ZooKeeper responds, with a task that computes the result of
+  ///   the put
+  void set(ZooKeeper client, KvOp.Put put, Task<KvAnswer> fallback, Consumer<Task<KvAnswer>> continuation) {
     AsyncCallback.StatCallback onResponse =
         (code, _, _, stat) ->
-            then.accept(
+            continuation.accept(
                 call ->
                     switch (Code.get(code)) {
                       case OK -> {
@@ -40,7 +41,7 @@ record FastPaths(Connection connection, Space space, Leases leases) {
   /// Reads a key linearizably, as [Call#latest] does. A ZooKeeper server may serve stale reads, so
   /// this method first sends an empty write to a helper znode, the "clock". A session's requests
   /// run and are answered in order, so the read can follow without waiting for that write.
-  void get(ZooKeeper client, byte[] key, Task<KvAnswer> fallback, Consumer<Task<KvAnswer>> then) {
+  void get(ZooKeeper client, byte[] key, Task<KvAnswer> fallback, Consumer<Task<KvAnswer>> continuation) {
     // The zxid of the write to the clock znode. It stays 0 if that write fails.
     AtomicLong barrierZxid = new AtomicLong();
     AsyncCallback.StatCallback onBarrier =
@@ -49,15 +50,15 @@ record FastPaths(Connection connection, Space space, Leases leases) {
     AsyncCallback.MultiCallback onResponse =
         (_, _, _, results) -> {
           if (barrierZxid.get() == 0 || results == null) {
-            then.accept(fallback);
+            continuation.accept(fallback);
             return;
           }
           connection.observe(barrierZxid.get());
           try {
-            Znode node = Call.found(space, paths, results).getFirst();
-            then.accept(call -> new Reading(call, space).found(barrierZxid.get(), key, node));
+            Znode node = Call.decode(space, paths, results).getFirst();
+            continuation.accept(call -> new Reading(call, space).toAnswer(barrierZxid.get(), key, node));
           } catch (KeeperException _) {
-            then.accept(fallback);
+            continuation.accept(fallback);
           }
         };
     client.setData(space.clock(), Call.NO_BYTES, -1, onBarrier, null);

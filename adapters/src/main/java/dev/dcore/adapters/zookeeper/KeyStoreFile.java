@@ -37,12 +37,12 @@ final class KeyStoreFile {
   /// @throws IOException if reading or writing fails. Its message is meant for the user
   synchronized Path write() throws IOException {
     delete();
-    ClientCertificate own = ClientCertificate.read(certificate, key);
+    ClientCertificate identity = ClientCertificate.read(certificate, key);
     try {
       KeyStore store = KeyStore.getInstance(TYPE);
       store.load(null, null);
       store.setKeyEntry(
-          "client", own.key(), password.toCharArray(), own.chain().toArray(Certificate[]::new));
+          "client", identity.key(), password.toCharArray(), identity.chain().toArray(Certificate[]::new));
       Path written = Files.createTempFile("dcore-", ".p12");
       file = written;
       try (OutputStream out = Files.newOutputStream(written)) {
@@ -57,11 +57,11 @@ final class KeyStoreFile {
   }
 
   synchronized void delete() {
-    Path last = file;
+    Path toDelete = file;
     file = null;
     try {
-      if (last != null) {
-        Files.deleteIfExists(last);
+      if (toDelete != null) {
+        Files.deleteIfExists(toDelete);
       }
     } catch (IOException _) {
       // It is safe to leave the file behind, because nobody can read the key without the password.

@@ -31,15 +31,19 @@ import org.jspecify.annotations.Nullable;
 /// changes of a key may be coalesced. If events may have been missed, the watcher gets a *resync*
 /// ([WatchNotice.Resync]), which tells it to read its range again.
 ///
-/// Changes are always delivered in revision (zxid) order. This takes care, because keys are read in
-/// rounds and keep changing meanwhile: a round may see revision 9 of one key while revision 8 of
-/// another is still unread. However, ZooKeeper delivers the event for revision 8 before it answers
-/// the read that returns revision 9, so the next round is sure to read the other key. If any event
-/// is pending, a round's changes are therefore held back until the next round ends.
+/// Changes are always delivered in revision (zxid) order, although they may be read out of order. A
+/// watch works in rounds, and each round reads the keys whose events have arrived. For example:
 ///
-/// A key is reported as deleted only by the read that follows its deletion event. An earlier read
-/// may also find that the key is gone, but it reports nothing, so that the deletion is not reported
-/// twice.
+/// 1. A round starts to read key A.
+/// 2. Key B changes at revision 8, and key A changes again at revision 9.
+/// 3. The read returns revision 9, while revision 8 is still unread.
+///
+/// ZooKeeper guarantees that B's event arrives before the result in step 3. So if any event is
+/// pending when a round ends, the watch holds that round's changes back. The next round reads B,
+/// and both changes are then delivered in order.
+///
+/// A read may find that a key is gone before the watch has processed the deletion event. To avoid
+/// reporting the deletion twice, only the read that this event triggers reports it.
 final class KeyWatches {
   private static final WatchLimits LIMITS = WatchLimits.DEFAULT;
 
@@ -150,7 +154,7 @@ final class KeyWatches {
       this.path =
           KvOp.isOnly(range) && range.from().length > 0
               ? space.node(range.from())
-              : space.directory(Space.common(range));
+              : space.directory(Space.commonPrefix(range));
       this.backlog = new Watcher(0, range, 0);
     }
 
@@ -245,40 +249,41 @@ final class KeyWatches {
       List<KvItem> items = new ArrayList<>();
       for (int at = 0; at < nodes.size(); at += READ_BATCH_MAX) {
         List<String> keys = nodes.subList(at, Math.min(nodes.size(), at + READ_BATCH_MAX));
-        Set<String> all = new LinkedHashSet<>(keys);
-        keys.forEach(key -> all.addAll(space.ancestors(key)));
-        Map<String, @Nullable Znode> read = call.nodes(all);
+        Set<String> keysAndAncestors = new LinkedHashSet<>(keys);
+        keys.forEach(key -> keysAndAncestors.addAll(space.ancestors(key)));
+        Map<String, @Nullable Znode> nodesByPath = call.nodes(keysAndAncestors);
         for (String key : keys) {
-          Znode node = read.get(key);
+          Znode node = nodesByPath.get(key);
           if (node != null) {
             items.add(space.item(space.key(key), node));
           } else if (deletions.getOrDefault(key, false)) {
-            items.add(deleted(key, read));
+            items.add(deleted(key, nodesByPath));
           }
         }
       }
       return items;
     }
 
-    // Builds the item that reports a key's deletion. Its revision is an upper bound, taken from the
-    // key's nearest ancestor that still exists.
-    private KvItem deleted(String key, Map<String, @Nullable Znode> read) {
+    // Builds the item that reports a key's deletion. The exact revision of the deletion is unknown,
+    // so the item carries an upper bound, taken from the key's nearest existing ancestor.
+    private KvItem deleted(String key, Map<String, @Nullable Znode> nodesByPath) {
       List<@Nullable Znode> ancestorNodes = new ArrayList<>();
       for (String directory : space.ancestors(key)) {
-        ancestorNodes.add(read.get(directory));
+        ancestorNodes.add(nodesByPath.get(directory));
       }
-      return new KvItem(space.key(key), Call.NO_BYTES, 0, Reading.removed(ancestorNodes), 0, 0);
+      return new KvItem(space.key(key), Call.NO_BYTES, 0, Reading.deletionRevisionBound(ancestorNodes), 0, 0);
     }
 
     /// Adds changes to the backlog in revision order. A change is held back while an earlier change
     /// may still be unread.
-    private void publish(List<KvItem> read) {
+    private void publish(List<KvItem> changes) {
       synchronized (this) {
+        // All changes up to this revision have now been read.
         long completeThrough = heldBack.isEmpty() ? 0 : heldBack.getLast().revision();
         if (changed.isEmpty() && !eventsMissed) {
           completeThrough = Long.MAX_VALUE;
         }
-        heldBack.addAll(read);
+        heldBack.addAll(changes);
         heldBack.sort(BY_REVISION_AND_KEY);
         List<KvItem> stillHeldBack = new ArrayList<>();
         long previouslyPublishedThrough = publishedThrough;

@@ -17,14 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Records which keys belong to which lease. A key's znode holds only its value, so that clients of
 /// release 0.2 of this library can read it. A put with a lease therefore writes two index znodes in
-/// the same `multi` as the key. The *binding* maps the key to its lease. The *member* lists the key
-/// in the lease's member directory.
+/// the same `multi` transaction as the key:
+///
+/// - The *binding* maps the key to its lease.
+/// - The *member* lists the key in the lease's member directory.
 ///
 /// Invariant: a binding is valid only while it has the same `mzxid` as the key, which means that
-/// one transaction wrote both. Any other write therefore detaches the key from its lease, even a
-/// write by release 0.2, and leaves the index znodes *stale*. They are deleted when the lease ends.
-/// They are also deleted from time to time while the lease gains members, which is called
-/// *pruning*.
+/// one transaction wrote both.
+///
+/// Any write of the key alone, even by release 0.2, thus detaches the key from its lease, and its
+/// index znodes become *stale*. Stale znodes are deleted when the lease ends. They are also
+/// *pruned* periodically as keys are added to the lease.
 final class LeasedKeys {
   /// Maximum number of keys per lease, as in the other stores.
   static final int KEYS_MAX = 10_000;
@@ -63,54 +66,57 @@ final class LeasedKeys {
   /// Returns the operations that attach a key to a lease. The caller adds them to the `multi` that
   /// writes the key.
   ///
-  /// A concurrent removal must notice if an index znode was recreated. That znode's version cannot
-  /// show this, because it restarts at 0. So whenever these operations create an index znode, they
-  /// also write the key's *guard*: a permanent znode whose version every removal checks (see
+  /// Another client may be about to delete the key's index znodes, and relies on version checks to
+  /// detect concurrent writes. Such a check can miss a znode that was deleted and recreated,
+  /// because its version restarts at 0. Creating an index znode therefore also increments the
+  /// version of the key's *guard*, a permanent znode that the deleting client checks too (see
   /// [Transaction]).
-  List<Op> bind(byte[] key, long lease, Map<String, @Nullable Znode> read, Call call) {
+  List<Op> bind(byte[] key, long lease, Map<String, @Nullable Znode> nodesByPath, Call call) {
     String path = space.node(key);
     String binding = space.binding(path);
     String member = space.member(lease, path);
     List<Op> steps = new ArrayList<>();
-    steps.add(write(binding, ByteBuffer.allocate(Long.BYTES).putLong(lease).array(), read, call));
-    steps.add(write(member, key, read, call));
-    if (read.get(binding) == null || read.get(member) == null) {
+    steps.add(write(binding, ByteBuffer.allocate(Long.BYTES).putLong(lease).array(), nodesByPath, call));
+    steps.add(write(member, key, nodesByPath, call));
+    if (nodesByPath.get(binding) == null || nodesByPath.get(member) == null) {
       steps.add(Op.setData(space.guard(key), Call.NO_BYTES, -1));
     }
     return steps;
   }
 
-  private static Op write(String path, byte[] data, Map<String, @Nullable Znode> read, Call call) {
-    return read.get(path) == null
+  private static Op write(String path, byte[] data, Map<String, @Nullable Znode> nodesByPath, Call call) {
+    return nodesByPath.get(path) == null
         ? Op.create(path, data, call.acl(), CreateMode.PERSISTENT)
         : Op.setData(path, data, -1);
   }
 
-  /// Returns whether a lease has room for `more` members, and starts pruning in the background if
-  /// it is due. The larger the lease, the more puts pass between two prunings. Pruning therefore
-  /// costs each put a constant number of reads on average.
+  /// Returns whether a lease has room for `additional` members, and starts pruning in the
+  /// background if it is due. The interval between prunings grows with the number of members, so
+  /// the amortized cost per put is constant.
   ///
   /// @param members the stat of the lease's member directory
-  boolean admit(long lease, Stat members, int more) {
+  boolean admit(long lease, Stat members, int additional) {
     int size = members.getNumChildren();
-    if (more > 0 && size + more > KEYS_MAX) {
+    if (additional > 0 && size + additional > KEYS_MAX) {
       return false;
     }
-    // cversion counts creations plus deletions, and size is creations minus deletions.
+    // Count the members ever created. cversion is creations + deletions and size is creations -
+    // deletions, so their sum is twice the number of creations.
     long created = (Integer.toUnsignedLong(members.getCversion()) + size) / 2;
     int period = Integer.highestOneBit(Math.max(BATCH_SIZE, size));
-    if (created / period != (created + more) / period) {
+    if (created / period != (created + additional) / period) {
       pruneLater(lease);
     }
     return true;
   }
 
   /// Prunes a full lease, and returns whether it then has room for more keys.
-  boolean makeRoom(long lease, int more, Call call) throws KvStoreFailed, InterruptedException {
+  boolean makeRoom(long lease, int additional, Call call) throws KvStoreFailed, InterruptedException {
     try {
-      return prune(lease, () -> call) + more <= KEYS_MAX;
+      return prune(lease, () -> call) + additional <= KEYS_MAX;
     } catch (KvStoreFailed e) {
-      pruneLater(lease); // A retry would run out of time at the same member.
+      pruneLater(lease);
+      // The pruning continues in the background, since a retry would time out at the same point.
       throw e;
     }
   }
@@ -139,11 +145,11 @@ final class LeasedKeys {
   /// @return the number of keys that belong to the lease
   private int prune(long lease, Supplier<Call> batches) throws KvStoreFailed, InterruptedException {
     int keys = 0;
-    for (List<String> part : splitIntoBatches(members(lease, batches.get()))) {
+    for (List<String> batch : splitIntoBatches(members(lease, batches.get()))) {
       Call call = batches.get();
-      List<String> stale = stale(lease, part, call);
+      List<String> stale = stale(lease, batch, call);
       remove(lease, stale, call);
-      keys += part.size() - stale.size();
+      keys += batch.size() - stale.size();
     }
     return keys;
   }
@@ -188,8 +194,8 @@ final class LeasedKeys {
   /// The keys that belong to a lease, excluding stale members.
   List<byte[]> list(long lease, Call call) throws KvStoreFailed, InterruptedException {
     List<byte[]> keys = new ArrayList<>();
-    for (List<String> part : splitIntoBatches(members(lease, call))) {
-      keys.addAll(attached(lease, part, call));
+    for (List<String> batch : splitIntoBatches(members(lease, call))) {
+      keys.addAll(attached(lease, batch, call));
     }
     return keys;
   }
@@ -200,11 +206,11 @@ final class LeasedKeys {
   }
 
   private static List<List<String>> splitIntoBatches(List<String> members) {
-    List<List<String>> splitIntoBatches = new ArrayList<>();
+    List<List<String>> batches = new ArrayList<>();
     for (int at = 0; at < members.size(); at += BATCH_SIZE) {
-      splitIntoBatches.add(members.subList(at, Math.min(members.size(), at + BATCH_SIZE)));
+      batches.add(members.subList(at, Math.min(members.size(), at + BATCH_SIZE)));
     }
-    return splitIntoBatches;
+    return batches;
   }
 
   /// The operations that delete a batch of members. They fail if any znode involved has changed
@@ -212,9 +218,9 @@ final class LeasedKeys {
   ///
   /// @param keys the number of keys that the operations delete
   record Removal(List<Op> steps, int keys) {
-    List<Op> and(Op... more) {
+    List<Op> and(Op... additional) {
       List<Op> all = new ArrayList<>(steps);
-      all.addAll(List.of(more));
+      all.addAll(List.of(additional));
       return all;
     }
   }
@@ -236,15 +242,15 @@ final class LeasedKeys {
                 space.guard(member.data()), space.member(lease, path), space.binding(path), path));
       }
     }
-    Map<String, @Nullable Znode> read = call.nodes(paths);
+    Map<String, @Nullable Znode> nodesByPath = call.nodes(paths);
     List<Op> steps = new ArrayList<>();
     int deleted = 0;
     for (byte[] key : keys) {
       String path = space.node(key);
-      Znode node = read.get(path);
-      Znode guard = read.get(space.guard(key));
-      Znode member = read.get(space.member(lease, path));
-      Znode binding = read.get(space.binding(path));
+      Znode node = nodesByPath.get(path);
+      Znode guard = nodesByPath.get(space.guard(key));
+      Znode member = nodesByPath.get(space.member(lease, path));
+      Znode binding = nodesByPath.get(space.binding(path));
       boolean belongs = node != null && node.lease() == lease;
       if (member == null || (belongs && !withKeys)) {
         continue;

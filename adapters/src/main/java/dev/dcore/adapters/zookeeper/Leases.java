@@ -64,16 +64,16 @@ final class Leases {
     return Space.number(lease.data());
   }
 
-  /// Creates a lease. Its id is the zxid of a write by this call, and therefore unique.
+  /// Creates a lease. To obtain a unique id, this method first makes a write and uses its zxid.
   KvAnswer.Granted grant(long ttlNanos, boolean forOneKey, Call call)
       throws KvStoreFailed, InterruptedException {
     while (true) {
       Call.Snapshot now = call.latest(List.of(space.leases()));
-      Znode all = now.nodes().getFirst();
-      if (all != null && all.stat().getNumChildren() >= LEASES_MAX) {
+      Znode directory = now.nodes().getFirst();
+      if (directory != null && directory.stat().getNumChildren() >= LEASES_MAX) {
         throw new KvStoreFailed(
             ErrorCode.LIMIT_EXCEEDED,
-            "the cluster has %d leases, the limit with ZooKeeper: let keys share a lease"
+            "the limit of %d leases on ZooKeeper is reached; attach several keys to one lease"
                 .formatted(LEASES_MAX));
       }
       long id = now.revision();
@@ -122,9 +122,9 @@ final class Leases {
         : deleteKeys(lease, keysMax, call);
   }
 
-  /// Handles the expiry of the lease or tombstone at `path`. A lease is ended only if its znode
-  /// still has `version`, which means that it has not been renewed. For a tombstone, the remaining
-  /// keys are deleted.
+  /// Handles the expiry of the lease or tombstone at `path`. A lease is deleted only if its znode
+  /// is still at `version`, that is, if it has not been renewed. If a tombstone expires, the
+  /// remaining keys of its lease are deleted.
   void expire(String path, int version, Call call) throws KvStoreFailed, InterruptedException {
     long lease = Space.leaseOf(path);
     var _ =
@@ -139,16 +139,16 @@ final class Leases {
   /// @return the answer, or null if the lease does not exist or has a different version
   private @Nullable KvAnswer end(long lease, int version, int keysMax, Call call)
       throws KvStoreFailed, InterruptedException {
-    Op end = Op.delete(space.leaseNode(lease), version);
+    Op deleteLease = Op.delete(space.leaseNode(lease), version);
     List<String> members = keys.members(lease, call);
     if (members.size() <= LeasedKeys.BATCH_SIZE && members.size() < keysMax) {
-      LeasedKeys.Removal all = keys.removal(lease, members, true, call);
-      if (call.tryCommit(all.and(Op.delete(space.members(lease), -1), end))) {
-        return new KvAnswer.Revoked(call.seen(), all.keys());
+      LeasedKeys.Removal removal = keys.removal(lease, members, /* withKeys= */ true, call);
+      if (call.tryCommit(removal.and(Op.delete(space.members(lease), -1), deleteLease))) {
+        return new KvAnswer.Revoked(call.seen(), removal.keys());
       }
     }
     Op tombstone = create(space.tombstone(lease), encode(TOMBSTONE_NANOS, false), call);
-    if (!call.tryCommit(List.of(end, tombstone))) {
+    if (!call.tryCommit(List.of(deleteLease, tombstone))) {
       return null;
     }
     try {
@@ -162,8 +162,8 @@ final class Leases {
   private KvAnswer deleteKeys(long lease, int keysMax, Call call)
       throws KvStoreFailed, InterruptedException {
     String tombstone = space.tombstone(lease);
-    Op progress = Op.setData(tombstone, encode(TOMBSTONE_NANOS, false), -1);
-    List<Op> last = List.of(Op.delete(space.members(lease), -1), Op.delete(tombstone, -1));
+    Op renewTombstone = Op.setData(tombstone, encode(TOMBSTONE_NANOS, false), -1);
+    List<Op> finalOps = List.of(Op.delete(space.members(lease), -1), Op.delete(tombstone, -1));
     int deleted = 0;
     int batchSize = LeasedKeys.BATCH_SIZE;
     try {
@@ -171,8 +171,8 @@ final class Leases {
         List<String> rest = keys.members(lease, call);
         while (!rest.isEmpty() && deleted < keysMax) {
           int size = Math.min(rest.size(), Math.min(batchSize, keysMax - deleted));
-          LeasedKeys.Removal part = keys.removal(lease, rest.subList(0, size), true, call);
-          if (call.tryCommit(part.and(progress))) {
+          LeasedKeys.Removal part = keys.removal(lease, rest.subList(0, size), /* withKeys= */ true, call);
+          if (call.tryCommit(part.and(renewTombstone))) {
             deleted += part.keys();
             rest = rest.subList(size, rest.size());
             batchSize = Math.min(2 * batchSize, LeasedKeys.BATCH_SIZE);
@@ -182,7 +182,7 @@ final class Leases {
             batchSize = Math.max(1, size / 2); // A smaller batch conflicts less often.
           }
         }
-        if (deleted == keysMax || call.tryCommit(last)) {
+        if (deleted == keysMax || call.tryCommit(finalOps)) {
           break;
         }
       }
@@ -192,8 +192,9 @@ final class Leases {
     return new KvAnswer.Revoked(call.seen(), deleted);
   }
 
-  /// Ends a lease if it was created for a single key, and that key no longer uses it. Otherwise
-  /// repeated puts with a long TTL would reach the limit on leases.
+  /// Deletes a lease that was created for a single key, if that key no longer uses it. Every put
+  /// with a TTL creates such a lease, so without this cleanup, repeated puts with a long TTL would
+  /// reach the limit on leases.
   void endIfUnused(long lease, Call call) throws InterruptedException {
     try {
       Znode node = call.node(space.leaseNode(lease));
@@ -202,10 +203,10 @@ final class Leases {
           && node.data()[Long.BYTES] == FOR_ONE_KEY) {
         List<String> members = keys.members(lease, call);
         if (members.size() <= 1) {
-          Op empty = Op.delete(space.members(lease), -1); // Fails if a key is left.
-          Op end = Op.delete(space.leaseNode(lease), -1);
-          // With `false`, only stale member znodes are deleted, and no keys.
-          boolean _ = call.tryCommit(keys.removal(lease, members, false, call).and(empty, end));
+          Op deleteMembers = Op.delete(space.members(lease), -1); // Fails if a key is left.
+          Op deleteLease = Op.delete(space.leaseNode(lease), -1);
+          // This deletes only stale member znodes, whose keys no longer belong to the lease.
+          boolean _ = call.tryCommit(keys.removal(lease, members, /* withKeys= */ false, call).and(deleteMembers, deleteLease));
         }
       }
     } catch (KvStoreFailed _) {

@@ -13,12 +13,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Finds a lock contender's predecessor, as in ZooKeeper's lock recipe. Each contender has a key in
-/// the lock's range. Its predecessor is the newest key that was created before its own.
+/// the lock's range. Its predecessor is the newest key that is older than the contender's key.
 ///
-/// The recipe reads the order from the names of sequential znodes. Here clients name their keys, so
-/// the order is only in each znode's creation zxid (`czxid`), which `getChildren` does not return.
-/// To avoid reading every contender for every query, this class caches the `czxid`s per directory
-/// and reads only new children.
+/// The recipe reads the order from the names of sequential znodes. Our clients choose their own key
+/// names, so the order must come from each znode's creation zxid (`czxid`), which `getChildren`
+/// does not return. To avoid reading every contender for every query, this class caches the
+/// `czxid`s per directory and reads only new children.
 ///
 /// Invariant: a cached `czxid` is reused only if the directory's `cversion` shows that no child was
 /// deleted and recreated. The predecessor is read again before it is returned. Thread-safe.
@@ -59,26 +59,26 @@ final class PredecessorSearch {
   KvAnswer find(KvQuery.Predecessor query, Call call, boolean linearizable)
       throws KvStoreFailed, InterruptedException {
     while (true) {
-      long now = linearizable ? call.barrier() : call.seen();
-      List<Candidate> all = new ArrayList<>();
-      byte[] prefix = Space.common(query.range());
-      collect(space.directory(prefix), prefix, query.range(), call, all);
-      if (all.size() > KvQuery.Predecessor.KEYS_MAX) {
-        return new KvAnswer.Failed(now, KvFailure.TOO_MANY_WAIT, KvQuery.Predecessor.KEYS_MAX);
+      long currentRevision = linearizable ? call.barrier() : call.seen();
+      List<Candidate> candidates = new ArrayList<>();
+      byte[] prefix = Space.commonPrefix(query.range());
+      collect(space.directory(prefix), prefix, query.range(), call, candidates);
+      if (candidates.size() > KvQuery.Predecessor.KEYS_MAX) {
+        return new KvAnswer.Failed(currentRevision, KvFailure.TOO_MANY_WAIT, KvQuery.Predecessor.KEYS_MAX);
       }
       Candidate predecessor = null;
-      for (Candidate each : all) {
+      for (Candidate each : candidates) {
         if (each.czxid < query.revision()
             && (predecessor == null || each.czxid > predecessor.czxid)) {
           predecessor = each;
         }
       }
       if (predecessor == null) {
-        return new KvAnswer.Found(now, List.of(), false);
+        return new KvAnswer.Found(currentRevision, List.of(), false);
       }
       Znode node = call.node(predecessor.path);
       if (node != null && node.stat().getCzxid() == predecessor.czxid) {
-        return new KvAnswer.Found(now, List.of(space.item(predecessor.key, node)), false);
+        return new KvAnswer.Found(currentRevision, List.of(space.item(predecessor.key, node)), false);
       }
       // The predecessor was deleted or recreated meanwhile: search again.
     }
@@ -153,9 +153,9 @@ final class PredecessorSearch {
   /// of a child. If it has grown by more than the number of new and missing children, a cached
   /// child may have been recreated.
   private static boolean isCacheValid(
-      CachedDirectory cached, Call.Listing now, int stillPresent, int unread) {
+      CachedDirectory cached, Call.Listing listing, int stillPresent, int unread) {
     int removed = cached.czxids.size() - stillPresent;
-    return cached.czxid == now.stat().getCzxid()
-        && now.stat().getCversion() - cached.cversion == removed + unread;
+    return cached.czxid == listing.stat().getCzxid()
+        && listing.stat().getCversion() - cached.cversion == removed + unread;
   }
 }

@@ -37,7 +37,7 @@ final class Reading {
   /// Maximum number of keys read per request. Batches are smaller if the values are large.
   private static final int BATCH_MAX = 256;
 
-  private static final int BATCH_FIRST = 16;
+  private static final int BATCH_FIRST = 16; private static final int ITEM_OVERHEAD_BYTES = 32;
 
   private final Call call;
   private final Space space;
@@ -52,32 +52,33 @@ final class Reading {
     String path = space.node(get.key());
     if (linearizable && get.at() == 0) {
       Call.Snapshot snapshot = call.latest(List.of(path));
-      return found(snapshot.revision(), get.key(), snapshot.nodes().getFirst());
+      return toAnswer(snapshot.revision(), get.key(), snapshot.nodes().getFirst());
     }
-    long now = get.at() != 0 ? call.barrier() : call.seen();
+    long currentRevision = get.at() != 0 ? call.barrier() : call.seen();
     List<@Nullable Znode> nodes = call.nodes(get.at() == 0 ? List.of(path) : withAncestors(path));
-    Znode found = nodes.getFirst();
+    Znode node = nodes.getFirst();
     if (get.at() != 0) {
-      requireUnchanged(lastChange(nodes), get.at(), now);
+      requireUnchanged(lastChange(nodes), get.at(), currentRevision);
     }
-    return found(now, get.key(), found);
+    return toAnswer(currentRevision, get.key(), node);
   }
 
-  /// Builds the answer to a get at revision `now`. A null `node` means that the key does not exist.
-  KvAnswer.Found found(long now, byte[] key, @Nullable Znode node) {
+  /// Builds the answer to a get at revision `currentRevision`. A null `node` means that the key
+  /// does not exist.
+  KvAnswer.Found toAnswer(long currentRevision, byte[] key, @Nullable Znode node) {
     return node == null
-        ? new KvAnswer.Found(now, List.of(), false)
+        ? new KvAnswer.Found(currentRevision, List.of(), false)
         : new KvAnswer.Found(
-            Math.max(now, node.stat().getMzxid()), List.of(space.item(key, node)), false);
+            Math.max(currentRevision, node.stat().getMzxid()), List.of(space.item(key, node)), false);
   }
 
-  private static void requireUnchanged(long changed, long since, long now) throws KvStoreFailed {
-    if (since > now) {
+  private static void requireUnchanged(long lastChangeRevision, long since, long currentRevision) throws KvStoreFailed {
+    if (since > currentRevision) {
       throw new KvStoreFailed(
           ErrorCode.FAILED_PRECONDITION,
-          "revision " + since + " does not exist yet; the current revision is " + now);
+          "revision " + since + " does not exist yet; the current revision is " + currentRevision);
     }
-    if (changed > since) {
+    if (lastChangeRevision > since) {
       throw new KvStoreFailed(
           ErrorCode.COMPACTED,
           "ZooKeeper keeps no earlier values, and there were changes since revision " + since);
@@ -97,7 +98,7 @@ final class Reading {
   ///   null
   private static long lastChange(List<@Nullable Znode> nodes) {
     Znode key = nodes.getFirst();
-    return key == null ? removed(nodes.subList(1, nodes.size())) : key.stat().getMzxid();
+    return key == null ? deletionRevisionBound(nodes.subList(1, nodes.size())) : key.stat().getMzxid();
   }
 
   /// Returns an upper bound on the revision at which a missing znode was deleted. The bound is the
@@ -105,7 +106,7 @@ final class Reading {
   ///
   /// @param ancestorNodes the znode's ancestors, deepest first. They must have been read in the
   ///   same atomic request as the znode
-  static long removed(List<@Nullable Znode> ancestorNodes) {
+  static long deletionRevisionBound(List<@Nullable Znode> ancestorNodes) {
     for (Znode directory : ancestorNodes) {
       if (directory != null) {
         return directory.stat().getPzxid();
@@ -117,14 +118,14 @@ final class Reading {
   KvAnswer.Found scan(KvQuery.Scan scan, boolean linearizable)
       throws KvStoreFailed, InterruptedException {
     for (int attempt = 1; ; attempt++) {
-      long now = linearizable || scan.at() != 0 ? call.barrier() : call.seen();
+      long currentRevision = linearizable || scan.at() != 0 ? call.barrier() : call.seen();
       Walk walk = new Walk(scan);
-      walk.all();
+      walk.run();
       if (scan.at() != 0) {
-        requireUnchanged(walk.changed, scan.at(), now);
+        requireUnchanged(walk.lastChangeRevision, scan.at(), currentRevision);
       }
-      if (!linearizable || walk.changed <= now || attempt == ATTEMPTS) {
-        return new KvAnswer.Found(now, walk.items, walk.more);
+      if (!linearizable || walk.lastChangeRevision <= currentRevision || attempt == ATTEMPTS) {
+        return new KvAnswer.Found(currentRevision, walk.items, walk.more);
       }
     }
   }
@@ -133,14 +134,14 @@ final class Reading {
   /// has changed, or if the range is too large to check.
   boolean isUnchanged(KeyRange range, long since) throws KvStoreFailed, InterruptedException {
     Walk walk = new Walk(new KvQuery.Scan(range, KEYS_MAX, false, 0));
-    walk.all();
-    return !walk.more && walk.changed <= since;
+    walk.run();
+    return !walk.more && walk.lastChangeRevision <= since;
   }
 
   /// Returns the znode paths of the first `limit` keys in a range.
   List<String> nodes(KeyRange range, int limit) throws KvStoreFailed, InterruptedException {
     List<String> nodes = new ArrayList<>();
-    byte[] prefix = Space.common(range);
+    byte[] prefix = Space.commonPrefix(range);
     add(space.directory(prefix), prefix, range, limit, nodes);
     return nodes;
   }
@@ -180,7 +181,7 @@ final class Reading {
   static List<Child> children(String directory, byte[] prefix, List<String> names, KeyRange range) {
     List<Child> children = new ArrayList<>();
     for (String name : names) {
-      Child child = new Child(directory + "/" + name, Space.below(prefix, name));
+      Child child = new Child(directory + "/" + name, Space.childKey(prefix, name));
       if (child.isKey() ? range.contains(child.fullKey) : overlaps(range, child.fullKey)) {
         children.add(child);
       }
@@ -206,7 +207,7 @@ final class Reading {
     boolean more;
 
     /// The revision of the most recent change to any key or directory visited so far.
-    long changed;
+    long lastChangeRevision;
 
     private long bytes;
     private int largestItemBytes;
@@ -217,20 +218,20 @@ final class Reading {
       limit = Math.min(scan.limit(), KEYS_MAX);
     }
 
-    void all() throws KvStoreFailed, InterruptedException {
+    void run() throws KvStoreFailed, InterruptedException {
       // A range that covers a single key needs no directory listing.
       if (KvOp.isOnly(range)) {
         byte[] key = range.from();
         if (key.length > 0) {
           List<@Nullable Znode> nodes = call.nodes(withAncestors(space.node(key)));
-          Znode found = nodes.getFirst();
-          changed = lastChange(nodes);
-          if (found != null) {
-            items.add(space.item(key, found));
+          Znode node = nodes.getFirst();
+          lastChangeRevision = lastChange(nodes);
+          if (node != null) {
+            items.add(space.item(key, node));
           }
         }
       } else {
-        byte[] prefix = Space.common(range);
+        byte[] prefix = Space.commonPrefix(range);
         walk(space.directory(prefix), prefix);
       }
     }
@@ -238,10 +239,10 @@ final class Reading {
     private void walk(String directory, byte[] prefix) throws KvStoreFailed, InterruptedException {
       Call.Listing listing = call.list(directory);
       if (listing == null) {
-        changed = Math.max(changed, removed(call.nodes(space.ancestors(directory))));
+        lastChangeRevision = Math.max(lastChangeRevision, deletionRevisionBound(call.nodes(space.ancestors(directory))));
         return;
       }
-      changed = Math.max(changed, listing.stat().getPzxid());
+      lastChangeRevision = Math.max(lastChangeRevision, listing.stat().getPzxid());
       List<Child> children = children(directory, prefix, listing.names(), range);
       if (descending) {
         Collections.reverse(children);
@@ -287,17 +288,17 @@ final class Reading {
     /// Adds a key to the answer. Returns false if the answer is full.
     private boolean add(byte[] key, @Nullable Znode node) {
       if (node == null) {
-        changed = Long.MAX_VALUE; // It was deleted since its directory was listed.
+        lastChangeRevision = Long.MAX_VALUE; // It was deleted since its directory was listed.
         return true;
       }
-      int size = key.length + node.data().length + 32;
+      int size = key.length + node.data().length + ITEM_OVERHEAD_BYTES;
       if (items.size() == limit || (!items.isEmpty() && bytes + size > ANSWER_BYTES_MAX)) {
         more = true;
         return false;
       }
       bytes += size;
       largestItemBytes = Math.max(largestItemBytes, size);
-      changed = Math.max(changed, node.stat().getMzxid());
+      lastChangeRevision = Math.max(lastChangeRevision, node.stat().getMzxid());
       return items.add(space.item(key, node));
     }
   }

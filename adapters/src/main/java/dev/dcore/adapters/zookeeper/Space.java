@@ -18,16 +18,18 @@ import org.apache.zookeeper.Op;
 /// for arbitrary bytes, and each slash in a key becomes a directory.
 ///
 /// ```text
-/// /dcore/SPACE/keys/a/b=     the key a/b; directories are container znodes
-/// /dcore/SPACE/clock         written as a read barrier, and to obtain a zxid
-/// /dcore/SPACE/guards/0…63   one is written whenever a key is created; see Transaction
-/// /dcore/SPACE/leases/7      the lease 7; 7-ended is its tombstone while its keys are deleted
-/// /dcore/SPACE/members/7/H   a key of lease 7; H is the hash of the key's path
-/// /dcore/SPACE/bindings/H    the lease that the key was last put with; see LeasedKeys
+/// /dcore/SPACE/keys/a/b=       the key a/b; directories are container znodes
+/// /dcore/SPACE/clock           written as a read barrier, and to obtain a zxid
+/// /dcore/SPACE/guards/0…63     detect concurrent key creation; see GUARDS below
+/// /dcore/SPACE/leases/7        lease 7
+/// /dcore/SPACE/leases/7-ended  the tombstone of lease 7, while its keys are being deleted
+/// /dcore/SPACE/members/7/H     lists a key under lease 7; H is the hash of the key's path
+/// /dcore/SPACE/bindings/H      the key's most recent lease; see LeasedKeys
 /// ```
 ///
-/// In a name, visible ASCII and most Unicode letters and digits are kept. Other bytes, `=` and `%`
-/// become `%XX`. A directory has no `=`, so the keys `a` and `a/b` can both exist.
+/// Znode names keep visible ASCII characters and most Unicode letters and digits. All other bytes,
+/// and the characters `=` and `%`, are escaped as `%XX`. The name of a key's znode ends with `=`.
+/// This distinguishes it from a directory, so that the keys `a` and `a/b` can both exist.
 record Space(String root) {
   /// The number of guard znodes. Each key hashes to one guard, and creating the key also writes
   /// that guard. A transaction can thus detect concurrent creations by checking guard versions.
@@ -37,14 +39,15 @@ record Space(String root) {
 
   private static final String ROOT = "/dcore";
   private static final String KEY_SUFFIX = "=";
+  /// Stands for an empty path segment, because a znode name cannot be empty.
   private static final String EMPTY = "%";
-  private static final String ENDED = "-ended";
+  private static final String TOMBSTONE_SUFFIX = "-ended";
 
   /// A SHA-256 hash is truncated to this length, which still makes collisions infeasible.
   private static final int HASH_BYTES = 20;
 
   static Space of(String name) {
-    return new Space(ROOT + "/" + name(name.getBytes(StandardCharsets.UTF_8)));
+    return new Space(ROOT + "/" + escape(name.getBytes(StandardCharsets.UTF_8)));
   }
 
   /// The znodes that every space has, parents first. All spaces share the first one.
@@ -68,6 +71,7 @@ record Space(String root) {
   }
 
   String guard(byte[] key) {
+    // The multiplication (Fibonacci hashing) spreads similar keys across the guards.
     return guard(Math.floorMod((Arrays.hashCode(key) * 0x9E3779B9) >>> 16, GUARDS));
   }
 
@@ -88,14 +92,14 @@ record Space(String root) {
   }
 
   String tombstone(long lease) {
-    return leaseNode(lease) + ENDED;
+    return leaseNode(lease) + TOMBSTONE_SUFFIX;
   }
 
   /// Parses the lease id from the path of a lease or tombstone. Returns 0 if the znode's name is
   /// not a lease id.
   static long leaseOf(String path) {
     try {
-      return Long.parseLong(path.substring(path.lastIndexOf('/') + 1).replace(ENDED, ""));
+      return Long.parseLong(path.substring(path.lastIndexOf('/') + 1).replace(TOMBSTONE_SUFFIX, ""));
     } catch (NumberFormatException _) {
       return 0;
     }
@@ -125,7 +129,7 @@ record Space(String root) {
       return HexFormat.of()
           .formatHex(MessageDigest.getInstance("SHA-256").digest(name), 0, HASH_BYTES);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 
@@ -139,7 +143,7 @@ record Space(String root) {
     int slash = lastSlash(key, key.length);
     return directory(Arrays.copyOf(key, slash + 1))
         + "/"
-        + name(Arrays.copyOfRange(key, slash + 1, key.length))
+        + escape(Arrays.copyOfRange(key, slash + 1, key.length))
         + KEY_SUFFIX;
   }
 
@@ -151,7 +155,7 @@ record Space(String root) {
     int from = 0;
     for (int at = 0; at < prefix.length; at++) {
       if (prefix[at] == '/') {
-        String name = name(Arrays.copyOfRange(prefix, from, at));
+        String name = escape(Arrays.copyOfRange(prefix, from, at));
         path.append('/').append(name.isEmpty() ? EMPTY : name);
         from = at + 1;
       }
@@ -160,7 +164,7 @@ record Space(String root) {
   }
 
   /// The key prefix of the deepest directory that contains the whole range.
-  static byte[] common(KeyRange range) {
+  static byte[] commonPrefix(KeyRange range) {
     byte[] from = range.from();
     for (int slash = lastSlash(from, from.length); slash >= 0; slash = lastSlash(from, slash)) {
       byte[] prefix = Arrays.copyOf(from, slash + 1);
@@ -191,7 +195,7 @@ record Space(String root) {
     String[] names = node.substring(keys().length() + 1).split("/", -1);
     for (int i = 0; i < names.length; i++) {
       boolean last = i == names.length - 1;
-      key.writeBytes(bytes(last ? names[i].substring(0, names[i].length() - 1) : names[i]));
+      key.writeBytes(unescape(last ? names[i].substring(0, names[i].length() - 1) : names[i]));
       if (!last) {
         key.write('/');
       }
@@ -201,9 +205,9 @@ record Space(String root) {
 
   /// Decodes the name of a child znode, and appends it to its directory's key prefix. The result is
   /// a whole key, or a longer prefix if the child is a subdirectory.
-  static byte[] below(byte[] prefix, String child) {
+  static byte[] childKey(byte[] prefix, String child) {
     boolean key = isKey(child);
-    byte[] name = bytes(key ? child.substring(0, child.length() - 1) : child);
+    byte[] name = unescape(key ? child.substring(0, child.length() - 1) : child);
     byte[] whole = Arrays.copyOf(prefix, prefix.length + name.length + (key ? 0 : 1));
     System.arraycopy(name, 0, whole, prefix.length, name.length);
     if (!key) {
@@ -214,13 +218,13 @@ record Space(String root) {
 
   /// The ancestors of a znode, deepest first, ending with the root of all keys.
   List<String> ancestors(String node) {
-    List<String> above = new ArrayList<>();
+    List<String> ancestors = new ArrayList<>();
     String at = node;
     while (at.length() > keys().length()) {
       at = at.substring(0, at.lastIndexOf('/'));
-      above.add(at);
+      ancestors.add(at);
     }
-    return above;
+    return ancestors;
   }
 
   KvItem item(byte[] key, Znode node) {
@@ -245,7 +249,7 @@ record Space(String root) {
   }
 
   /// Escapes one slash-separated segment of a key, so that it is a valid znode name.
-  private static String name(byte[] part) {
+  private static String escape(byte[] part) {
     int plain = 0;
     while (plain < part.length && isPlain(part[plain])) {
       plain++;
@@ -283,7 +287,7 @@ record Space(String root) {
   }
 
   /// Unescapes a znode name into the original bytes.
-  private static byte[] bytes(String name) {
+  private static byte[] unescape(String name) {
     if (name.equals(EMPTY)) {
       return new byte[0];
     }

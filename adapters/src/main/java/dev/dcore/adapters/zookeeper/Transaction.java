@@ -23,17 +23,19 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
-/// Executes a transaction with optimistic concurrency control: it reads the keys, evaluates the
-/// comparisons locally, and sends the writes in one `multi` that checks the versions that it read.
-/// If a check fails, nothing was executed, and it starts again.
+/// Executes a transaction with optimistic concurrency control. It reads the keys, evaluates the
+/// comparisons locally, and sends the writes in one ZooKeeper `multi` together with version checks.
+/// If a check fails, the `multi` has no effect and the transaction is retried.
 ///
-/// Invariant: the writes take effect only if the compared keys are unchanged. Version checks alone
-/// cannot ensure that: ZooKeeper cannot check that a znode is absent, and a recreated znode
-/// restarts its version. So every creation of a key also writes a *guard* znode, and a transaction
-/// checks the guards of the keys that it relies on. There is a fixed set of guards, to which keys
-/// are hashed ([Space]).
+/// Invariant: the writes take effect only if the compared keys are unchanged.
+///
+/// Checking the keys' own versions is not enough, because ZooKeeper cannot check that a znode is
+/// absent, and a recreated znode starts at version 0 again. Each key is therefore hashed to one of
+/// a fixed set of *guard* znodes ([Space]). Creating a key increments its guard's version, and a
+/// transaction also checks the guards of the keys that it depends on.
 final class Transaction {
-  /// Maximum number of keys that one range deletion removes. This many long paths fill a request.
+  /// Maximum number of keys that one range deletion removes. If the paths are long, no more fit
+  /// into one request.
   private static final int DELETED_MAX = 1_000;
 
   /// Maximum number of slashes in a key. Each slash creates a directory znode, and directories are
@@ -72,18 +74,18 @@ final class Transaction {
     boolean needsBarrier = !thenWrites && !otherwiseWrites;
     while (true) {
       long now = needsBarrier ? call.barrier() : call.seen();
-      Map<String, @Nullable Znode> read = read();
+      Map<String, @Nullable Znode> snapshot = read();
       boolean succeeded = true;
       for (KvCompare compare : txn.compares()) {
-        succeeded &= compare.holds(item(compare.key(), read));
+        succeeded &= compare.holds(item(compare.key(), snapshot));
       }
       List<KvOp> branch = succeeded ? txn.then() : txn.otherwise();
       boolean writes = succeeded ? thenWrites : otherwiseWrites;
       KvAnswer answer = null;
       if (writes) {
-        answer = new Plan(read, branch).execute(succeeded, needsBarrier);
+        answer = new Plan(snapshot, branch).execute(succeeded, needsBarrier);
       } else if (needsBarrier) {
-        answer = answer(now, read, branch, succeeded);
+        answer = answer(now, snapshot, branch, succeeded);
       }
       if (answer != null && (needsBarrier || !(answer instanceof KvAnswer.Failed))) {
         return answer;
@@ -166,8 +168,8 @@ final class Transaction {
     return KvOp.isOnly(range) && range.from().length > 0;
   }
 
-  private @Nullable KvItem item(byte[] key, Map<String, @Nullable Znode> read) {
-    Znode node = read.get(space.node(key));
+  private @Nullable KvItem item(byte[] key, Map<String, @Nullable Znode> snapshot) {
+    Znode node = snapshot.get(space.node(key));
     return node == null ? null : space.item(key, node);
   }
 
@@ -177,24 +179,24 @@ final class Transaction {
   ///
   /// @return null if a key changed while a range was being scanned
   private @Nullable KvAnswer answer(
-      long now, Map<String, @Nullable Znode> read, List<KvOp> branch, boolean succeeded)
+      long now, Map<String, @Nullable Znode> snapshot, List<KvOp> branch, boolean succeeded)
       throws KvStoreFailed, InterruptedException {
     long revision = now;
-    for (Znode node : read.values()) {
+    for (Znode node : snapshot.values()) {
       revision = node == null ? revision : Math.max(revision, node.stat().getMzxid());
     }
     List<KvAnswer.OfOp> answers = new ArrayList<>();
-    boolean ranges = false;
+    boolean scanned = false;
     for (KvOp step : branch) {
       if (step instanceof KvOp.Scan(KeyRange range, int limit, boolean descending)) {
-        ranges = true;
+        scanned = true;
         answers.add(reading.scan(new KvQuery.Scan(range, limit, descending, 0), true));
       } else if (step instanceof KvOp.Get(byte[] key)) {
-        KvItem item = item(key, read);
+        KvItem item = item(key, snapshot);
         answers.add(new KvAnswer.Found(revision, item == null ? List.of() : List.of(item), false));
       }
     }
-    return ranges && !isSame(read, read())
+    return scanned && !isSame(snapshot, read())
         ? null
         : new KvAnswer.Decided(revision, succeeded, answers);
   }
@@ -215,7 +217,7 @@ final class Transaction {
   private final class Plan {
     private static final long ABSENT = -1;
 
-    private final Map<String, @Nullable Znode> read;
+    private final Map<String, @Nullable Znode> snapshot;
     private final List<KvOp> branch;
 
     /// Maps the path of each key that the branch has written so far to the key's lease. The value
@@ -236,8 +238,8 @@ final class Transaction {
     /// the branch writes to those indexes.
     private int memberBytes;
 
-    Plan(Map<String, @Nullable Znode> read, List<KvOp> branch) {
-      this.read = read;
+    Plan(Map<String, @Nullable Znode> snapshot, List<KvOp> branch) {
+      this.snapshot = snapshot;
       this.branch = branch;
     }
 
@@ -248,10 +250,10 @@ final class Transaction {
 
     /// Builds the `multi` and commits it.
     ///
-    /// @param fresh whether the keys were read after a barrier. If so, the caller will not retry a
-    ///   failure
+    /// @param succeeded whether all comparisons of the transaction were true
+    /// @param afterBarrier whether the keys were read after a barrier. If so, a failure is final
     /// @return the answer, or null if there was a conflict and the caller must start again
-    @Nullable KvAnswer execute(boolean succeeded, boolean fresh)
+    @Nullable KvAnswer execute(boolean succeeded, boolean afterBarrier)
         throws KvStoreFailed, InterruptedException {
       for (KvOp step : branch) {
         KvAnswer failed =
@@ -259,13 +261,13 @@ final class Transaction {
               case KvOp.Put put -> put(put);
               case KvOp.Delete(KeyRange range) -> delete(range);
               case KvOp.Get _, KvOp.Scan _ ->
-                  throw new IllegalStateException("a branch only writes");
+                  throw new IllegalStateException("unexpected read in a branch that writes");
             };
         if (failed != null) {
           return failed;
         }
       }
-      KvAnswer leaseFailure = bind(fresh);
+      KvAnswer leaseFailure = bind(afterBarrier);
       if (leaseFailure != null) {
         return leaseFailure;
       }
@@ -297,29 +299,29 @@ final class Transaction {
     /// Attaches each written key to the lease that its last put specified.
     ///
     /// @return a failure, or null on success
-    private @Nullable KvAnswer bind(boolean fresh) throws KvStoreFailed, InterruptedException {
+    private @Nullable KvAnswer bind(boolean afterBarrier) throws KvStoreFailed, InterruptedException {
       Map<Long, Integer> newMembers = new HashMap<>();
       leaseOf.forEach(
           (path, lease) -> {
             if (lease > 0) {
               byte[] key = space.key(path);
-              writes.addAll(leases.keys().bind(key, lease, read, call));
+              writes.addAll(leases.keys().bind(key, lease, snapshot, call));
               memberBytes += key.length;
               newMembers.merge(
-                  lease, read.get(space.member(lease, path)) == null ? 1 : 0, Integer::sum);
+                  lease, snapshot.get(space.member(lease, path)) == null ? 1 : 0, Integer::sum);
             }
           });
       for (Map.Entry<Long, Integer> each : newMembers.entrySet()) {
         long lease = each.getKey();
-        Znode members = read.get(space.members(lease));
+        Znode members = snapshot.get(space.members(lease));
         if (members == null) {
           return Leases.missing(lease, call);
         }
         int addedKeys = each.getValue();
-        // makeRoom is expensive, because it reads all keys of the lease. Call it only if the caller
-        // would not retry the failure.
+        // If the lease seems full, makeRoom removes stale entries from its index. That is
+        // expensive, so it is done only on the final attempt, which follows a barrier.
         if (!leases.keys().admit(lease, members.stat(), addedKeys)
-            && !(fresh && leases.keys().makeRoom(lease, addedKeys, call))) {
+            && !(afterBarrier && leases.keys().makeRoom(lease, addedKeys, call))) {
           return new KvAnswer.Failed(call.seen(), KvFailure.LEASE_FULL, LeasedKeys.KEYS_MAX);
         }
         // Check that the lease still exists. In ZooKeeper, -1 matches any version.
@@ -341,13 +343,13 @@ final class Transaction {
 
     private boolean exists(String path) {
       Long lease = leaseOf.get(path);
-      return lease == null ? read.get(path) != null : lease != ABSENT;
+      return lease == null ? snapshot.get(path) != null : lease != ABSENT;
     }
 
     /// Returns whether the znode is ephemeral. Release 0.2 of this library stored leased keys in
     /// ephemeral znodes.
     private boolean isEphemeral(String path) {
-      Znode before = read.get(path);
+      Znode before = snapshot.get(path);
       return !leaseOf.containsKey(path) && before != null && before.stat().getEphemeralOwner() != 0;
     }
 
@@ -355,7 +357,7 @@ final class Transaction {
     ///
     /// @return a failure, or null on success
     private @Nullable KvAnswer put(KvOp.Put put) throws KvStoreFailed {
-      if (put.lease() != 0 && read.get(space.leaseNode(put.lease())) == null) {
+      if (put.lease() != 0 && snapshot.get(space.leaseNode(put.lease())) == null) {
         return Leases.missing(put.lease(), call);
       }
       String path = space.node(put.key());
@@ -412,7 +414,8 @@ final class Transaction {
       }
       int before = writes.size();
       for (String path : paths) {
-        boolean listed = !read.containsKey(path) && !leaseOf.containsKey(path);
+        // A path that is in neither map came from the listing of the range, so it exists.
+        boolean listed = !snapshot.containsKey(path) && !leaseOf.containsKey(path);
         if (listed || exists(path)) {
           writes.add(Op.delete(path, -1));
         }
@@ -428,7 +431,7 @@ final class Transaction {
       List<Op> checks = new ArrayList<>();
       for (KvCompare compare : txn.compares()) {
         String path = space.node(compare.key());
-        Znode node = read.get(path);
+        Znode node = snapshot.get(path);
         if (node != null) {
           checks.add(Op.check(path, node.stat().getVersion()));
         }
@@ -437,7 +440,7 @@ final class Transaction {
         }
       }
       for (String guard : guards) {
-        Znode node = read.get(guard);
+        Znode node = snapshot.get(guard);
         if (node == null) {
           return null;
         }

@@ -38,16 +38,16 @@ final class Writing {
         if (lease != 0) {
           throw new KvStoreFailed(
               ErrorCode.UNSUPPORTED,
-              "with ZooKeeper a lease's id cannot be chosen: request lease 0");
+              "with ZooKeeper a lease's id cannot be chosen; pass 0 to have one assigned");
         }
-        yield leases.grant(ttl, false, call);
+        yield leases.grant(ttl, /* forOneKey= */ false, call);
       }
       case KvMutation.RevokeLease(long lease) -> leases.revoke(lease, Integer.MAX_VALUE, call);
       case KvMutation.EndLeasePart(long lease, long _, int keys) ->
           leases.revoke(lease, keys, call);
       case KvMutation.DeletePart part -> delete(part);
       case KvMutation.ExpireLease _ ->
-          throw new KvStoreFailed(ErrorCode.UNSUPPORTED, "ZooKeeper ends leases itself");
+          throw new KvStoreFailed(ErrorCode.UNSUPPORTED, "with ZooKeeper a lease cannot be expired by command; revoke it");
       case KvMutation.Compact _ ->
           throw new KvStoreFailed(ErrorCode.UNSUPPORTED, "ZooKeeper keeps no history to compact");
     };
@@ -68,11 +68,13 @@ final class Writing {
     if (written == null) {
       return inTransaction(put);
     }
+    // The put is complete unless the znode is ephemeral, which is how release 0.2 of this library
+    // stored leased keys. A transaction must replace such a znode with a persistent one.
     if (written.getEphemeralOwner() == 0) {
       return new KvAnswer.Stored(written.getMzxid(), Space.version(written.getVersion()));
     }
     try {
-      return inTransaction(put); // Replaces an ephemeral znode of release 0.2.
+      return inTransaction(put);
     } catch (KvStoreFailed e) {
       throw Call.partlyExecuted(e);
     }
@@ -84,7 +86,7 @@ final class Writing {
     KvAnswer answer;
     do {
       // A short lease may expire before the put arrives. The loop then grants another.
-      long lease = leases.grant(put.ttlNanos(), true, call).lease();
+      long lease = leases.grant(put.ttlNanos(), /* forOneKey= */ true, call).lease();
       answer = inTransaction(new KvOp.Put(put.key(), put.value(), lease));
     } while (answer instanceof KvAnswer.Failed failed
         && failed.failure() == KvFailure.NO_SUCH_LEASE);

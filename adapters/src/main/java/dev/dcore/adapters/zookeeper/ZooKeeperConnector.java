@@ -6,7 +6,8 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.annotations.Internal;
 
-/// Registers ZooKeeper as the coordinator `zookeeper`, through `ServiceLoader`.
+/// Connects to a ZooKeeper ensemble. `ServiceLoader` finds this class when the configuration
+/// selects `zookeeper` as the coordinator (the external store that holds the shared state).
 @Internal
 public final class ZooKeeperConnector implements KvConnector {
   @Override

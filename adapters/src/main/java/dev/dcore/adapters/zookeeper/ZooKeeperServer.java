@@ -86,10 +86,10 @@ public record ZooKeeperServer(int port, Path directory) {
   /// Waits until the server serves clients, which is some time after its port opens.
   ///
   /// @return false on timeout
-  public boolean awaitReady(Duration atMost) throws InterruptedException {
-    long end = System.nanoTime() + atMost.toNanos();
+  public boolean awaitReady(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!status().contains("Mode: ")) {
-      if (System.nanoTime() - end > 0) {
+      if (System.nanoTime() - deadline > 0) {
         return false;
       }
       Thread.sleep(POLL_INTERVAL);

@@ -106,7 +106,7 @@ final class ZooKeeperStore implements KvStore {
     }
     Calls.Task<KvAnswer> fallback = call -> new Writing(call, space, leases).execute(command);
     return command instanceof KvOp.Put put && put.lease() == 0
-        ? calls.run((client, then) -> fastPaths.set(client, put, fallback, then), fallback)
+        ? calls.run((client, continuation) -> fastPaths.set(client, put, fallback, continuation), fallback)
         : calls.run(fallback);
   }
 
@@ -124,12 +124,13 @@ final class ZooKeeperStore implements KvStore {
                   noteBlockingLeases(predecessors.find(predecessor, call, linearizable));
             };
     return query instanceof KvQuery.Get get && get.at() == 0 && linearizable
-        ? calls.run((client, then) -> fastPaths.get(client, get.key(), fallback, then), fallback)
+        ? calls.run((client, continuation) -> fastPaths.get(client, get.key(), fallback, continuation), fallback)
         : calls.run(fallback);
   }
 
-  /// Tells [Expiry] that this client may be waiting for the leases in an answer. Locks and
-  /// semaphores use scans and predecessor queries to find the contenders ahead of them.
+  /// Reports the leases of the keys in `answer` to [Expiry], because this client may have to wait
+  /// for them. Locks and semaphores find the contenders ahead of them with scans and predecessor
+  /// queries, so any key that such a query returns may be blocking this client.
   private KvAnswer noteBlockingLeases(KvAnswer answer) {
     if (answer instanceof KvAnswer.Found found) {
       found.items().stream()

@@ -1,12 +1,13 @@
-/// Implements [dev.dcore.io.coordinators.KvStore] on ZooKeeper. Start with [ZooKeeperStore];
-/// [Space] has the layout of the znodes.
+/// Implements [dev.dcore.io.coordinators.KvStore] on ZooKeeper. Start with [ZooKeeperStore].
+/// [Space] describes the layout of the znodes.
 ///
-/// - a key is a persistent znode, and a revision is a zxid: [Space], [Reading], [Writing]
-/// - a transaction is an optimistic `multi`: [Transaction]
-/// - a lease is a znode that clients expire, not a session: [Leases], [LeasedKeys], [Expiry]
-/// - a watch is a persistent watch followed by reads: [KeyWatches]
-/// - the lock recipe's search for the predecessor: [PredecessorSearch]
-/// - sessions, retries and limits: [Connection], [Call], [Calls]
+/// - A key is a persistent znode, and a revision is a zxid ([Reading], [Writing]).
+/// - A transaction is a `multi` with optimistic version checks ([Transaction]).
+/// - A lease is a znode rather than a session. The clients delete it when it expires ([Leases],
+///   [LeasedKeys], [Expiry]).
+/// - A watch uses a persistent ZooKeeper watch, and reads each key that changes ([KeyWatches]).
+/// - [PredecessorSearch] finds the contender that a lock waiter must wait for.
+/// - [Connection], [Call] and [Calls] handle sessions, retries and limits.
 ///
 /// Invariant: a write that is not idempotent is never resent after a connection loss; the caller
 /// learns that its outcome is unknown. Curator retries such writes, so this package uses

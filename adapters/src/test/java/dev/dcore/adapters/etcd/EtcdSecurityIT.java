@@ -169,7 +169,7 @@ class EtcdSecurityIT {
     refused.put("does not accept the user root", access(at, "root", "wrong", own, own));
     refused.put("does not accept the certificate", access(at, "root", "secret", own, strange));
     refused.put("not signed by the authority", access(at, "root", "secret", strange, own));
-    refused.put("does it use TLS?", KvServers.of(at, "test"));
+    refused.put("it may require TLS", KvServers.of(at, "test"));
     refused.put("connection refused", KvServers.of(List.of(nobody.endpoint()), "test"));
 
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

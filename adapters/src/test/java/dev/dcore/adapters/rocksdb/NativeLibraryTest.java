@@ -17,7 +17,7 @@ final class NativeLibraryTest {
     "librocksdbjni-linux64.so, noexec: the cause"
   })
   void aRefusalSaysWhatToDo(String file, String advice) {
-    String sentence = NativeLibrary.refusal(file, new UnsatisfiedLinkError("the cause"));
+    String sentence = NativeLibrary.loadErrorMessage(file, new UnsatisfiedLinkError("the cause"));
 
     assertTrue(sentence.contains(advice), sentence);
   }

@@ -177,7 +177,7 @@ class TelemetryTest {
     "http://[::1]/a%20b?k=v, http://[::1]/a%20b/v1/logs?k=v"
   })
   void thePathOfASignalIsAppendedToAnAddress(URI collector, URI expected) {
-    assertEquals(expected, Destination.below(collector, "logs"));
+    assertEquals(expected, Destination.signalUrl(collector, "logs"));
   }
 
   @Test

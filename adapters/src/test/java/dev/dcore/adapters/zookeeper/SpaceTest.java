@@ -51,7 +51,7 @@ class SpaceTest {
   void theCommonDirectoryHasTheWholeRange(String from, String to, String directory) {
     KeyRange range = new KeyRange(utf8(from), to == null ? null : utf8(to));
 
-    assertArrayEquals(utf8(directory), Space.common(range));
+    assertArrayEquals(utf8(directory), Space.commonPrefix(range));
   }
 
   private static byte[] utf8(String text) {

@@ -34,8 +34,8 @@ enum Access {
   ///
   /// @param keys the code that runs each key-value workload (puts, gets or watches). Unsupported
   ///   workloads have no entry
-  /// @param another a factory that opens a second, independent session for locks
-  record Connection(Map<Load, Turn> keys, Locks locks, Callable<Locks> another) {}
+  /// @param newSession opens a second, independent session for locks
+  record Connection(Map<Load, Turn> keys, Locks locks, Callable<Locks> newSession) {}
 
   Access(String title, KvKind servers) {
     this.title = title;
@@ -53,8 +53,8 @@ enum Access {
   }
 
   /// Returns the name of this client's cluster. Clients with the same cluster name share servers.
-  /// An embedded node gets a separate cluster, because it adds a fourth replica and would slow down
-  /// other clients.
+  /// The `RAFT` client gets its own cluster, because it embeds a node. That node becomes a fourth
+  /// replica, which would slow down the other clients.
   String cluster() {
     if (this == TMPFS_CLIENT) {
       return "tmpfs";
@@ -63,41 +63,41 @@ enum Access {
   }
 
   /// Returns the leader's connection details, to pass to [#connect].
-  List<String> known(KvSystem system) throws TestbedFailed, InterruptedException {
+  List<String> leaderAddress(KvSystem system) throws TestbedFailed, InterruptedException {
     return this == CLIENT || this == TMPFS_CLIENT
         ? List.of(system.home(system.leader()).toString())
-        : system.knownLeader();
+        : system.leaderConnectionDetails();
   }
 
   /// Connects this process to the service.
   ///
-  /// @param known the leader's connection details
-  Connection connect(List<String> known) throws Exception {
+  /// @param leader the leader's connection details
+  Connection connect(List<String> leader) throws Exception {
     return switch (this) {
       // Joins as a learner, because only nodes with a replica can watch.
       case RAFT ->
           connectionThrough(
-              dev.dcore.bench.kv.DcoreClient.node(known, NodeBuilder::voters)
+              dev.dcore.bench.kv.DcoreClient.node(leader, NodeBuilder::voters)
                   .coordination(Coordinators.raft()));
       case CLIENT, TMPFS_CLIENT ->
-          locksOnly(() -> locks(DcoreClient.connect(Path.of(known.getFirst())).locks()));
+          locksOnly(() -> locks(DcoreClient.connect(Path.of(leader.getFirst())).locks()));
       case ETCD, ZOOKEEPER -> {
-        List<String> endpoints = known.stream().map(each -> each.replace("http://", "")).toList();
-        KvServers all = KvServers.of(endpoints, "bench");
+        List<String> endpoints = leader.stream().map(each -> each.replace("http://", "")).toList();
+        KvServers kvServers = KvServers.of(endpoints, "bench");
         yield connectionThrough(
-            new LinearizableStore(Coordinators.connect(servers.word(), all), title));
+            new LinearizableStore(Coordinators.connect(servers.word(), kvServers), title));
       }
       case JETCD ->
           new Connection(
-              keys(new KeyTurns(servers.client(known))),
-              EtcdLocks.connect(known),
-              () -> EtcdLocks.connect(known));
+              keys(new KeyTurns(servers.client(leader))),
+              EtcdLocks.connect(leader),
+              () -> EtcdLocks.connect(leader));
       case CURATOR -> {
-        CuratorClient curator = new CuratorClient(known);
-        yield new Connection(keys(new KeyTurns(curator)), curator, () -> new CuratorClient(known));
+        CuratorClient curator = new CuratorClient(leader);
+        yield new Connection(keys(new KeyTurns(curator)), curator, () -> new CuratorClient(leader));
       }
-      case HAZELCAST_CLIENT -> locksOnly(() -> HazelcastLocks.client(known));
-      case HAZELCAST_MEMBER -> locksOnly(() -> HazelcastLocks.member(known));
+      case HAZELCAST_CLIENT -> locksOnly(() -> HazelcastLocks.client(leader));
+      case HAZELCAST_MEMBER -> locksOnly(() -> HazelcastLocks.member(leader));
     };
   }
 

@@ -45,14 +45,27 @@ public final class Coordination {
 
       Written by `./dcore bench coordination --report DIRECTORY`; do not edit.
 
-      - Each coordinator runs as three processes on one host, and syncs a write before it acknowledges it, except Hazelcast, which keeps nothing on disk. Each client is a process of its own, and connects to the leader, because calls through a follower are slower. All share the processors.
-      - Values have 256 bytes. Reads are linearizable. In ZooKeeper each one follows a write, also through Curator: after a `sync` a read can miss a write while the leader is replaced.
-      - Threads take and release locks in a loop: each its own, or all the same one. *jetcd* uses the lock service of etcd's servers, *Curator* its `InterProcessMutex`, and *Hazelcast* the `FencedLock` of its CP subsystem. *Embedded Raft* and Hazelcast's *lite member* have joined their clusters without a vote; the other clients are remote. Two sessions are two clients in one process.
-      - Every session lasts 10 seconds. A holder is killed with `kill -9` while another process waits for its lock.
-      - A watched key is put 200 times a second, after a warm-up of 45 seconds at 500. The time counts from the call of the put until the watcher has the notice.
-      - The clients take turns, in an order that changes. A value is the median of its turns; a ratio is the median of the ratios of the rounds.
-      - *Failover* is the time from `kill -9` of a `./dcore elect` that leads until the next one leads, divided by the 10 seconds of its lease.
-      - A handover's messages are all calls of the store from the release of a lock until the next contender has it, with the store in memory.
+      - Each coordinator runs as three processes on one host. All except Hazelcast, which keeps
+        nothing on disk, sync a write before acknowledging it. Each client runs in its own process
+        and connects to the leader, because calls through a follower are slower. All processes
+        share the same CPUs.
+      - Values are 256 bytes long, and reads are linearizable. Both ZooKeeper clients send a dummy
+        write before each read, because `sync` still allows stale reads during a leader change.
+      - Threads acquire and release locks in a loop. Depending on the workload, each thread has
+        its own lock or all contend for one. *jetcd* uses etcd's lock service, *Curator* uses
+        `InterProcessMutex`, and *Hazelcast* uses the `FencedLock` of its CP subsystem.
+      - *Embedded Raft* and Hazelcast's *lite member* are non-voting members of their clusters.
+        The other clients are remote. Workloads with two sessions use two clients in one process.
+      - The session timeout is 10 seconds. To measure recovery, a lock's holder is killed with
+        `kill -9` while another process waits for the lock.
+      - A watched key is written 200 times per second, after a 45-second warm-up at 500 per
+        second. Latency is measured from the start of the put until the watcher gets the event.
+      - The clients take turns, in an order that varies between rounds. Each value is the median
+        over a client's turns, and each ratio is the median of the per-round ratios.
+      - *Failover* is the time from killing the leader, a `./dcore elect` process, with `kill -9`
+        until the next candidate is elected. It is divided by the 10-second lease.
+      - The message count of a lock handover is the number of store calls between the release and
+        the next acquisition. It is measured on an in-memory store.
       """;
 
   private static final Table TABLE = Table.of("figure|value|unit|runs|target|met");
@@ -66,7 +79,7 @@ public final class Coordination {
   ///   divide this time among them, so that all servers are equally warm
   /// @param warmUp how long each client warms up for every later workload
   /// @param kills how many lock holders are killed in each system
-  private record Pace(
+  private record Timing(
       int rounds,
       int watchRounds,
       Duration turn,
@@ -74,19 +87,19 @@ public final class Coordination {
       Duration warmUp,
       int kills) {}
 
-  /// A full run uses many short turns, because the differences are small and the machine's speed
-  /// varies within seconds. Watches get more rounds, because the p99 of one turn is only its third
-  /// slowest event, and is therefore noisy.
-  private static final Pace FULL =
-      new Pace(31, 93, Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ofSeconds(15), 0);
+  /// A full run uses many short turns, because the clients differ only slightly and the machine's
+  /// speed varies within seconds. Watches get more rounds because their p99 is noisy: a turn has
+  /// only about 200 events.
+  private static final Timing FULL =
+      new Timing(31, 93, Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ofSeconds(15), 0);
 
-  private static final Pace QUICK =
-      new Pace(3, 3, Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(1), 0);
+  private static final Timing QUICK =
+      new Timing(3, 3, Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(1), 0);
 
-  /// The pace of the lock comparisons. Only the first load needs a long warm-up, because all lock
+  /// The timing of the lock comparisons. Only the first load needs a long warm-up, because all lock
   /// loads run the same code.
-  private static final Pace LOCK_PACE =
-      new Pace(7, 0, Duration.ofMillis(500), Duration.ofSeconds(30), Duration.ofSeconds(1), 3);
+  private static final Timing LOCK_TIMING =
+      new Timing(7, 0, Duration.ofMillis(500), Duration.ofSeconds(30), Duration.ofSeconds(1), 3);
 
   /// The warm-up is extended by this factor for servers that run on a JVM. It is also extended for
   /// the watch workload, which performs few operations per second.
@@ -138,18 +151,18 @@ public final class Coordination {
 
   /// @param progress receives a short description of each step
   public static Benchmark benchmark(Dcore dcore, Consumer<String> progress) {
-    Coordination all = new Coordination(dcore, progress);
+    Coordination suite = new Coordination(dcore, progress);
     return new Benchmark(
         "coordination",
         "coordination-bench",
         HEAD,
         TABLE,
         List.of(
-            new Benchmark.Part("load", () -> all.race(COMPARISONS, FULL)),
-            new Benchmark.Part("locks", all::allLocks),
-            new Benchmark.Part("failover", all::failover),
+            new Benchmark.Part("load", () -> suite.compare(COMPARISONS, FULL)),
+            new Benchmark.Part("locks", suite::allLocks),
+            new Benchmark.Part("failover", suite::failover),
             new Benchmark.Part("handovers", () -> List.of(Handovers.row()))),
-        all::quick,
+        suite::quick,
         SLOW);
   }
 
@@ -166,53 +179,53 @@ public final class Coordination {
       throws InterruptedException {
     Duration none = Duration.ZERO;
     return new Coordination(dcore, progress)
-        .race(List.of(), new Pace(0, 0, none, none, none, extent.rounds(LOCK_PACE.kills)));
+        .compare(List.of(), new Timing(0, 0, none, none, none, extent.rounds(LOCK_TIMING.kills)));
   }
 
   private List<Row> allLocks() throws InterruptedException {
     // Use a separate directory, because the benchmark's other parts leave their servers' data
     // behind.
     Dcore isolatedDcore = dcore.in(dcore.scratch().resolve("locks"));
-    return new Coordination(isolatedDcore, progress).race(LOCK_COMPARISONS, LOCK_PACE);
+    return new Coordination(isolatedDcore, progress).compare(LOCK_COMPARISONS, LOCK_TIMING);
   }
 
   private List<Row> failover() throws InterruptedException {
-    progress.accept("an election whose leader is killed");
+    progress.accept("measuring election failover");
     return List.of(Failover.row(dcore));
   }
 
   private List<Row> quick() throws InterruptedException {
-    List<Comparison> few = COMPARISONS.stream().filter(each -> each.these() != ZOOKEEPER).toList();
-    List<Row> rows = new ArrayList<>(race(few, QUICK));
+    List<Comparison> withoutZooKeeper = COMPARISONS.stream().filter(each -> each.subject() != ZOOKEEPER).toList();
+    List<Row> rows = new ArrayList<>(compare(withoutZooKeeper, QUICK));
     rows.add(Handovers.row());
     return rows;
   }
 
   /// Starts the servers and clients, runs the comparisons, and stops all processes.
-  private List<Row> race(List<Comparison> comparisons, Pace pace) throws InterruptedException {
+  private List<Row> compare(List<Comparison> comparisons, Timing timing) throws InterruptedException {
     Map<String, KvSystem> servers = new LinkedHashMap<>();
     Map<Access, Program> programs = new EnumMap<>(Access.class);
     List<Scratch> inMemory = new ArrayList<>();
-    Stream<Access> killed = pace.kills > 0 ? KILLED.stream() : Stream.empty();
+    Stream<Access> killed = timing.kills > 0 ? KILLED.stream() : Stream.empty();
     List<Access> accesses =
-        Stream.concat(comparisons.stream().flatMap(Coordination::both), killed).distinct().toList();
+        Stream.concat(comparisons.stream().flatMap(Coordination::clientsOf), killed).distinct().toList();
     try {
       for (Access access : accesses) {
-        progress.accept("three servers and a client: " + access.title());
+        progress.accept("starting three servers and a client: " + access.title());
         programs.put(access, start(access, servers, inMemory));
       }
       Map<Load, List<Program>> clientsByLoad = new LinkedHashMap<>();
       for (Comparison each : comparisons) {
-        List<Program> all = clientsByLoad.computeIfAbsent(each.load(), _ -> new ArrayList<>());
-        both(each).map(programs::get).filter(one -> !all.contains(one)).forEach(all::add);
+        List<Program> clients = clientsByLoad.computeIfAbsent(each.load(), _ -> new ArrayList<>());
+        clientsOf(each).map(programs::get).filter(client -> !clients.contains(client)).forEach(clients::add);
       }
-      List<Row> rows = new ArrayList<>(takeTurns(clientsByLoad, pace));
+      List<Row> rows = new ArrayList<>(takeTurns(clientsByLoad, timing));
       comparisons.forEach(each -> rows.add(ratio(each, programs)));
-      if (pace.kills > 0) {
-        progress.accept("holders that are killed");
+      if (timing.kills > 0) {
+        progress.accept("killing lock holders");
         List<Program> waiters =
             KILLED.stream().map(each -> Objects.requireNonNull(programs.get(each))).toList();
-        rows.addAll(KilledHolders.rows(dcore, waiters, pace.kills));
+        rows.addAll(KilledHolders.rows(dcore, waiters, timing.kills));
       }
       return rows;
     } finally {
@@ -222,39 +235,39 @@ public final class Coordination {
     }
   }
 
-  private List<Row> takeTurns(Map<Load, List<Program>> clientsByLoad, Pace pace)
+  private List<Row> takeTurns(Map<Load, List<Program>> clientsByLoad, Timing timing)
       throws InterruptedException {
     progress.accept("warming up");
     boolean first = true;
-    for (Map.Entry<Load, List<Program>> race : clientsByLoad.entrySet()) {
-      for (Program each : race.getValue()) {
+    for (Map.Entry<Load, List<Program>> entry : clientsByLoad.entrySet()) {
+      for (Program each : entry.getValue()) {
         String cluster = each.access().cluster();
         long clients =
-            race.getValue().stream().filter(it -> it.access().cluster().equals(cluster)).count();
-        Duration warmUp = first ? pace.firstWarmUp.dividedBy(clients) : pace.warmUp;
-        boolean longer = each.access().servers() != KvKind.ETCD || race.getKey() == Load.WATCHES;
-        each.take(race.getKey(), warmUp.multipliedBy(longer ? WARM_UP_FACTOR : 1), false);
+            entry.getValue().stream().filter(it -> it.access().cluster().equals(cluster)).count();
+        Duration warmUp = first ? timing.firstWarmUp.dividedBy(clients) : timing.warmUp;
+        boolean longer = each.access().servers() != KvKind.ETCD || entry.getKey() == Load.WATCHES;
+        each.runAndRecord(entry.getKey(), warmUp.multipliedBy(longer ? WARM_UP_FACTOR : 1), false);
       }
       first = false;
     }
     List<Row> rows = new ArrayList<>();
-    for (Map.Entry<Load, List<Program>> race : clientsByLoad.entrySet()) {
-      Load load = race.getKey();
+    for (Map.Entry<Load, List<Program>> entry : clientsByLoad.entrySet()) {
+      Load load = entry.getKey();
       progress.accept(load.title());
       for (int round = 0;
-          round < (load == Load.WATCHES ? pace.watchRounds : pace.rounds);
+          round < (load == Load.WATCHES ? timing.watchRounds : timing.rounds);
           round++) {
-        for (Program each : Rounds.order(race.getValue(), round)) {
-          each.take(load, pace.turn, true);
+        for (Program each : Rounds.order(entry.getValue(), round)) {
+          each.runAndRecord(load, timing.turn, true);
         }
       }
-      race.getValue().forEach(each -> rows.add(each.row(load)));
+      entry.getValue().forEach(each -> rows.add(each.row(load)));
     }
     return rows;
   }
 
-  private static Stream<Access> both(Comparison comparison) {
-    return Stream.of(comparison.these(), comparison.those());
+  private static Stream<Access> clientsOf(Comparison comparison) {
+    return Stream.of(comparison.subject(), comparison.baseline());
   }
 
   /// Starts a client process, and its servers if they are not running yet.
@@ -284,12 +297,12 @@ public final class Coordination {
 
   /// Returns the median of the per-round ratios.
   private static Row ratio(Comparison comparison, Map<Access, Program> programs) {
-    Samples these =
-        Objects.requireNonNull(programs.get(comparison.these())).samples(comparison.load());
-    Samples those =
-        Objects.requireNonNull(programs.get(comparison.those())).samples(comparison.load());
+    Samples subject =
+        Objects.requireNonNull(programs.get(comparison.subject())).samples(comparison.load());
+    Samples baseline =
+        Objects.requireNonNull(programs.get(comparison.baseline())).samples(comparison.load());
     return Row.of(
         comparison.figure(),
-        Samples.ratios(these.taken(), those.taken()).withErrors(these.error(), those.error()));
+        Samples.ratios(subject.taken(), baseline.taken()).withErrors(subject.error(), baseline.error()));
   }
 }

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Wraps a store and counts its calls, for [Handovers].
+/// Wraps a store and counts its calls. [Handovers] uses the count to measure the cost of passing a
+/// lock to the next waiter.
 final class CountingStore implements KvStore {
   private final KvStore store;
   private final AtomicLong calls = new AtomicLong();

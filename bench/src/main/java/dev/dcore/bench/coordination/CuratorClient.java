@@ -87,7 +87,7 @@ final class CuratorClient implements KvClient, Locks {
   }
 
   @Override
-  public AutoCloseable take(String name) throws Exception {
+  public AutoCloseable acquire(String name) throws Exception {
     InterProcessMutex mutex = new InterProcessMutex(client, ROOT + "locks/" + name);
     mutex.acquire();
     return mutex::release;

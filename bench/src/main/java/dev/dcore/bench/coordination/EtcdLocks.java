@@ -22,7 +22,7 @@ record EtcdLocks(Lock service, long lease) implements Locks {
   }
 
   @Override
-  public AutoCloseable take(String name) throws ExecutionException, InterruptedException {
+  public AutoCloseable acquire(String name) throws ExecutionException, InterruptedException {
     ByteSequence lock = ByteSequence.from(name, StandardCharsets.US_ASCII);
     ByteSequence key = service.lock(lock, lease).get().getKey();
     return () -> service.unlock(key).get();

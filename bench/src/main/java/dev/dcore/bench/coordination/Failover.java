@@ -46,7 +46,7 @@ final class Failover implements AutoCloseable {
         return elected.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       } catch (ExecutionException | TimeoutException e) {
         process.requireRunning();
-        throw new TestbedFailed("a candidate does not lead in " + TIMEOUT.toSeconds() + " s", e);
+        throw new TestbedFailed("the candidate was not elected within " + TIMEOUT.toSeconds() + " s", e);
       }
     }
   }
@@ -62,7 +62,7 @@ final class Failover implements AutoCloseable {
     try (Failover failover = new Failover(dcore)) {
       failover.servers.start();
       long _ = failover.startCandidate().awaitElected();
-      ratios = Samples.times(KILLS, failover::leasesAfterKill);
+      ratios = Samples.times(KILLS, failover::measureFailover);
     } catch (TestbedFailed e) {
       ratios = Samples.failed(e);
     }
@@ -74,7 +74,7 @@ final class Failover implements AutoCloseable {
   /// elected.
   ///
   /// @return the failover time divided by the lease duration
-  private double leasesAfterKill() throws TestbedFailed, InterruptedException {
+  private double measureFailover() throws TestbedFailed, InterruptedException {
     Child leader = candidates.getLast().process();
     Candidate next = startCandidate();
     Child.await(
@@ -86,17 +86,17 @@ final class Failover implements AutoCloseable {
             dcore.run(TIMEOUT, elect("--show")).out().lines().count() == 3
                 ? Optional.of(true)
                 : Optional.empty());
-    long killed = System.nanoTime();
+    long killedAtNanos = System.nanoTime();
     leader.close();
-    double seconds = (next.awaitElected() - killed) / NANOS_PER_SECOND;
+    double seconds = (next.awaitElected() - killedAtNanos) / NANOS_PER_SECOND;
     return seconds / LinearizableStore.LEASE.toSeconds();
   }
 
-  private String[] elect(String... more) {
-    List<String> words = new ArrayList<>(List.of("elect", "bench"));
-    words.addAll(List.of("--data-dir", place.home().resolve("n1").toString()));
-    words.addAll(List.of(more));
-    return words.toArray(String[]::new);
+  private String[] elect(String... options) {
+    List<String> arguments = new ArrayList<>(List.of("elect", "bench"));
+    arguments.addAll(List.of("--data-dir", place.home().resolve("n1").toString()));
+    arguments.addAll(List.of(options));
+    return arguments.toArray(String[]::new);
   }
 
   private Candidate startCandidate() throws TestbedFailed {

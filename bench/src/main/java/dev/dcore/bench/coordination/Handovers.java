@@ -54,25 +54,25 @@ final class Handovers {
       for (int i = 0; i < contenders; i++) {
         sessions.add(new LinearizableStore(store, "bench" + i, LEASE));
       }
-      // Block the lock with two read locks while the contenders join its queue. A contender with
-      // only one entry ahead of it skips a read, so with a single holder the first contender would
-      // make fewer calls than the others and skew the mean.
-      Grant extra = sessions.getFirst().readLock("contended").acquire(ACQUIRE_TIMEOUT);
-      Grant first = sessions.getFirst().readLock("contended").acquire(ACQUIRE_TIMEOUT);
-      List<Future<Void>> others = new ArrayList<>();
+      // Hold two read locks while the contenders join the queue, so that every contender has at
+      // least two entries ahead of it. A contender with only one entry ahead takes a shortcut that
+      // saves a read, which would skew the mean.
+      Grant extraReadLock = sessions.getFirst().readLock("contended").acquire(ACQUIRE_TIMEOUT);
+      Grant holder = sessions.getFirst().readLock("contended").acquire(ACQUIRE_TIMEOUT);
+      List<Future<Void>> waiters = new ArrayList<>();
       for (LinearizableStore session : sessions.subList(1, contenders)) {
-        Callable<Void> other =
+        Callable<Void> waiter =
             () -> {
               session.lock("contended").acquire(ACQUIRE_TIMEOUT).close();
               return null;
             };
-        others.add(threads.submit(other));
+        waiters.add(threads.submit(waiter));
       }
       store.awaitWatchers();
-      extra.close();
+      extraReadLock.close();
       long callsBefore = store.calls();
-      first.close();
-      for (Future<Void> each : others) {
+      holder.close();
+      for (Future<Void> each : waiters) {
         each.get();
       }
       long finalRelease = 1; // The last release is not a handover.

@@ -32,22 +32,22 @@ final class KilledHolders implements AutoCloseable {
   ///
   /// @param waiters one client process for each system, which waits for the locks
   static List<Row> rows(Dcore dcore, List<Program> waiters, int kills) throws InterruptedException {
-    List<KilledHolders> all = waiters.stream().map(KilledHolders::new).toList();
+    List<KilledHolders> systems = waiters.stream().map(KilledHolders::new).toList();
     try {
-      for (KilledHolders each : all) {
+      for (KilledHolders each : systems) {
         each.start(dcore, kills);
       }
       for (int kill = 0; kill < kills; kill++) {
         Thread.sleep(BETWEEN_KILLS);
-        all.forEach(KilledHolders::killNext);
+        systems.forEach(KilledHolders::killNext);
       }
       List<Row> rows = new ArrayList<>();
-      for (KilledHolders each : all) {
+      for (KilledHolders each : systems) {
         rows.add(each.row());
       }
       return rows;
     } finally {
-      all.forEach(KilledHolders::close);
+      systems.forEach(KilledHolders::close);
     }
   }
 
@@ -59,8 +59,8 @@ final class KilledHolders implements AutoCloseable {
         holders.getLast().start(dcore, servers);
       }
       for (int i = 0; i < kills; i++) {
-        holders.get(i).hold(name(i));
-        waiter.beginToAwait(name(i));
+        holders.get(i).hold(lockName(i));
+        waiter.acquireInBackground(lockName(i));
       }
     } catch (TestbedFailed e) {
       waiter.fail(e);
@@ -79,10 +79,9 @@ final class KilledHolders implements AutoCloseable {
     List<Double> seconds = new ArrayList<>();
     try {
       for (int i = 0; i < killedNanos.size(); i++) {
-        // `awaited` returns the nanoTime at which the waiter's process got the lock. It is
-        // comparable with ours, because on Linux all processes of a host read the same monotonic
-        // clock.
-        long nanos = waiter.awaited(name(i)) - killedNanos.get(i);
+        // The two nanoTime values come from different processes. They are comparable, because on
+        // Linux all processes of a host read the same monotonic clock.
+        long nanos = waiter.acquiredAtNanos(lockName(i)) - killedNanos.get(i);
         if (nanos < 0) {
           throw new TestbedFailed("a waiter had the lock before its holder was killed");
         }
@@ -95,7 +94,7 @@ final class KilledHolders implements AutoCloseable {
     return waiter.row(figure, seconds);
   }
 
-  private static String name(int kill) {
+  private static String lockName(int kill) {
     return "killed-" + kill;
   }
 

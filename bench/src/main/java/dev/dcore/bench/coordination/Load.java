@@ -5,13 +5,21 @@ import dev.dcore.bench.kv.KvMeasured;
 
 /// The workloads under which [Coordination] compares clients.
 enum Load {
+  /// Puts, with 32 requests in flight.
   PUTS("puts, 32 under way"),
+  /// Gets, with 32 requests in flight.
   GETS("gets, 32 under way"),
+  /// One thread acquires and releases an uncontended lock.
   ONE_LOCK("1 lock at a time, taken and released"),
+  /// Each of 16 threads acquires and releases its own lock.
   LOCKS("16 locks at a time, taken and released"),
+  /// Two client sessions contend for one lock.
   RIVALS("one lock, 2 sessions with a thread each"),
+  /// Sixteen threads of the same session contend for one lock.
   CROWD("one lock, 16 threads of one session"),
+  /// The latency from releasing a lock until a waiter acquires it.
   RELEASES("from a release to the next holder, median"),
+  /// The latency from a put until a watcher receives its event.
   WATCHES("from a put to the watcher's notice, p99");
 
   private static final double NANOS_PER_MICRO = 1e3;

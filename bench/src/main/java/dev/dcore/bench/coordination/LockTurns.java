@@ -31,11 +31,11 @@ record LockTurns(List<Locks> sessions, int threads, boolean contended) implement
           Thread.ofPlatform().daemon().factory());
 
   @Override
-  public KvMeasured take(Duration time) throws IOException, InterruptedException {
+  public KvMeasured run(Duration time) throws IOException, InterruptedException {
     AtomicInteger started = new AtomicInteger();
     Set<String> held = ConcurrentHashMap.newKeySet();
-    long began = System.nanoTime();
-    Latencies all =
+    long startNanos = System.nanoTime();
+    Latencies combined =
         Latencies.together(
             THREADS,
             threads,
@@ -45,24 +45,24 @@ record LockTurns(List<Locks> sessions, int threads, boolean contended) implement
               String name = contended ? "shared" : "own-" + number;
               long now = System.nanoTime();
               do {
-                takeAndRelease(session, name, held);
+                acquireAndRelease(session, name, held);
                 long end = System.nanoTime();
                 latencies.add(end - now);
                 now = end;
-              } while (now - began < time.toNanos());
+              } while (now - startNanos < time.toNanos());
             });
-    return Turn.measured(all, began);
+    return Turn.measured(combined, startNanos);
   }
 
-  private static void takeAndRelease(Locks session, String name, Set<String> held)
+  private static void acquireAndRelease(Locks session, String name, Set<String> held)
       throws IOException {
-    try (AutoCloseable _ = session.take(name)) {
+    try (AutoCloseable _ = session.acquire(name)) {
       if (!held.add(name)) {
         throw new IllegalStateException("two threads hold " + name);
       }
       held.remove(name);
     } catch (Exception e) {
-      throw new IOException("a lock failed: " + e.getMessage(), e);
+      throw new IOException("a lock operation failed: " + e.getMessage(), e);
     }
   }
 }

@@ -9,7 +9,7 @@ interface Locks {
   /// Blocks until the named lock is acquired.
   ///
   /// @return a handle that releases the lock when closed. The acquiring thread must close it
-  AutoCloseable take(String name) throws Exception;
+  AutoCloseable acquire(String name) throws Exception;
 
   /// Adapts a client whose locks implement the JDK's `Lock` interface.
   static Locks of(Function<String, Lock> byName) {

@@ -52,9 +52,9 @@ final class Program implements AutoCloseable {
     servers.start();
     this.servers = servers;
     List<String> arguments = new ArrayList<>(List.of(access.name()));
-    arguments.addAll(access.known(servers));
-    // Omit the other systems' libraries for our own client. It does not need them, and it may run
-    // from an earlier release's checkout, which lacks them.
+    arguments.addAll(access.leaderAddress(servers));
+    // Our own client runs without the other systems' libraries on its class path. It may be started
+    // from the checkout of an earlier release, where those libraries do not exist.
     String path = dcore.classPath() + (access == Access.CLIENT ? "" : ":" + dcore.peersClassPath());
     process =
         Child.start(
@@ -66,7 +66,7 @@ final class Program implements AutoCloseable {
   /// Runs one turn, and records its result or failure.
   ///
   /// @param recorded false for a warm-up turn, whose result is discarded
-  void take(Load load, Duration time, boolean recorded) throws InterruptedException {
+  void runAndRecord(Load load, Duration time, boolean recorded) throws InterruptedException {
     if (process == null) {
       return;
     }
@@ -81,7 +81,7 @@ final class Program implements AutoCloseable {
     }
   }
 
-  /// Runs one turn. Unlike [#take], it returns the result or throws, and records neither.
+  /// Runs one turn. Unlike [#runAndRecord], it returns the result or throws, and records neither.
   KvMeasured run(Load load, Duration time, boolean recorded)
       throws TestbedFailed, InterruptedException {
     String line = load + " " + time.toMillis() + " " + recorded;
@@ -108,13 +108,13 @@ final class Program implements AutoCloseable {
     String _ = ask("hold " + lock);
   }
 
-  void beginToAwait(String lock) throws TestbedFailed, InterruptedException {
+  void acquireInBackground(String lock) throws TestbedFailed, InterruptedException {
     String _ = ask("await " + lock);
   }
 
   /// Returns the `System.nanoTime` at which the client acquired the lock that was requested with
-  /// [#beginToAwait].
-  long awaited(String lock) throws TestbedFailed, InterruptedException {
+  /// [#acquireInBackground].
+  long acquiredAtNanos(String lock) throws TestbedFailed, InterruptedException {
     return Long.parseLong(ask("awaited " + lock));
   }
 
@@ -124,7 +124,7 @@ final class Program implements AutoCloseable {
 
   private Child requireProcess() throws TestbedFailed {
     if (process == null) {
-      throw new TestbedFailed(access.title() + " does not run");
+      throw new TestbedFailed(access.title() + " is not running");
     }
     return process;
   }

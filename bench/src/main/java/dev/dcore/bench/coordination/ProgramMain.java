@@ -23,8 +23,8 @@ final class ProgramMain {
   private static final int THREADS = 16;
 
   private final Access.Connection connection;
-  private final Map<String, Future<Long>> awaited = new HashMap<>();
-  private @Nullable Locks another;
+  private final Map<String, Future<Long>> acquisitions = new HashMap<>();
+  private @Nullable Locks secondSession;
 
   private ProgramMain(Access.Connection connection) {
     this.connection = connection;
@@ -50,18 +50,18 @@ final class ProgramMain {
   private String answer(String[] words) throws Exception {
     return switch (words[0]) {
       case "hold" -> {
-        AutoCloseable _ = connection.locks().take(words[1]);
+        AutoCloseable _ = connection.locks().acquire(words[1]);
         yield "held";
       }
       case "await" -> {
-        awaited.put(words[1], ReleaseTurns.await(connection.locks(), words[1]));
+        acquisitions.put(words[1], ReleaseTurns.acquireInBackground(connection.locks(), words[1]));
         yield "waiting";
       }
-      case "awaited" -> String.valueOf(Objects.requireNonNull(awaited.remove(words[1])).get());
+      case "awaited" -> String.valueOf(Objects.requireNonNull(acquisitions.remove(words[1])).get());
       default -> {
         Turn turn = turn(Load.valueOf(words[0]));
         Duration time = Duration.ofMillis(Long.parseLong(words[1]));
-        yield (Boolean.parseBoolean(words[2]) ? turn.take(time) : turn.warmUp(time)).line();
+        yield (Boolean.parseBoolean(words[2]) ? turn.run(time) : turn.warmUp(time)).line();
       }
     };
   }
@@ -71,20 +71,20 @@ final class ProgramMain {
     Locks firstSession = connection.locks();
     return switch (load) {
       case PUTS, GETS, WATCHES ->
-          Objects.requireNonNull(connection.keys().get(load), () -> "it has no " + load);
+          Objects.requireNonNull(connection.keys().get(load), () -> "this client does not support " + load);
       case ONE_LOCK -> new LockTurns(List.of(firstSession), 1, false);
       case LOCKS -> new LockTurns(List.of(firstSession), THREADS, false);
       case CROWD -> new LockTurns(List.of(firstSession), THREADS, true);
-      case RIVALS -> new LockTurns(List.of(firstSession, another()), 2, true);
-      case RELEASES -> new ReleaseTurns(firstSession, another());
+      case RIVALS -> new LockTurns(List.of(firstSession, secondSession()), 2, true);
+      case RELEASES -> new ReleaseTurns(firstSession, secondSession());
     };
   }
 
   /// Returns the locks of a second, independent session, which is opened on first use.
-  private Locks another() throws Exception {
-    if (another == null) {
-      another = connection.another().call();
+  private Locks secondSession() throws Exception {
+    if (secondSession == null) {
+      secondSession = connection.newSession().call();
     }
-    return another;
+    return secondSession;
   }
 }

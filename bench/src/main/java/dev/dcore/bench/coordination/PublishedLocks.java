@@ -24,15 +24,15 @@ final class PublishedLocks {
   /// One load under which the systems are compared.
   ///
   /// @param warmCycles the minimum number of acquisitions during warm-up
-  private record Race(String name, Load load, int warmCycles) {}
+  private record Workload(String name, Load load, int warmCycles) {}
 
   /// The loads, in order. Later loads need less warm-up, because they share most code with the
   /// first.
-  private static final List<Race> RACES =
+  private static final List<Workload> WORKLOADS =
       List.of(
-          new Race("locks, 16 threads", Load.LOCKS, 20_000),
-          new Race("locks, 1 thread", Load.ONE_LOCK, 10_000),
-          new Race("one lock, 2 clients", Load.RIVALS, 5_000));
+          new Workload("locks, 16 threads", Load.LOCKS, 20_000),
+          new Workload("locks, 1 thread", Load.ONE_LOCK, 10_000),
+          new Workload("one lock, 2 clients", Load.RIVALS, 5_000));
 
   private PublishedLocks() {}
 
@@ -43,6 +43,7 @@ final class PublishedLocks {
     try {
       clusters.add(new Cluster("ours", Access.CLIENT, dcore));
       clusters.add(new Cluster("Curator", Access.CURATOR, dcore));
+      // Also compare with our own last release.
       Dcore released = dcore.released().in(dcore.scratch().resolve("released"));
       clusters.add(new Cluster(Dcore.RELEASE, Access.CLIENT, released));
     } catch (TestbedFailed e) {
@@ -50,11 +51,11 @@ final class PublishedLocks {
     }
     try {
       Contest contest = new Contest(extent, progress);
-      for (Race race : RACES) {
-        var load = new Contest.Load(race.name, "locks/s", race.warmCycles, WARM_UP_MAX);
+      for (Workload workload : WORKLOADS) {
+        var load = new Contest.Load(workload.name, "locks/s", workload.warmCycles, WARM_UP_MAX);
         rows.addAll(
             contest.rows(
-                load, clusters.stream().map(each -> new Loaded(each, race.load)).toList()));
+                load, clusters.stream().map(each -> new ClusterContender(each, workload.load)).toList()));
       }
       return rows;
     } finally {
@@ -72,7 +73,7 @@ final class PublishedLocks {
     private final Program client;
 
     /// The index of the server that the client is connected to, or [#NONE] before it connects.
-    private int connected = NONE;
+    private int connectedServer = NONE;
 
     Cluster(String title, Access access, Dcore dcore) throws TestbedFailed {
       this.title = title;
@@ -84,10 +85,10 @@ final class PublishedLocks {
     /// Connects the client to the leader. It restarts the client if the leader has changed, because
     /// calls through a follower are slower.
     void connect() throws TestbedFailed, InterruptedException {
-      if (connected == NONE || connected != servers.leader()) {
+      if (connectedServer == NONE || connectedServer != servers.leader()) {
         client.close();
         client.start(dcore, servers);
-        connected = servers.leader();
+        connectedServer = servers.leader();
       }
     }
 
@@ -98,7 +99,7 @@ final class PublishedLocks {
   }
 
   /// One system under one load.
-  private record Loaded(Cluster cluster, Load load) implements Contender {
+  private record ClusterContender(Cluster cluster, Load load) implements Contender {
     @Override
     public String title() {
       return cluster.title;

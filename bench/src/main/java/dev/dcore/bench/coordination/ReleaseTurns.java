@@ -17,7 +17,7 @@ record ReleaseTurns(Locks holder, Locks waiter) implements Turn {
 
   /// Runs one turn of the benchmark: hands the lock over repeatedly for the given time.
   @Override
-  public KvMeasured take(Duration time) throws IOException {
+  public KvMeasured run(Duration time) throws IOException {
     Latencies latencies = new Latencies();
     long startNanos = System.nanoTime();
     try {
@@ -33,8 +33,8 @@ record ReleaseTurns(Locks holder, Locks waiter) implements Turn {
   private long handOver() throws Exception {
     Future<Long> acquiredNanos;
     long releasedNanos;
-    try (AutoCloseable _ = holder.take(NAME)) {
-      acquiredNanos = await(waiter, NAME);
+    try (AutoCloseable _ = holder.acquire(NAME)) {
+      acquiredNanos = acquireInBackground(waiter, NAME);
       Thread.sleep(HOLD);
       releasedNanos = System.nanoTime();
     }
@@ -48,11 +48,11 @@ record ReleaseTurns(Locks holder, Locks waiter) implements Turn {
   /// Acquires and releases a lock on a new thread.
   ///
   /// @return the `System.nanoTime` of the acquisition
-  static Future<Long> await(Locks session, String name) {
+  static Future<Long> acquireInBackground(Locks session, String name) {
     FutureTask<Long> acquiredNanos =
         new FutureTask<>(
             () -> {
-              try (AutoCloseable _ = session.take(name)) {
+              try (AutoCloseable _ = session.acquire(name)) {
                 return System.nanoTime();
               }
             });

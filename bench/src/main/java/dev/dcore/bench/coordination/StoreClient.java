@@ -10,7 +10,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
-/// Adapts any coordinator's [KvStore] to the load generator. Reads are linearizable.
+/// Adapts a [KvStore] to the client interface of the load generator. Reads are linearizable.
 record StoreClient(KvStore store) implements KvClient {
   @Override
   public CompletableFuture<?> put(String key, byte[] value) {

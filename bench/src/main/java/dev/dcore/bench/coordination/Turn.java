@@ -8,10 +8,10 @@ import java.time.Duration;
 /// A timed benchmark run, called a "turn": one client runs one workload for a given time.
 @FunctionalInterface
 interface Turn {
-  KvMeasured take(Duration time) throws IOException, InterruptedException;
+  KvMeasured run(Duration time) throws IOException, InterruptedException;
 
   default KvMeasured warmUp(Duration time) throws IOException, InterruptedException {
-    return take(time);
+    return run(time);
   }
 
   /// Builds the result of a run that has just finished without errors.

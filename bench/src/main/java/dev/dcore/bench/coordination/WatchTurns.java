@@ -32,16 +32,16 @@ record WatchTurns(KvStore store) implements Turn {
   private static final byte[] KEY = "watched".getBytes(StandardCharsets.US_ASCII);
 
   @Override
-  public KvMeasured take(Duration time) throws IOException, InterruptedException {
-    return take(time, INTERVAL_MILLIS);
+  public KvMeasured run(Duration time) throws IOException, InterruptedException {
+    return run(time, INTERVAL_MILLIS);
   }
 
   @Override
   public KvMeasured warmUp(Duration time) throws IOException, InterruptedException {
-    return take(time, WARM_UP_INTERVAL_MILLIS);
+    return run(time, WARM_UP_INTERVAL_MILLIS);
   }
 
-  private KvMeasured take(Duration time, int intervalMillis)
+  private KvMeasured run(Duration time, int intervalMillis)
       throws IOException, InterruptedException {
     long puts = time.toMillis() / intervalMillis;
     Latencies latencies = new Latencies();
@@ -61,7 +61,7 @@ record WatchTurns(KvStore store) implements Turn {
       }
       notices.end();
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("after " + latencies.count() + " notices: " + e, e);
+      throw new IOException("the watch failed after " + latencies.count() + " events: " + e, e);
     }
     return new KvMeasured(
         puts,

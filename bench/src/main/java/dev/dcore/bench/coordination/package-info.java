@@ -1,5 +1,5 @@
-/// Compares locks, elections, watches and keys through our API with other clients. Start with
-/// [Coordination], then [Access].
+/// Benchmarks our locks, elections, watches and key-value operations against those of other
+/// systems. Start with [Coordination], then [Access].
 ///
 /// Invariant: this package never compares clients under different loads, nor reads with different
 /// guarantees.

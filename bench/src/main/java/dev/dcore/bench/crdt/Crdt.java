@@ -21,8 +21,10 @@ public final class Crdt {
 
       Written by `./dcore bench crdt --report DIRECTORY`; do not edit. `docs/reference/benchmarks.md` describes the method.
 
-      - Each system has three processes on one host. The first also runs the load. Values have 64 bytes.
-      - Both systems sync an update before they acknowledge it: on one member at ONE, and on two at MAJORITY.
+      - Each system runs three processes on one host. The first process also generates the load.
+        Values are 64 bytes long.
+      - Both systems sync an update to disk before acknowledging it. Consistency level ONE waits
+        for one member, and MAJORITY waits for two.
       - Pekko holds the map in two layouts: a top-level register for each key, or top-level maps of 100 keys.
       """;
 
@@ -98,16 +100,16 @@ public final class Crdt {
   public static List<Row> puts(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     List<Load> loads = List.of(Load.PUTS, Load.SINGLE_PUTS);
-    Race.Course course =
+    Race.Scenario scenario =
         (_, members, results) -> {
-          members.found(true);
+          members.bootstrap(/* synced= */ true);
           var _ = members.fill(KvRecords.KEYS);
           for (Load load : loads) {
             Duration warmUp = extent.time(PUBLISHED_WARM_UP);
             takeTurns(members, load, warmUp, extent.rounds(PUBLISHED_TURNS), results);
           }
         };
-    Race race = Race.run(dcore, List.of(Contender.OURS), _ -> progress.accept("puts"), course);
+    Race race = Race.run(dcore, List.of(Contender.OURS), _ -> progress.accept("puts"), scenario);
     List<Row> rows = new ArrayList<>();
     for (Load load : loads) {
       Figure figure =
@@ -135,9 +137,9 @@ public final class Crdt {
   /// [Load#PUTS], because that load gets the long warm-up.
   private List<Row> updates(List<Contender> contenders, List<Load> loads)
       throws InterruptedException {
-    Race.Course course =
+    Race.Scenario scenario =
         (contender, members, results) -> {
-          members.found(true);
+          members.bootstrap(/* synced= */ true);
           var _ = members.fill(KvRecords.KEYS);
           // Run Pekko's map layout under one load only. It is slower for updates than the register
           // layout, and one load is enough to show by how much.
@@ -146,7 +148,7 @@ public final class Crdt {
             takeTurns(members, load, warmUp, extent.rounds(TURNS), results);
           }
         };
-    Race race = Race.run(dcore, contenders, who -> progress.accept("updates: " + who), course);
+    Race race = Race.run(dcore, contenders, title -> progress.accept("updates: " + title), scenario);
     List<Row> rows = new ArrayList<>();
     for (Load load : loads) {
       // Set no target for one update in flight, because both systems then mostly wait for the disk.
@@ -165,27 +167,27 @@ public final class Crdt {
     for (int turn = 0; turn < turns; turn++) {
       results.add(load.title(), members.first().turn(load, TURN).perSecond());
     }
-    members.awaitAgreement(KvRecords.KEYS);
+    members.awaitConvergence(KvRecords.KEYS);
   }
 
   private List<Row> joins() throws InterruptedException {
     int entries = extent.size(JOIN_ENTRIES);
     String figure = "a new member has " + entries + " entries";
-    Race.Course course =
+    Race.Scenario scenario =
         (contender, members, results) -> {
           // Start the initial members with disk syncs turned off, so that they fill faster. During
           // the measurement they only serve their data.
-          members.found(false);
+          members.bootstrap(/* synced= */ false);
           var _ = members.fill(entries);
           // Measure only one join with Pekko's register layout, because such a join is very slow.
           int joins = contender == Contender.PEKKO_REGISTERS ? 1 : extent.rounds(JOINS);
           for (int join = 0; join < joins; join++) {
-            results.add(figure, members.add(true).join(members.first(), entries));
+            results.add(figure, members.add(/* synced= */ true).join(members.first(), entries));
           }
-          members.awaitAgreement(entries);
+          members.awaitConvergence(entries);
         };
     return Race.run(
-            dcore, List.of(Contender.values()), who -> progress.accept("join: " + who), course)
+            dcore, List.of(Contender.values()), title -> progress.accept("join: " + title), scenario)
         .rows(figure, "s", true, GOAL);
   }
 }

@@ -24,14 +24,14 @@ final class DcoreReplica implements Replica {
   ///   detector's probes are not included
   /// @param bytes the total size of those messages
   /// @param repairedRows the number of rows received through anti-entropy repair
-  record Exchange(long messages, long bytes, long repairedRows) {
+  record TrafficCounts(long messages, long bytes, long repairedRows) {
     String line() {
       return messages + " " + bytes + " " + repairedRows;
     }
 
-    static Exchange parse(String line) {
+    static TrafficCounts parse(String line) {
       String[] words = line.split(" ", -1);
-      return new Exchange(
+      return new TrafficCounts(
           Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2]));
     }
   }
@@ -48,7 +48,7 @@ final class DcoreReplica implements Replica {
             .name(name)
             .bind(ReplicaProcess.HOST + ":" + port)
             .dataDirectory(data)
-            .crdtReplicas(Members.FOUNDERS)
+            .crdtReplicas(Members.INITIAL_SIZE)
             .start();
     this.map = node.crdts().map("map", byte[].class);
     this.counter = node.crdts().counter("counter");
@@ -103,10 +103,10 @@ final class DcoreReplica implements Replica {
     }
   }
 
-  Exchange exchange() {
+  TrafficCounts trafficCounts() {
     Traffic traffic = node.traffic();
     Status status = Objects.requireNonNull(node.ask(new Questions.AskStatus()).join().value());
-    return new Exchange(
+    return new TrafficCounts(
         traffic.framesSent().messages() + traffic.framesReceived().messages(),
         traffic.framesSent().bytes() + traffic.framesReceived().bytes(),
         status.counts().repairedRows());

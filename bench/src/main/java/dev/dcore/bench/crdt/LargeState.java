@@ -1,6 +1,6 @@
 package dev.dcore.bench.crdt;
 
-import dev.dcore.bench.crdt.DcoreReplica.Exchange;
+import dev.dcore.bench.crdt.DcoreReplica.TrafficCounts;
 import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
@@ -20,15 +20,17 @@ final class LargeState {
   private static final int DIFFERENCES = Workload.BATCH;
   private static final int REPAIRS = 5;
 
-  /// A repair of the large map should need at most this many times the traffic of a repair of the
-  /// small map. The factor is low, because a hundred times as many entries add only a few levels to
-  /// the hash tree.
+  /// The target for the ratio of the large map's repair traffic to the small map's. It is low,
+  /// because a hundred times as many entries add only a few levels to the hash tree.
   private static final double GROWTH_MAX = 2;
 
+  /// The name of the result for the time to write all entries and replicate them.
   private static final String FILL = "written and replicated";
   private static final String HEAP = "heap for each entry";
+  /// The name of the result for the time until a new member has received all entries.
   private static final String JOIN = "a new member has all";
   private static final String RESTART = "a killed member restarts";
+  /// The names of the results for repairing a member that missed 100 writes.
   private static final String REPAIR_TIME = "time to repair 100";
   private static final String REPAIR_BYTES = "bytes to repair 100";
   private static final String REPAIR_MESSAGES = "messages to repair 100";
@@ -63,6 +65,7 @@ final class LargeState {
       }
       bytes.add(race.ours(REPAIR_BYTES));
     }
+    // The large map's repair traffic divided by the small map's.
     Figure growth = Figure.atMost(REPAIR_BYTES + ", large by small", "×", GROWTH_MAX);
     rows.add(Row.of(growth, Race.ratio(bytes.getLast(), bytes.getFirst())));
     return rows;
@@ -70,8 +73,7 @@ final class LargeState {
 
   private static void run(Members members, int entries, int repairs, Race.Results results)
       throws TestbedFailed, InterruptedException {
-    // Start the initial members of the cluster.
-    members.found(true);
+    members.bootstrap(/* synced= */ true);
     ReplicaProcess reader = members.all().getLast();
     long emptyHeapBytes = reader.heapBytes();
     results.add(FILL, members.fill(entries));
@@ -80,8 +82,8 @@ final class LargeState {
     for (int repair = 0; repair < repairs; repair++, size += DIFFERENCES) {
       repair(members, size, results);
     }
-    results.add(JOIN, members.add(true).join(members.first(), size));
-    members.awaitAgreement(size);
+    results.add(JOIN, members.add(/* synced= */ true).join(members.first(), size));
+    members.awaitConvergence(size);
   }
 
   /// Kills the last member, writes new keys, and restarts the member. Then it measures how
@@ -95,12 +97,12 @@ final class LargeState {
     var _ = restarted.await(size);
     results.add(RESTART, (System.nanoTime() - startNanos) / 1e9);
     results.add(REPAIR_TIME, restarted.join(members.first(), size + DIFFERENCES));
-    Exchange exchange = restarted.exchange();
-    if (exchange.repairedRows() != DIFFERENCES) {
+    TrafficCounts trafficCounts = restarted.trafficCounts();
+    if (trafficCounts.repairedRows() != DIFFERENCES) {
       throw new TestbedFailed(
-          "anti-entropy repaired " + exchange.repairedRows() + " rows, not " + DIFFERENCES);
+          "anti-entropy repaired " + trafficCounts.repairedRows() + " rows, not " + DIFFERENCES);
     }
-    results.add(REPAIR_BYTES, exchange.bytes() / 1e3);
-    results.add(REPAIR_MESSAGES, (double) exchange.messages());
+    results.add(REPAIR_BYTES, trafficCounts.bytes() / 1e3);
+    results.add(REPAIR_MESSAGES, (double) trafficCounts.messages());
   }
 }

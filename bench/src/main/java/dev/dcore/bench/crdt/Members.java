@@ -14,7 +14,7 @@ import java.util.Optional;
 final class Members implements AutoCloseable {
   /// The initial cluster size. Three is the smallest for which a majority is neither one member nor
   /// all members.
-  static final int FOUNDERS = 3;
+  static final int INITIAL_SIZE = 3;
 
   /// The pause between checksum polls. A checksum reads all data, so polling faster would delay
   /// convergence.
@@ -33,8 +33,8 @@ final class Members implements AutoCloseable {
   ///
   /// @param synced whether members must make a write durable before they acknowledge it; see
   ///   [Contender#start]
-  void found(boolean synced) throws TestbedFailed, InterruptedException {
-    for (int i = 0; i < FOUNDERS; i++) {
+  void bootstrap(boolean synced) throws TestbedFailed, InterruptedException {
+    for (int i = 0; i < INITIAL_SIZE; i++) {
       var _ = add(synced);
     }
     for (ReplicaProcess each : processes) {
@@ -42,7 +42,7 @@ final class Members implements AutoCloseable {
     }
     for (ReplicaProcess each : processes) {
       await(
-          "a cluster of " + FOUNDERS, () -> Optional.of(each.members()).filter(n -> n == FOUNDERS));
+          "a cluster of " + INITIAL_SIZE, () -> Optional.of(each.members()).filter(n -> n == INITIAL_SIZE));
     }
   }
 
@@ -84,11 +84,11 @@ final class Members implements AutoCloseable {
   }
 
   /// Waits until all members hold the same data as the member that writes.
-  void awaitAgreement(int entries) throws TestbedFailed, InterruptedException {
+  void awaitConvergence(int entries) throws TestbedFailed, InterruptedException {
     String expected = first().checksum(entries);
     for (ReplicaProcess each : processes.subList(1, processes.size())) {
       await(
-          "agreement of all members",
+          "convergence of all members",
           () -> {
             if (each.checksum(entries).equals(expected)) {
               return Optional.of(true);
@@ -102,7 +102,7 @@ final class Members implements AutoCloseable {
   private <T> void await(String what, Child.Question<T> question)
       throws TestbedFailed, InterruptedException {
     List<Child> running = processes.stream().map(ReplicaProcess::child).toList();
-    var _ = Child.await(what, ReplicaProcess.PATIENCE, running, question);
+    var _ = Child.await(what, ReplicaProcess.TIMEOUT, running, question);
   }
 
   @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Race {
   /// The measurements to take on one cluster.
   @FunctionalInterface
-  interface Course {
+  interface Scenario {
     /// Takes the measurements, and adds each sample to `results` as soon as it is available.
     void run(Contender contender, Members members, Results results)
         throws TestbedFailed, InterruptedException;
@@ -47,7 +47,7 @@ final class Race {
 
   private Race() {}
 
-  static Race run(Dcore dcore, List<Contender> contenders, Consumer<String> progress, Course course)
+  static Race run(Dcore dcore, List<Contender> contenders, Consumer<String> progress, Scenario scenario)
       throws InterruptedException {
     Race race = new Race();
     for (Contender contender : contenders) {
@@ -56,7 +56,7 @@ final class Race {
       race.results.put(contender, contenderResults);
       try (Members members = new Members(dcore, contender)) {
         contenderResults.version = contender.version(dcore);
-        course.run(contender, members, contenderResults);
+        scenario.run(contender, members, contenderResults);
       } catch (TestbedFailed e) {
         contenderResults.error = e.sentence();
       }

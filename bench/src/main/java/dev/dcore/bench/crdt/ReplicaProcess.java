@@ -29,7 +29,7 @@ final class ReplicaProcess implements AutoCloseable {
 
   /// The request timeout. It is several times the duration of the slowest request on two idle
   /// cores.
-  static final Duration PATIENCE = Duration.ofMinutes(4);
+  static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private final Child child;
   private final int port;
@@ -72,21 +72,21 @@ final class ReplicaProcess implements AutoCloseable {
 
   private static Object answer(Replica replica, Workload workload, String[] words)
       throws IOException, InterruptedException {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     return switch (words[0]) {
       case "members" -> replica.members();
       case "join" -> {
         replica.join(Integer.parseInt(words[1]));
         workload.awaitSize(Integer.parseInt(words[2]));
-        yield (System.nanoTime() - began) / 1e9;
+        yield (System.nanoTime() - startNanos) / 1e9;
       }
       case "fill" -> {
         workload.fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
-        yield (System.nanoTime() - began) / 1e9;
+        yield (System.nanoTime() - startNanos) / 1e9;
       }
       case "await" -> {
         workload.awaitSize(Integer.parseInt(words[1]));
-        yield (System.nanoTime() - began) / 1e9;
+        yield (System.nanoTime() - startNanos) / 1e9;
       }
       case "turn" -> workload.turn(Load.valueOf(words[1]), Duration.parse(words[2])).line();
       case "checksum" -> workload.checksum(Integer.parseInt(words[1]));
@@ -95,7 +95,7 @@ final class ReplicaProcess implements AutoCloseable {
         memory.gc();
         yield memory.getHeapMemoryUsage().getUsed();
       }
-      case "exchange" -> ((DcoreReplica) replica).exchange().line();
+      case "exchange" -> ((DcoreReplica) replica).trafficCounts().line();
       default -> throw new IOException("unknown request " + words[0]);
     };
   }
@@ -144,12 +144,12 @@ final class ReplicaProcess implements AutoCloseable {
   }
 
   /// Returns the replica's traffic counters. Only our own replica supports this.
-  DcoreReplica.Exchange exchange() throws TestbedFailed, InterruptedException {
-    return DcoreReplica.Exchange.parse(ask("exchange"));
+  DcoreReplica.TrafficCounts trafficCounts() throws TestbedFailed, InterruptedException {
+    return DcoreReplica.TrafficCounts.parse(ask("exchange"));
   }
 
   private String ask(String line) throws TestbedFailed, InterruptedException {
-    return child.ask(line, PATIENCE);
+    return child.ask(line, TIMEOUT);
   }
 
   Child child() {

@@ -15,14 +15,14 @@ final class SimulatedSpread {
   private static final List<Integer> NODES = List.of(25, 500);
   private static final long SEED = 1;
 
-  private record Pace(String name, int updates, Duration interval) {}
+  private record UpdateRate(String name, int updates, Duration interval) {}
 
   /// Two update rates: at the low rate each update is sent separately, and at the high rate updates
   /// can be batched.
-  private static final List<Pace> PACES =
+  private static final List<UpdateRate> RATES =
       List.of(
-          new Pace("1 update a second", 10, Duration.ofSeconds(1)),
-          new Pace("1000 updates a second", 200, Duration.ofMillis(1)));
+          new UpdateRate("1 update a second", 10, Duration.ofSeconds(1)),
+          new UpdateRate("1000 updates a second", 200, Duration.ofMillis(1)));
 
   private SimulatedSpread() {}
 
@@ -32,10 +32,11 @@ final class SimulatedSpread {
       int nodes = extent.nodes(unscaledNodes);
       progress.accept(nodes + " simulated nodes");
       CrdtSpread cluster = new CrdtSpread(nodes, SEED);
-      for (Pace pace : PACES) {
-        CrdtSpread.Result result = cluster.measure(pace.updates, pace.interval);
-        String name = nodes + " nodes, " + pace.name + ", ";
+      for (UpdateRate rate : RATES) {
+        CrdtSpread.Result result = cluster.measure(rate.updates, rate.interval);
+        String name = nodes + " nodes, " + rate.name + ", ";
         List<Double> millis = result.secondsToConverge().stream().map(s -> s * 1e3).toList();
+        // Report the messages per update, the bytes per update, and the convergence time.
         rows.add(row(name + "messages an update", "messages", List.of(result.messagesPerUpdate())));
         rows.add(row(name + "bytes an update", "kB", List.of(result.bytesPerUpdate() / 1e3)));
         rows.add(row(name + "time to converge", "ms", millis));

@@ -23,7 +23,8 @@ final class Workload {
   /// The number of keys that [#fill] writes per batch.
   static final int BATCH = 100;
 
-  /// Keeps a few hundred writes in flight, as the timed loads do.
+  /// With this many batches, a few hundred writes are in flight, about as many as in the timed
+  /// loads.
   private static final int BATCHES_IN_FLIGHT = 4;
 
   private static final Duration POLL_MIN = Duration.ofMillis(10);
@@ -100,7 +101,7 @@ final class Workload {
     replica.forEach(
         (key, value) -> hashes.accept((2L * key.hashCode() + 1) * Arrays.hashCode(value)));
     if (hashes.getCount() != entries) {
-      throw new IOException("it has " + hashes.getCount() + " entries instead of " + entries);
+      throw new IOException("the map has " + hashes.getCount() + " entries instead of " + entries);
     }
     return Long.toHexString(hashes.getSum()) + " with the counter at " + replica.counter();
   }

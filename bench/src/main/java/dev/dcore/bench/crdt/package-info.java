@@ -1,7 +1,7 @@
-/// Replicated data types on real processes, ours and those of Pekko Distributed Data, under the
-/// same load. Start with [Crdt], then [Replica].
+/// Benchmarks our replicated data types against Pekko Distributed Data, using real processes and
+/// the same load for both. Start with [Crdt], then [Replica].
 ///
-/// Invariant: this package never reports a figure as valid unless all members ended with the same
+/// Invariant: this package never reports a result as valid unless all members converged to the same
 /// data.
 @NullMarked
 package dev.dcore.bench.crdt;

@@ -30,6 +30,7 @@ public final class Dashboard {
   private static final int MEMBERS = 1_000;
   private static final int RUNS = 3;
 
+  /// The delay from detecting that a member is dead until the page shows it.
   private static final Figure DISPLAY_DELAY =
       Figure.atMost("a dead member is shown, after its detection", "ms", 1_000);
 
@@ -56,7 +57,9 @@ public final class Dashboard {
       Written by `./dcore bench dashboard --report DIRECTORY`; do not edit.
 
       - The page runs in Chromium without a window or a GPU.
-      - Tasks are measured in processor time, for five seconds in which a member dies or returns four times a second. While a task runs, the page does not respond. The two longest are left out, since they are usually the browser's garbage collections.
+      - A task is a stretch of work during which the page cannot respond. Its length is measured
+        in CPU time. The measurement lasts five seconds, with four membership changes per second.
+        The two longest tasks are ignored, because they are usually garbage collections.
       """;
 
   private static final Table TABLE = Table.of("figure|value|unit|runs|min|max|target|met");
@@ -132,7 +135,7 @@ public final class Dashboard {
               .filter(event -> event.kind().equals("died"))
               .map(event -> event.at())
               .findFirst()
-              .orElseThrow(() -> new TestbedFailed("the agent has no event of the death"));
+              .orElseThrow(() -> new TestbedFailed("the agent recorded no 'died' event"));
       return Double.parseDouble(String.valueOf(tab.value("shownAt"))) - detected.toEpochMilli();
     }
   }

@@ -1,5 +1,5 @@
-/// How fast the dashboard shows a change, and how long it keeps its user waiting. Start with
-/// [Dashboard].
+/// Measures how soon the dashboard shows a change, and how long its scripts block the page. Start
+/// with [Dashboard].
 ///
 /// Invariant: this package never reports the speed of a page that had an error.
 @NullMarked

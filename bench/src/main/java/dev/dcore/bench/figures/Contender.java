@@ -4,8 +4,8 @@ import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.List;
 
-/// One system under one load in a [Contest]. A "turn" is one timed run of the load. A contender
-/// that throws gets no further turns.
+/// A system that a benchmark ([Contest]) compares with others under the same load. A "turn" is one
+/// timed run of the load. A contender that throws gets no further turns.
 public interface Contender {
   /// The result of running the load once.
   interface Turn {

@@ -65,8 +65,9 @@ public final class Contest {
     this.meter = meter;
   }
 
-  /// Returns each contender's throughput, p99 latency, and CPU time and wake-ups per operation,
-  /// followed by the [Ratio]s of the first contender to each of the others.
+  /// Runs the comparison and returns its result rows. Each contender has rows for throughput, p99
+  /// latency, CPU time per operation and wake-ups per operation. The remaining rows hold the
+  /// [Ratio]s of the first contender to each of the others.
   public List<Row> rows(Load load, List<? extends Contender> contenders)
       throws InterruptedException {
     List<Score> scores = contenders.stream().map(each -> new Score(load, each)).toList();
@@ -96,19 +97,19 @@ public final class Contest {
   /// tolerated, since a cold cluster can lose its leader under load.
   private void warmUp(Load load, Score score) throws InterruptedException {
     long windowsMax = extent == Extent.FULL ? load.warmUpMax.dividedBy(WINDOW) : QUIET_WINDOWS;
-    List<Score.Metered> windows = new ArrayList<>();
-    long began = System.nanoTime();
+    List<Score.MeteredTurn> windows = new ArrayList<>();
+    long startNanos = System.nanoTime();
     for (int i = 0; i < windowsMax && !isWarm(load, windows); i++) {
       runTurn(score, Duration.ZERO, extent.time(WINDOW), windows::add);
       // Also check the clock: if a system hangs, each window lasts until its operations time out.
-      if (System.nanoTime() - began > load.warmUpMax.toNanos()) {
+      if (System.nanoTime() - startNanos > load.warmUpMax.toNanos()) {
         break;
       }
     }
-    score.warmedUp(windows, extent.time(WINDOW).multipliedBy(windows.size()));
+    score.recordWarmUp(windows, extent.time(WINDOW).multipliedBy(windows.size()));
   }
 
-  private static boolean isWarm(Load load, List<Score.Metered> windows) {
+  private static boolean isWarm(Load load, List<Score.MeteredTurn> windows) {
     return windows.size() >= (load.fresh ? FIRST_WINDOWS : QUIET_WINDOWS)
         && windows.stream().mapToLong(each -> each.turn().operations()).sum() >= load.warmOperations
         && windows.reversed().stream()
@@ -116,7 +117,7 @@ public final class Contest {
             .allMatch(each -> each.usage().compilerShare() < QUIET_SHARE);
   }
 
-  private void runTurn(Score score, Duration leadIn, Duration time, Consumer<Score.Metered> result)
+  private void runTurn(Score score, Duration leadIn, Duration time, Consumer<Score.MeteredTurn> result)
       throws InterruptedException {
     if (score.hasFailed()) {
       return;
@@ -130,7 +131,7 @@ public final class Contest {
         }
         Usage.Reading reading = meter.start(contender.pids());
         Contender.Turn turn = contender.run(time);
-        result.accept(new Score.Metered(turn, reading.sinceStart()));
+        result.accept(new Score.MeteredTurn(turn, reading.sinceStart()));
       } finally {
         contender.pause();
       }

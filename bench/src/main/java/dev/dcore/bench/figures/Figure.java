@@ -4,7 +4,7 @@ package dev.dcore.bench.figures;
 ///
 /// @param target the worst value that is still acceptable, or [#NONE] if there is no target
 public record Figure(String name, String unit, Bound bound, double target) {
-  /// Stands for no target. No value meets it.
+  /// The target of a figure that has none. It is NaN, so [#isMetBy] always returns false.
   public static final double NONE = Double.NaN;
 
   /// Whether the target is an upper or a lower bound.

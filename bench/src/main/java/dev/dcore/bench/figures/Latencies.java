@@ -19,8 +19,8 @@ public final class Latencies {
   /// The work of one of several threads.
   @FunctionalInterface
   public interface Work {
-    /// Does the work, and records each latency in `all`, the histogram that the threads share.
-    void run(Latencies all) throws IOException;
+    /// Does the work, and records each latency in `shared`, the histogram that the threads share.
+    void run(Latencies shared) throws IOException;
   }
 
   private final AtomicLongArray buckets = new AtomicLongArray(BUCKETS_PER_POWER * Long.SIZE);
@@ -45,13 +45,13 @@ public final class Latencies {
   /// Like [#together(int, Work)], on an executor that can run this many tasks concurrently.
   public static Latencies together(ExecutorService executor, int threads, Work work)
       throws IOException, InterruptedException {
-    Latencies all = new Latencies();
+    Latencies shared = new Latencies();
     Callable<Void> task =
         () -> {
-          work.run(all);
+          work.run(shared);
           return null;
         };
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
       for (Future<Void> done : executor.invokeAll(Collections.nCopies(threads, task))) {
         done.get();
@@ -61,8 +61,8 @@ public final class Latencies {
       throw new IOException(
           cause instanceof IOException ? cause.getMessage() : cause.toString(), cause);
     }
-    all.took(System.nanoTime() - begun);
-    return all;
+    shared.took(System.nanoTime() - startNanos);
+    return shared;
   }
 
   public void add(long nanos) {
@@ -75,11 +75,9 @@ public final class Latencies {
   }
 
   public long count() {
-    long all = 0;
+    long total = 0;
     for (int i = 0; i < buckets.length(); i++) {
-      all += buckets.get(i);
-    }
-    return all;
+      total += buckets.get(i); } return total;
   }
 
   public double perSecond() {
@@ -89,18 +87,18 @@ public final class Latencies {
   /// Returns the upper bound of the quantile's bucket in nanoseconds, or 0 if there are no samples.
   public long quantile(double fraction) {
     long rank = (long) Math.ceil(fraction * count());
-    long seen = 0;
+    long cumulative = 0;
     for (int i = 0; i < buckets.length(); i++) {
-      seen += buckets.get(i);
-      if (seen >= rank && seen > 0) {
+      cumulative += buckets.get(i);
+      if (cumulative >= rank && cumulative > 0) {
         return end(i);
       }
     }
     return 0;
   }
 
-  /// Values below [#BUCKETS_PER_POWER] have a bucket each. Larger ones are indexed by their highest
-  /// set bit and the bits that follow it.
+  /// Returns the index of a latency's bucket. Each value below [#BUCKETS_PER_POWER] has its own
+  /// bucket. Above that, the range between two powers of two is split into that many equal buckets.
   static int bucket(long nanos) {
     if (nanos < BUCKETS_PER_POWER) {
       return (int) nanos;

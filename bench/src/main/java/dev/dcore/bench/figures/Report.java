@@ -40,7 +40,7 @@ public final class Report {
       }
       return new Report(benchmark, directory, parts);
     } catch (IOException e) {
-      throw new CommandFailed(file + " is not what this command wrote; delete it", e);
+      throw new CommandFailed(file + " cannot be read as a benchmark report; delete it", e);
     }
   }
 
@@ -51,15 +51,15 @@ public final class Report {
   /// @param machine the machine's description before the run
   public void put(String part, List<Row> rows, double seconds, String commit, String machine)
       throws CommandFailed {
-    Map<String, Object> measured = new LinkedHashMap<>();
-    measured.put("command", "./dcore bench " + benchmark.name() + " --part " + part);
-    measured.put("commit", commit);
-    measured.put("date", LocalDate.now(ZoneOffset.UTC).toString());
-    measured.put("seconds", Math.round(seconds));
-    measured.put("machine", machine);
-    measured.put("hardware", Machine.hardware());
-    measured.put("rows", rows.stream().map(Row::fields).toList());
-    parts.put(part, measured);
+    Map<String, Object> result = new LinkedHashMap<>();
+    result.put("command", "./dcore bench " + benchmark.name() + " --part " + part);
+    result.put("commit", commit);
+    result.put("date", LocalDate.now(ZoneOffset.UTC).toString());
+    result.put("seconds", Math.round(seconds));
+    result.put("machine", machine);
+    result.put("hardware", Machine.hardware());
+    result.put("rows", rows.stream().map(Row::fields).toList());
+    parts.put(part, result);
     String markdown = benchmark.head().isEmpty() ? "" : markdown();
     write(directory, benchmark.file(), markdown, Output.prettyJson(parts) + "\n");
   }
@@ -83,13 +83,13 @@ public final class Report {
     List<Map<?, ?>> origins = new ArrayList<>();
     List<Map<?, ?>> rows = new ArrayList<>();
     for (Benchmark.Part part : benchmark.parts()) {
-      if (parts.get(part.name()) instanceof Map<?, ?> measured) {
-        Map<Object, Object> origin = new LinkedHashMap<>(measured);
+      if (parts.get(part.name()) instanceof Map<?, ?> result) {
+        Map<Object, Object> origin = new LinkedHashMap<>(result);
         origin.computeIfPresent("command", (_, command) -> "`" + command + "`");
         origin.computeIfPresent("commit", (_, commit) -> "`" + commit + "`");
         origins.add(origin);
-        if (measured.get("rows") instanceof List<?> all) {
-          all.forEach(row -> rows.add((Map<?, ?>) row));
+        if (result.get("rows") instanceof List<?> partRows) {
+          partRows.forEach(row -> rows.add((Map<?, ?>) row));
         }
       }
     }

@@ -78,17 +78,16 @@ public record Row(Map<String, @Nullable Object> fields) {
 
   /// Returns a copy with a field added or replaced.
   public Row with(String name, @Nullable Object value) {
-    Map<String, @Nullable Object> more = new LinkedHashMap<>(fields);
-    more.put(name, value instanceof Double number ? rounded(number) : value);
-    return new Row(more);
+    Map<String, @Nullable Object> copy = new LinkedHashMap<>(fields); copy.put(name, value instanceof Double number ? rounded(number) : value);
+    return new Row(copy);
   }
 
-  public Row with(Map<String, ?> more) {
-    Row all = this;
-    for (Map.Entry<String, ?> each : more.entrySet()) {
-      all = all.with(each.getKey(), each.getValue());
+  public Row with(Map<String, ?> extraFields) {
+    Row result = this;
+    for (Map.Entry<String, ?> each : extraFields.entrySet()) {
+      result = result.with(each.getKey(), each.getValue());
     }
-    return all;
+    return result;
   }
 
   public Row withTargetOf(Figure figure) {

@@ -73,18 +73,18 @@ public record Samples(List<Double> taken, @Nullable String error) {
   }
 
   /// Returns a copy with these errors appended. Nulls are ignored.
-  public Samples withErrors(@Nullable String... more) {
-    StringJoiner all = new StringJoiner("; ");
-    all.setEmptyValue("");
+  public Samples withErrors(@Nullable String... errors) {
+    StringJoiner joined = new StringJoiner("; ");
+    joined.setEmptyValue("");
     if (error != null) {
-      all.add(error);
+      joined.add(error);
     }
-    for (@Nullable String each : more) {
+    for (@Nullable String each : errors) {
       if (each != null) {
-        all.add(each);
+        joined.add(each);
       }
     }
-    return new Samples(taken, all.length() == 0 ? null : all.toString());
+    return new Samples(taken, joined.length() == 0 ? null : joined.toString());
   }
 
   /// Returns the values in ascending order.

@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the results of one contender's timed runs ("turns") in a [Contest], and builds its
-/// rows.
+/// Collects the results of one system (a contender) in a [Contest], and builds its rows for the
+/// report. A "turn" is one timed run of the load.
 final class Score {
   /// A contender is "cold" if JIT compilation took more than this share of its CPU time during the
   /// turns. Ratios that involve a cold contender are withheld.
   private static final double COLD_SHARE = 0.05;
 
   /// A turn's result, with the resources that it used.
-  record Metered(Contender.Turn turn, Usage usage) {
+  record MeteredTurn(Contender.Turn turn, Usage usage) {
     /// Divides a total by the number of operations. Returns zero if no operation completed.
     double perOperation(double total) {
       return turn.operations() == 0 ? 0 : total / turn.operations();
     }
   }
 
-  private record Cost(String name, String unit, ToDoubleFunction<Metered> value) {}
+  private record Cost(String name, String unit, ToDoubleFunction<MeteredTurn> value) {}
 
   private static final List<Cost> COSTS =
       List.of(
@@ -31,8 +31,8 @@ final class Score {
 
   private final Contest.Load load;
   private final Contender contender;
-  private final List<Metered> turns = new ArrayList<>();
-  private List<Metered> warmUpWindows = List.of();
+  private final List<MeteredTurn> turns = new ArrayList<>();
+  private List<MeteredTurn> warmUpWindows = List.of();
   private Duration warmUp = Duration.ZERO;
   private @Nullable String error;
 
@@ -46,20 +46,20 @@ final class Score {
   }
 
   /// Records the result of each time window of the warm-up, and the warm-up's total duration.
-  void warmedUp(List<Metered> warmUpWindows, Duration warmUp) {
+  void recordWarmUp(List<MeteredTurn> warmUpWindows, Duration warmUp) {
     this.warmUpWindows = warmUpWindows;
     this.warmUp = warmUp;
   }
 
-  void addTurn(Metered metered) {
+  void addTurn(MeteredTurn metered) {
     turns.add(metered);
     if (metered.turn.errors() > 0) {
       fail(metered.turn.errors() + " operations failed, " + metered.turn.firstError());
     }
   }
 
-  void fail(String why) {
-    error = contender.title() + ": " + why;
+  void fail(String reason) {
+    error = contender.title() + ": " + reason;
   }
 
   boolean hasFailed() {
@@ -67,19 +67,19 @@ final class Score {
   }
 
   List<Row> rows() {
-    List<Row> rows = new ArrayList<>(List.of(rate()));
+    List<Row> rows = new ArrayList<>(List.of(throughputRow()));
     for (Cost cost : COSTS) {
       Figure figure = Figure.atMost(name(", " + cost.name), cost.unit, Figure.NONE);
       rows.add(Row.ofTurns(figure, samples(cost.value)));
     }
-    // A load is "fresh" if it is the first one after the contender has started.
+    // For the first load after startup, also report the throughput before the JVM is warm.
     if (load.fresh() && error == null) {
-      rows.addAll(firstSeconds());
+      rows.addAll(coldStartRows());
     }
     return rows.stream().map(row -> row.with("version", contender.version())).toList();
   }
 
-  private Row rate() {
+  private Row throughputRow() {
     Row row = Row.ofTurns(Figure.atLeast(name(""), load.unit(), Figure.NONE), rates());
     return turns.isEmpty()
         ? row
@@ -91,14 +91,14 @@ final class Score {
   }
 
   /// Returns rows for the throughput in the first 30 s, and for its ratio to the warm throughput.
-  private List<Row> firstSeconds() {
+  private List<Row> coldStartRows() {
     List<Double> rates =
         warmUpWindows.stream().limit(Contest.FIRST_WINDOWS).map(it -> it.turn.perSecond()).toList();
     Samples first = Samples.of(new Samples(rates).mean());
     Figure share = Figure.atLeast(name(", first 30 s ÷ warm"), Ratio.UNIT, Figure.NONE);
     return List.of(
         Row.of(Figure.atLeast(name(", first 30 s"), load.unit(), Figure.NONE), first),
-        unlessCold(Ratio.row(share, first, Samples.of(rates().median()))));
+        withholdIfCold(Ratio.row(share, first, Samples.of(rates().median()))));
   }
 
   List<Row> ratiosTo(Score peer) {
@@ -109,15 +109,15 @@ final class Score {
       Figure figure = Figure.atMost(name + ", " + cost.name, Ratio.UNIT, Figure.NONE);
       rows.add(Ratio.row(figure, samples(cost.value), peer.samples(cost.value)));
     }
-    return rows.stream().map(this::unlessCold).map(peer::unlessCold).toList();
+    return rows.stream().map(this::withholdIfCold).map(peer::withholdIfCold).toList();
   }
 
-  private Row unlessCold(Row ratio) {
+  private Row withholdIfCold(Row ratio) {
     return compilerShare() > COLD_SHARE ? Ratio.cold(ratio) : ratio;
   }
 
   private double compilerShare() {
-    return turns.stream().map(Metered::usage).reduce(Usage.NONE, Usage::plus).compilerShare();
+    return turns.stream().map(MeteredTurn::usage).reduce(Usage.NONE, Usage::plus).compilerShare();
   }
 
   private String name(String suffix) {
@@ -128,7 +128,7 @@ final class Score {
     return samples(it -> it.turn.perSecond());
   }
 
-  private Samples samples(ToDoubleFunction<Metered> value) {
+  private Samples samples(ToDoubleFunction<MeteredTurn> value) {
     return new Samples(turns.stream().mapToDouble(value).boxed().toList(), error);
   }
 }

@@ -16,10 +16,12 @@ public final class Starts {
 
   private Starts() {}
 
-  /// Returns one row per measured quantity, with its median and range across starts. For a [Ratio],
-  /// the row instead has a geometric mean and a confidence interval, computed only from starts with
-  /// warmed-up JVMs. A failed start adds an error row, and the values of the other starts are still
-  /// used.
+  /// Returns one row per measured quantity, with its median and range across starts.
+  ///
+  /// The row of a [Ratio] has a geometric mean and a confidence interval instead. It uses only the
+  /// starts in which the JVMs had warmed up.
+  ///
+  /// Each failed start adds an error row. The values of the other starts are still used.
   public static List<Row> combined(List<List<Row>> starts) {
     Map<String, List<Row>> byFigure = new LinkedHashMap<>();
     List<Row> failures = new ArrayList<>();
@@ -33,14 +35,14 @@ public final class Starts {
           .distinct()
           .forEach(error -> failures.add(Row.of(failure, Samples.NONE.withErrors(error))));
     }
-    List<Row> all = new ArrayList<>();
-    byFigure.values().forEach(rows -> all.add(figure(rows).with(FIELD, starts.size())));
-    all.addAll(failures);
-    return all;
+    List<Row> combined = new ArrayList<>();
+    byFigure.values().forEach(rows -> combined.add(merge(rows).with(FIELD, starts.size())));
+    combined.addAll(failures);
+    return combined;
   }
 
   /// Merges the rows that the different starts produced for the same quantity.
-  private static Row figure(List<Row> rows) {
+  private static Row merge(List<Row> rows) {
     List<Row> valid =
         rows.stream()
             .filter(row -> row.error() == null && row.fields().get("value") != null)

@@ -10,20 +10,22 @@ public enum Statistic {
   MAX("max", 1);
 
   private final String word;
-  private final double rank;
+  /// The quantile that this statistic selects, from 0 to 1. The two means do not use it.
+  private final double quantile;
 
-  Statistic(String word, double rank) {
+  Statistic(String word, double quantile) {
     this.word = word;
-    this.rank = rank;
+    this.quantile = quantile;
   }
 
+  /// Returns the name shown in reports.
   public String word() {
     return word;
   }
 
   /// The minimum number of samples for a meaningful result.
   public int samplesMin() {
-    return this == P99 || this == P999 ? (int) Math.round(1 / (1 - rank)) : 1;
+    return this == P99 || this == P999 ? (int) Math.round(1 / (1 - quantile)) : 1;
   }
 
   public double of(Samples samples) {
@@ -32,7 +34,7 @@ public enum Statistic {
       case GEOMETRIC_MEAN ->
           Math.exp(new Samples(samples.taken().stream().map(Math::log).toList()).mean());
       case MEDIAN -> samples.median();
-      case P99, P999, MAX -> samples.quantile(rank);
+      case P99, P999, MAX -> samples.quantile(quantile);
     };
   }
 }

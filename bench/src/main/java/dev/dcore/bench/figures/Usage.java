@@ -35,17 +35,17 @@ record Usage(double cpuSeconds, double compilerSeconds, long wakeUps) {
 
   /// Returns usage by thread id. A process's total CPU time is attributed to its main thread.
   static Map<Long, Usage> byThread(List<Long> pids) throws TestbedFailed {
-    Map<Long, Usage> all = new HashMap<>();
+    Map<Long, Usage> usageByThread = new HashMap<>();
     for (long pid : pids) {
       for (Machine.Task task : Machine.tasks(pid)) {
         // Matches HotSpot's "C2 CompilerThread0" and similar names, which Linux truncates to 15
         // characters.
         double compiler = task.name().endsWith(" CompilerThre") ? task.cpuSeconds() : 0;
         double process = task.id() == pid ? Machine.cpuSeconds(pid) : 0;
-        all.put(task.id(), new Usage(process, compiler, task.wakeUps()));
+        usageByThread.put(task.id(), new Usage(process, compiler, task.wakeUps()));
       }
     }
-    return all;
+    return usageByThread;
   }
 
   Usage plus(Usage other) {

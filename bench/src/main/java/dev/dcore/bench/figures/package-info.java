@@ -1,6 +1,7 @@
-/// Measurement, statistics and reports that all benchmarks share. Start with [Row].
+/// Measurement, statistics and reports that all benchmarks share. A "figure" is a measured
+/// quantity, and a [Row] holds its result. Start with [Row].
 ///
-/// Invariant: a figure with an error never meets its target.
+/// Invariant: a result that has an error never counts as meeting its performance target.
 @NullMarked
 package dev.dcore.bench.figures;
 

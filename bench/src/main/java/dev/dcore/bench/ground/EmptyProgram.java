@@ -6,7 +6,8 @@ import java.io.IOException;
 final class EmptyProgram {
   private EmptyProgram() {}
 
-  /// @param arguments if there are any, the program waits on its standard input before it exits
+  /// Exits immediately. If given any argument, it first waits for standard input, so that its
+  /// memory use can be measured.
   public static void main(String[] arguments) throws IOException {
     if (arguments.length > 0) {
       var _ = System.in.read();

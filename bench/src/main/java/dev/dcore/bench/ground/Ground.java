@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// `dcore bench ground`: measures a cluster's startup time, the cost of an idle agent, the latency
 /// of a command, and the speed of the simulator.
 public final class Ground {
+  /// The time until a new three-node cluster is ready.
   private static final Figure READY = Figure.atMost("up --nodes 3 ready", "s", 4);
+  /// The time that `dcore version` takes.
   private static final Figure VERSION = Figure.atMost("warm version", "s", 0.3);
   private static final Figure IDLE_CPU = Figure.atMost("idle agent, processor", "% of a core", 1);
   private static final Figure MEMORY = Figure.atMost("idle agent, memory", "MiB", 80);
@@ -84,10 +86,10 @@ public final class Ground {
         HEAD,
         TABLE,
         List.of(
-            new Benchmark.Part("starts", () -> ground.starts(UP_RUNS)),
+            new Benchmark.Part("starts", () -> ground.measureStartup(UP_RUNS)),
             new Benchmark.Part("idle", ground::idle),
             new Benchmark.Part("simulator", ground::simulator)),
-        () -> ground.starts(UP_RUNS_QUICK),
+        () -> ground.measureStartup(UP_RUNS_QUICK),
         List.of(IDLE_CPU.name(), MEMORY.name(), CAMPAIGN.name(), FAULTS.name(), QUIET.name()));
   }
 
@@ -104,18 +106,18 @@ public final class Ground {
         ground.simulator(QUIET, runs, 1_000, "--seconds=300", "--quiet"));
   }
 
-  private List<Row> starts(int upRuns) throws InterruptedException {
-    progress.accept("the command line, " + VERSION_RUNS + " times");
+  private List<Row> measureStartup(int upRuns) throws InterruptedException {
+    progress.accept("running `dcore version` " + VERSION_RUNS + " times");
     Samples empty = Samples.times(VERSION_RUNS, this::emptySeconds);
     Samples version =
         Samples.times(VERSION_RUNS, () -> dcore.run(COMMAND_TIMEOUT, "version").seconds());
-    progress.accept("a cluster's start, " + upRuns + " times");
+    progress.accept("starting a cluster " + upRuns + " times");
     Samples ready = Samples.times(upRuns, () -> withCluster(Child.Ended::seconds));
-    String what = "an empty program";
+    String baselineName = "an empty program";
     @Nullable Double seconds = empty.isEmpty() ? null : empty.median();
     return List.of(
-        Row.of(READY, ready, Statistic.MEDIAN, what, seconds),
-        Row.of(VERSION, version, Statistic.MEDIAN, what, seconds));
+        Row.of(READY, ready, Statistic.MEDIAN, baselineName, seconds),
+        Row.of(VERSION, version, Statistic.MEDIAN, baselineName, seconds));
   }
 
   /// Times an empty program. It gets the same JVM flags as a short-lived `dcore` command.
@@ -154,13 +156,13 @@ public final class Ground {
   }
 
   private List<Row> idle() throws InterruptedException {
-    progress.accept("idle agents, for " + SETTLING.plus(WINDOW).toSeconds() + " s");
-    try (Child bare =
+    progress.accept("observing idle agents for " + SETTLING.plus(WINDOW).toSeconds() + " s");
+    try (Child emptyJvm =
         Child.start(
             "a JVM that waits",
             empty(JvmFlags.ofAgents(), "stay"),
             dcore.scratch().resolve("bare"))) {
-      return withCluster(up -> idle(pidsIn(up.out()), bare.pid()));
+      return withCluster(up -> idle(pidsIn(up.out()), emptyJvm.pid()));
     } catch (TestbedFailed e) {
       return List.of(Row.of(IDLE_CPU, Samples.failed(e)), Row.of(MEMORY, Samples.failed(e)));
     }
@@ -168,14 +170,14 @@ public final class Ground {
 
   /// Measures the CPU and memory usage of idle agents, with one sample per agent.
   ///
-  /// @param bare the process id of an empty JVM, which is the baseline for memory
-  private static List<Row> idle(List<Long> agents, long bare)
+  /// @param emptyJvm the process id of an empty JVM, which is the baseline for memory
+  private static List<Row> idle(List<Long> agents, long emptyJvm)
       throws TestbedFailed, InterruptedException {
     if (agents.size() != AGENTS) {
       throw new TestbedFailed(agents.size() + " of " + AGENTS + " agents are running");
     }
     Thread.sleep(SETTLING);
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     List<Double> cpuSecondsAtStart = new ArrayList<>();
     List<Double> memory = new ArrayList<>();
     for (long pid : agents) {
@@ -183,7 +185,7 @@ public final class Ground {
       memory.add(Machine.residentMib(pid));
     }
     Thread.sleep(WINDOW);
-    double seconds = (System.nanoTime() - began) / 1e9;
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
     List<Double> percents = new ArrayList<>();
     for (int i = 0; i < agents.size(); i++) {
       percents.add(100 * (Machine.cpuSeconds(agents.get(i)) - cpuSecondsAtStart.get(i)) / seconds);
@@ -195,7 +197,7 @@ public final class Ground {
             new Samples(memory),
             Statistic.MEDIAN,
             "a JVM that waits",
-            Machine.residentMib(bare)));
+            Machine.residentMib(emptyJvm)));
   }
 
   /// Extracts the process ids of the agents.
@@ -224,7 +226,7 @@ public final class Ground {
         simulator(QUIET, SIMULATOR_RUNS, 1_000, "--seconds=300", "--quiet"));
   }
 
-  private Row simulator(Figure figure, int times, int nodes, String... more)
+  private Row simulator(Figure figure, int times, int nodes, String... options)
       throws InterruptedException {
     progress.accept(figure.name());
     List<SimulatorRun> runs = new ArrayList<>();
@@ -232,7 +234,7 @@ public final class Ground {
         Samples.times(
             times,
             () -> {
-              runs.add(SimulatorRun.of(dcore, "membership", nodes, more));
+              runs.add(SimulatorRun.of(dcore, "membership", nodes, options));
               return runs.getLast().speed();
             });
     return simulated(figure, speeds, runs);

@@ -33,7 +33,8 @@ public final class WarmSimulator {
   private static final Duration WARM_UP = Duration.ofSeconds(40);
   private static final Duration RUN_MAX = Duration.ofMinutes(2);
 
-  /// The JVM flags that the launcher passes to `sim` but not to `bench`.
+  /// The JVM flags that let the simulator attach its Java agent. They must be added here, because
+  /// the `dcore` launcher passes them to the `sim` command but not to `bench`.
   private static final List<String> ATTACH =
       List.of("-XX:+EnableDynamicAgentLoading", "-Djdk.attach.allowAttachSelf=true");
 

@@ -1,4 +1,5 @@
-/// `dcore bench ground`. Start with [Ground].
+/// Implements `dcore bench ground`, which measures basic costs: startup time, an idle agent's CPU
+/// and memory use, and the speed of the simulator. Start with [Ground].
 ///
 /// Invariant: this package never measures with flags, defaults or files that `./dcore` does not
 /// ship.

@@ -46,11 +46,11 @@ final class AeronClient implements KvClient {
 
   /// Connects to the cluster.
   ///
-  /// @param known a directory for the media driver, followed by the endpoints of all servers, as
-  ///   returned by [AeronServers#known]
-  AeronClient(List<String> known) {
+  /// @param connectionDetails a directory for the media driver, followed by the endpoints of all
+  ///   servers, as returned by [AeronServers#connectionDetails]
+  AeronClient(List<String> connectionDetails) {
     String directory =
-        Path.of(known.getFirst(), "load-" + ProcessHandle.current().pid()).toString();
+        Path.of(connectionDetails.getFirst(), "load-" + ProcessHandle.current().pid()).toString();
     this.driver = MediaDriver.launch(AeronServer.driver(directory, ThreadingMode.INVOKER));
     this.aeron =
         Aeron.connect(
@@ -65,7 +65,7 @@ final class AeronClient implements KvClient {
                 .agentInvoker(driver.sharedAgentInvoker())
                 .messageTimeoutNs(CONNECT_MAX.toNanos())
                 .ingressChannel(AeronServer.CHANNEL)
-                .ingressEndpoints(String.join(",", known.subList(1, known.size())))
+                .ingressEndpoints(String.join(",", connectionDetails.subList(1, connectionDetails.size())))
                 .egressChannel(AeronServer.CHANNEL + "|endpoint=" + KvPlace.HOST + ":0")
                 .egressListener(this::onAnswer));
     this.poller = Thread.ofPlatform().daemon().name("aeron-client").unstarted(this::poll);
@@ -99,7 +99,7 @@ final class AeronClient implements KvClient {
       work += driver.sharedAgentInvoker().invoke();
       work += aeron.conductorAgentInvoker().invoke();
       if (work == 0 && pendingAnswers.isEmpty() && unsent.isEmpty()) {
-        LockSupport.parkNanos(AeronServer.REST.toNanos());
+        LockSupport.parkNanos(AeronServer.IDLE_POLL_INTERVAL.toNanos());
       } else {
         idle.idle(work);
       }

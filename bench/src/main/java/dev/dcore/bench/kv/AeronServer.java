@@ -28,10 +28,12 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.jspecify.annotations.Nullable;
 
-/// The main class of an Aeron Cluster member that syncs its log before a commit. At sync level 1,
-/// the archive's `RecordingWriter` forces each block before the recorded position advances, and the
-/// leader commits what a majority has recorded. Reads go through the log too, since Aeron has no
-/// read index.
+/// The main class of an Aeron Cluster member, for the key-value benchmark.
+///
+/// A write commits only after a majority has synced it to disk. At sync level 1, Aeron's
+/// `RecordingWriter` syncs each block of the log before reporting it as recorded, and the leader
+/// commits only what a majority has recorded. Reads also go through the log, because Aeron does not
+/// implement Raft's ReadIndex.
 ///
 /// The benchmark controls the process with these commands:
 ///
@@ -44,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// Clients use these messages:
 ///
 /// ```
-/// request: [number, 8 bytes][PUT or GET, 1 byte][as in KvBytes]     answer: [number][value]
+/// request: [request number, 8 bytes][PUT or GET, 1 byte][body, encoded by KvBytes]
+/// answer:  [request number, 8 bytes][value]
 /// ```
 public final class AeronServer {
   static final byte PUT = 0;
@@ -57,7 +60,7 @@ public final class AeronServer {
 
   /// The polling interval after a `rest` command. It is far below the heartbeat timeout of 10
   /// seconds.
-  static final Duration REST = Duration.ofMillis(200);
+  static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(200);
 
   private static final String ANY_PORT = "aeron:udp?endpoint=" + KvPlace.HOST + ":0";
 
@@ -122,7 +125,7 @@ public final class AeronServer {
     Child.serve(
         line -> {
           if (line.equals("leader")) {
-            return String.valueOf(service.leads);
+            return String.valueOf(service.isLeader);
           }
           CountDownLatch previousLatch = awake;
           awake = new CountDownLatch(line.equals("rest") ? 1 : 0);
@@ -165,7 +168,7 @@ public final class AeronServer {
     @Override
     public void idle() {
       try {
-        if (awake.await(REST.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (awake.await(IDLE_POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
           working.idle();
         }
       } catch (InterruptedException _) {
@@ -184,7 +187,7 @@ public final class AeronServer {
     private final KvBytes values = new KvBytes();
     private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
     private @Nullable Cluster cluster;
-    private volatile boolean leads;
+    private volatile boolean isLeader;
 
     @Override
     public void onStart(Cluster started, Image snapshot) {
@@ -204,7 +207,7 @@ public final class AeronServer {
       int answerBytes = Long.BYTES;
       if (buffer.getByte(offset + Long.BYTES) == PUT) {
         values.apply(body);
-      } else if (leads) {
+      } else if (isLeader) {
         byte[] value = values.read(body);
         answer.putBytes(Long.BYTES, value);
         answerBytes += value.length;
@@ -222,7 +225,7 @@ public final class AeronServer {
 
     @Override
     public void onRoleChange(Cluster.Role role) {
-      leads = role == Cluster.Role.LEADER;
+      isLeader = role == Cluster.Role.LEADER;
     }
 
     @Override

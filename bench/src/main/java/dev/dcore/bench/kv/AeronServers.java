@@ -37,12 +37,12 @@ final class AeronServers implements KvServers {
   public String version() throws TestbedFailed {
     return "Aeron Cluster "
         + place.dcore().versionOf("aeron-all")
-        + " with sync level 1 for the log, the catalog and the cluster's files, a map as its state";
+        + " with an in-memory map and sync level 1 for the log, catalog and cluster files";
   }
 
   @Override
   public String syncsCountedBy() {
-    return FileSyncs.HOW;
+    return FileSyncs.DESCRIPTION;
   }
 
   @Override
@@ -52,7 +52,7 @@ final class AeronServers implements KvServers {
       members.add(each + "," + String.join(",", endpointsOf(each)));
     }
     // Name the class in a string, because loading it needs Aeron, which is not on this class path.
-    return place.peer(
+    return place.jvmCommand(
         AeronServers.class.getPackageName() + ".AeronServer",
         List.of(
             place.data(node).toString(),
@@ -78,8 +78,8 @@ final class AeronServers implements KvServers {
 
   /// Tells the server to stop busy polling while another system is measured, or to resume it.
   @Override
-  public void rest(Child server, boolean resting) throws TestbedFailed, InterruptedException {
-    String _ = server.ask(resting ? "rest" : "work", REQUEST_TIMEOUT);
+  public void setIdle(Child server, boolean idle) throws TestbedFailed, InterruptedException {
+    String _ = server.ask(idle ? "rest" : "work", REQUEST_TIMEOUT);
   }
 
   @Override
@@ -90,11 +90,11 @@ final class AeronServers implements KvServers {
   /// Returns a directory for the client's media driver, followed by the endpoints of all members.
   /// The client finds the leader by itself.
   @Override
-  public List<String> known(List<Integer> nodes) {
-    List<String> known = new ArrayList<>(List.of(memory.directory().toString()));
+  public List<String> connectionDetails(List<Integer> nodes) {
+    List<String> connectionDetails = new ArrayList<>(List.of(memory.directory().toString()));
     for (int each = 0; each < KvSystem.NODES; each++) {
-      known.add(each + "=" + endpointsOf(each).getFirst());
+      connectionDetails.add(each + "=" + endpointsOf(each).getFirst());
     }
-    return known;
+    return connectionDetails;
   }
 }

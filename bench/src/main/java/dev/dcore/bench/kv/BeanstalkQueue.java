@@ -53,7 +53,7 @@ final class BeanstalkQueue implements QueueClient {
       }
       String[] words = line.toString().strip().split(" ", -1);
       if (!words[0].equals(word)) {
-        throw new IOException("beanstalkd answers " + words[0] + ", not " + word);
+        throw new IOException("expected " + word + " from beanstalkd, but got " + words[0]);
       }
       return words;
     }
@@ -93,7 +93,7 @@ final class BeanstalkQueue implements QueueClient {
   }
 
   @Override
-  public void work(Consumer<byte[]> handler, Consumer<Exception> failed) {
+  public void work(Consumer<byte[]> handler, Consumer<Exception> onFailure) {
     Thread.ofPlatform()
         .daemon()
         .start(
@@ -101,7 +101,7 @@ final class BeanstalkQueue implements QueueClient {
               try {
                 work(connect(), handler);
               } catch (IOException e) {
-                failed.accept(e);
+                onFailure.accept(e);
               }
             });
   }

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.util.List;
 
-/// Debian's `beanstalkd`: one process, which syncs its log after each record.
+/// Runs Debian's `beanstalkd` as a single process that syncs its log after each record.
 final class BeanstalkServer implements KvServers {
   private static final String NAME = "beanstalkd";
 
@@ -38,7 +38,7 @@ final class BeanstalkServer implements KvServers {
       return List.of(
           KvServers.program(NAME), "-l", KvPlace.HOST, "-p", "" + port, "-b", log, "-f", "0");
     } catch (IOException e) {
-      throw new TestbedFailed(place.data(node) + " cannot be made: " + e, e);
+      throw new TestbedFailed(place.data(node) + " cannot be created: " + e, e);
     }
   }
 
@@ -54,7 +54,7 @@ final class BeanstalkServer implements KvServers {
 
   /// Returns what a client needs in order to connect, which is only the port.
   @Override
-  public List<String> known(List<Integer> nodes) {
+  public List<String> connectionDetails(List<Integer> nodes) {
     return List.of(String.valueOf(port));
   }
 }

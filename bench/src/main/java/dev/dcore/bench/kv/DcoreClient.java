@@ -18,8 +18,10 @@ public final class DcoreClient implements KvClient {
   private final Node node;
   private final KeyValues keyValues;
 
-  /// @param servers the connection details: a data directory for this node, the servers' addresses,
-  ///   the separator `=`, and the voters' ids
+  /// Joins the cluster.
+  ///
+  /// @param servers the connection details, in this order: a data directory for this node, the
+  ///   servers' addresses, the separator `=`, and the ids of the Raft voters
   DcoreClient(List<String> servers) throws NodeFailed, InterruptedException {
     this.node = node(servers, NodeBuilder::clientOf);
     this.keyValues = node.keyValues().bytes();
@@ -31,7 +33,7 @@ public final class DcoreClient implements KvClient {
   ///   node's role in the Raft group
   public static Node node(List<String> servers, BiFunction<NodeBuilder, String[], NodeBuilder> role)
       throws NodeFailed, InterruptedException {
-    int split = servers.indexOf(DcoreServers.VOTERS);
+    int split = servers.indexOf(DcoreServers.VOTERS_SEPARATOR);
     NodeBuilder node =
         Node.builder()
             .name("load-" + ProcessHandle.current().pid())

@@ -25,10 +25,10 @@ final class DcoreQueue implements QueueClient {
     return queue.put(job);
   }
 
-  /// Starts workers that pass each job to `handler`. They retry after errors, so `failed` is never
-  /// called.
+  /// Starts workers that pass each job to `handler`. They retry after errors, so `onFailure` is
+  /// never called.
   @Override
-  public void work(Consumer<byte[]> handler, Consumer<Exception> failed) {
+  public void work(Consumer<byte[]> handler, Consumer<Exception> onFailure) {
     var _ = queue.work((body, _) -> handler.accept(body));
   }
 

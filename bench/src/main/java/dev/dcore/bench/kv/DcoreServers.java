@@ -10,9 +10,9 @@ import java.util.List;
 
 /// Our own servers ("agents"), configured as `dcore up` would configure them.
 final class DcoreServers implements KvServers {
-  /// The element that separates the addresses from the voters' ids in the list that [#known]
-  /// returns.
-  static final String VOTERS = "=";
+  /// The element that separates the addresses from the voters' ids in the list that
+  /// [#connectionDetails] returns.
+  static final String VOTERS_SEPARATOR = "=";
 
   private final KvPlace place;
   private final List<Agent> agents;
@@ -32,12 +32,12 @@ final class DcoreServers implements KvServers {
 
   @Override
   public String version() {
-    return "distributed-core, agents and JVM flags as `up` has them";
+    return "distributed-core with the same settings and JVM flags as `dcore up`";
   }
 
   @Override
   public String syncsCountedBy() {
-    return FileSyncs.HOW;
+    return FileSyncs.DESCRIPTION;
   }
 
   @Override
@@ -64,12 +64,12 @@ final class DcoreServers implements KvServers {
   /// Returns what a client needs to connect to the given nodes: a new data directory, the servers'
   /// addresses, a separator, and the voters' ids.
   @Override
-  public List<String> known(List<Integer> nodes) {
-    List<String> known = new ArrayList<>();
-    known.add(place.home().resolve("load-" + ++clients).toString());
-    nodes.forEach(node -> known.add(agents.get(node).address()));
-    known.add(VOTERS);
-    known.addAll(voters);
-    return known;
+  public List<String> connectionDetails(List<Integer> nodes) {
+    List<String> connectionDetails = new ArrayList<>();
+    connectionDetails.add(place.home().resolve("load-" + ++clients).toString());
+    nodes.forEach(node -> connectionDetails.add(agents.get(node).address()));
+    connectionDetails.add(VOTERS_SEPARATOR);
+    connectionDetails.addAll(voters);
+    return connectionDetails;
   }
 }

@@ -61,22 +61,23 @@ final class DelayedAgents implements AutoCloseable {
           Child.start(agent.name(), command, agent.home().resolveSibling(agent.name() + ".out")));
     }
     for (int node = 0; node < agents.size(); node++) {
-      int asked = node;
+      int target = node;
       var _ =
           Child.await(
               "the first write",
               Agent.START_MAX,
               running,
-              () -> Optional.of(millis(asked, false, 1)));
+              () -> Optional.of(measureLatencies(target, false, 1)));
       for (long end = System.nanoTime() + WARM_UP.toNanos(); System.nanoTime() < end; ) {
-        var _ = millis(node, false, 20);
-        var _ = millis(node, true, 100);
+        var _ = measureLatencies(node, false, 20);
+        var _ = measureLatencies(node, true, 100);
       }
     }
   }
 
-  /// Returns the links between the named regions, simplified to what [#place] can reproduce: whole
-  /// milliseconds each way, no jitter, and no delay within a region.
+  /// Returns the network links between the regions that `placement` names. The links are simplified
+  /// so that [#place] can reproduce them: one-way delays are rounded to whole milliseconds, and
+  /// there is no jitter and no delay within a region.
   static Regions links(String placement) {
     Regions regions = Regions.of(placement);
     List<String> names = regions.names();
@@ -134,13 +135,13 @@ final class DelayedAgents implements AutoCloseable {
   /// @throws TestbedFailed if there has been an election since [#place] was called
   void requireLeader() throws TestbedFailed {
     if (agents.getFirst().group().term() != term) {
-      throw new TestbedFailed("the leader has changed: measure on a machine that is idle");
+      throw new TestbedFailed("the leader changed during the run; retry on an idle machine");
     }
   }
 
   /// Sends `count` reads or writes to one agent, one at a time, and returns their latencies in
   /// milliseconds.
-  List<Double> millis(int node, boolean reads, int count) throws TestbedFailed {
+  List<Double> measureLatencies(int node, boolean reads, int count) throws TestbedFailed {
     return agents
         .get(node)
         .ask(
@@ -148,9 +149,9 @@ final class DelayedAgents implements AutoCloseable {
               Caller caller = Caller.of(client.within(REQUEST_TIMEOUT));
               List<Double> millis = new ArrayList<>();
               while (millis.size() < count) {
-                long began = System.nanoTime();
+                long startNanos = System.nanoTime();
                 operate(caller, reads);
-                millis.add((System.nanoTime() - began) / 1e6);
+                millis.add((System.nanoTime() - startNanos) / 1e6);
               }
               return millis;
             });

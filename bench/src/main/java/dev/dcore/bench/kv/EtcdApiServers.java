@@ -36,7 +36,7 @@ final class EtcdApiServers implements KvServers {
 
   /// Returns the URLs at which a client connects to the given servers.
   @Override
-  public List<String> known(List<Integer> nodes) {
+  public List<String> connectionDetails(List<Integer> nodes) {
     return nodes.stream().map(node -> "http://" + KvPlace.HOST + ":" + ports.get(node)).toList();
   }
 }

@@ -38,7 +38,7 @@ final class EtcdServers implements KvServers {
     if (Machine.find(COMMAND).isEmpty()) {
       throw new TestbedFailed("the command `etcd` is missing: install the package etcd-server");
     }
-    String output = Child.run(ANSWER_MAX, List.of(COMMAND, "--version")).out();
+    String output = Child.run(REQUEST_TIMEOUT, List.of(COMMAND, "--version")).out();
     String version = output.lines().findFirst().orElse("").replace("etcd Version:", "etcd");
     String client = ", jetcd " + place.dcore().versionOf("jetcd-core");
     return version + ", --snapshot-count " + SNAPSHOT_COUNT + client;
@@ -46,7 +46,7 @@ final class EtcdServers implements KvServers {
 
   @Override
   public String syncsCountedBy() {
-    return "its metrics: wal_fsync + 2 × backend_commit (bbolt syncs pages, then the meta page)";
+    return "etcd's metrics: wal_fsync + 2 × backend_commit (each bbolt commit syncs twice)";
   }
 
   @Override
@@ -85,12 +85,12 @@ final class EtcdServers implements KvServers {
 
   /// Returns the URLs at which a client can connect to the given nodes.
   @Override
-  public List<String> known(List<Integer> nodes) {
+  public List<String> connectionDetails(List<Integer> nodes) {
     return nodes.stream().map(clientUrls::get).toList();
   }
 
   private String metrics(int node) throws TestbedFailed {
-    return KvServers.page("etcd n" + node, clientUrls.get(node) + "/metrics");
+    return KvServers.httpGet("etcd n" + node, clientUrls.get(node) + "/metrics");
   }
 
   private static double metric(String metrics, String name) throws TestbedFailed {

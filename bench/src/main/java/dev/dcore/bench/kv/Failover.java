@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Measures how long a store is unavailable after one of its servers is killed. This class runs in
-/// the load generator's process. It starts a write every few milliseconds without waiting for
-/// earlier ones, and reports the time from the kill until a write that began after the kill
-/// succeeds.
+/// the load generator's process, and starts a write every few milliseconds without waiting for
+/// earlier ones. The result is the time from the kill to the first successful write. Only writes
+/// that started after the kill count.
 final class Failover {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
 
@@ -52,19 +52,19 @@ final class Failover {
 
   /// Waits until a write that began after the kill succeeds, and then stops writing.
   ///
-  /// @param moment the value of `System.nanoTime()` at the kill. It may come from another process,
-  ///   because all processes share this clock on Linux.
+  /// @param killNanos the value of `System.nanoTime()` at the kill. It may come from another
+  ///   process, because all processes share this clock on Linux.
   /// @return the failover time in nanoseconds, or a message that starts with `error:`
-  String end(long moment) throws InterruptedException {
+  String end(long killNanos) throws InterruptedException {
     synchronized (lock) {
-      killedAtNanos = moment;
-      long until = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+      killedAtNanos = killNanos;
+      long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
       while (recoveredAtNanos == Long.MAX_VALUE) {
-        long left = (until - System.nanoTime()) / 1_000_000;
-        if (left <= 0) {
+        long remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
+        if (remainingMillis <= 0) {
           break;
         }
-        lock.wait(left);
+        lock.wait(remainingMillis);
       }
       writing = false;
       return recoveredAtNanos == Long.MAX_VALUE
@@ -111,10 +111,10 @@ final class Failover {
     }
   }
 
-  private void recordSuccess(long begun) {
+  private void recordSuccess(long startNanos) {
     long now = System.nanoTime();
     synchronized (lock) {
-      if (begun > killedAtNanos && now < recoveredAtNanos) {
+      if (startNanos > killedAtNanos && now < recoveredAtNanos) {
         recoveredAtNanos = now;
         lock.notifyAll();
       }

@@ -14,11 +14,10 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
 /// Counts the file syncs of other JVMs with Flight Recorder, instead of trusting a store's own
-/// counter. Events arrive a second late. Recording starts with the first call for a JVM. Not
-/// thread-safe.
+/// counter. A sync may take a second to appear in the count. Not thread-safe.
 final class FileSyncs {
   /// A human-readable description of how the syncs are counted.
-  static final String HOW = "the JDK's event jdk.FileForce in each server";
+  static final String DESCRIPTION = "the JDK's event jdk.FileForce in each server";
 
   private static final String EVENT = "jdk.FileForce";
   private static final String RECORDING = "syncs";

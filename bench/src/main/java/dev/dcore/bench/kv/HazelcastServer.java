@@ -11,8 +11,8 @@ import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import dev.dcore.testbed.process.Child;
 import java.util.List;
 
-/// The main class of one member of Hazelcast's CP subsystem, which keeps nothing on disk in the
-/// open-source edition. It uses only the loopback addresses that it is given.
+/// The main class of one member of Hazelcast's CP subsystem. In the open-source edition, the
+/// subsystem keeps nothing on disk. The member communicates only over loopback.
 public final class HazelcastServer {
   public static final String CLUSTER = "dcore-bench";
 

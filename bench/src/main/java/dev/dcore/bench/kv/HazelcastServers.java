@@ -35,7 +35,7 @@ final class HazelcastServers implements KvServers {
     arguments.addAll(servers);
     // Name the class in a string, because loading it needs Hazelcast, which is not on this class
     // path.
-    return place.peer(HazelcastServers.class.getPackageName() + ".HazelcastServer", arguments);
+    return place.jvmCommand(HazelcastServers.class.getPackageName() + ".HazelcastServer", arguments);
   }
 
   @Override
@@ -46,9 +46,9 @@ final class HazelcastServers implements KvServers {
   /// Returns the address of the first given node, followed by the addresses of all servers. A
   /// remote client uses the first address, and a lite member uses the rest.
   @Override
-  public List<String> known(List<Integer> nodes) {
-    List<String> known = new ArrayList<>(List.of(servers.get(nodes.getFirst())));
-    known.addAll(servers);
-    return known;
+  public List<String> connectionDetails(List<Integer> nodes) {
+    List<String> connectionDetails = new ArrayList<>(List.of(servers.get(nodes.getFirst())));
+    connectionDetails.addAll(servers);
+    return connectionDetails;
   }
 }

@@ -54,7 +54,7 @@ final class JobLoad implements KvClient {
     long number = ByteBuffer.wrap(job).getLong();
     CompletableFuture<Void> handled = waiting.remove(number);
     if (handled == null) {
-      failure = new IOException("job " + number + " came twice");
+      failure = new IOException("job " + number + " was delivered twice");
     } else {
       handled.complete(null);
     }

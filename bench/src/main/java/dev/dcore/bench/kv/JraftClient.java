@@ -39,7 +39,7 @@ final class JraftClient implements KvClient {
     service.shutdown();
   }
 
-  /// Sends a request to the leader. The response's `word` is an error message, or empty on success.
+  /// Sends a request to the leader. The response's header is an error message, or empty on success.
   private CompletableFuture<byte[]> sendToLeader(JraftServer.Packet request) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     PeerId leader = routes.selectLeader(JraftServer.GROUP);
@@ -53,13 +53,13 @@ final class JraftClient implements KvClient {
                 if (failure != null) {
                   answer.completeExceptionally(failure);
                 } else if (result instanceof JraftServer.Packet response
-                    && response.word().isEmpty()) {
+                    && response.header().isEmpty()) {
                   answer.complete(response.bytes());
                 } else {
                   answer.completeExceptionally(
                       new IOException(
                           result instanceof JraftServer.Packet response
-                              ? response.word()
+                              ? response.header()
                               : String.valueOf(result)));
                 }
               },

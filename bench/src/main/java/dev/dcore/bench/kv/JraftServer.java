@@ -49,18 +49,18 @@ public final class JraftServer {
   /// @see KvBytes
   public static final class Packet implements Serializable {
     private static final long serialVersionUID = 1;
-    private final String word;
+    private final String header;
     private final byte[] bytes;
 
-    /// @param word in a request, the operation: [#PUT] or [#GET]. In a response, the error message,
-    ///   or an empty string on success.
-    Packet(String word, byte[] bytes) {
-      this.word = word;
+    /// @param header in a request, the operation: [#PUT] or [#GET]. In a response, the error
+    ///   message, or an empty string on success.
+    Packet(String header, byte[] bytes) {
+      this.header = header;
       this.bytes = bytes;
     }
 
-    String word() {
-      return word;
+    String header() {
+      return header;
     }
 
     byte[] bytes() {
@@ -153,7 +153,7 @@ public final class JraftServer {
     @Override
     public void handleRequest(RpcContext context, Packet request) {
       Node node = service.getRaftNode();
-      if (request.word.equals(PUT)) {
+      if (request.header.equals(PUT)) {
         Closure done = status -> context.sendResponse(response(status, NOTHING));
         node.apply(new Task(ByteBuffer.wrap(request.bytes), done));
       } else {
@@ -161,7 +161,7 @@ public final class JraftServer {
             NOTHING,
             new ReadIndexClosure() {
               @Override
-              public void run(Status status, long index, byte[] of) {
+              public void run(Status status, long index, byte[] requestContext) {
                 context.sendResponse(
                     response(status, status.isOk() ? machine.values.read(request.bytes) : NOTHING));
               }

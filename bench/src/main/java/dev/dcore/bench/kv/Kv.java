@@ -19,8 +19,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// `dcore bench kv`: compares our replicated store with other stores ("peers"). Each store runs as
-/// three processes on this host, syncs its writes, and gets the same load. One such comparison is
-/// called a "race".
+/// three processes on this host, syncs its writes, and gets the same load.
 ///
 /// All stores run at the same time, but only one is under load at any moment, for a few seconds (a
 /// "turn"). In a round, each store gets one turn. The order changes from round to round, so that a
@@ -33,19 +32,53 @@ public final class Kv {
 
       Written by `./dcore bench kv --report DIRECTORY`; do not edit.
 
-      - Each store of keys runs as three processes on one host and syncs a write before it acknowledges it. The notes name its version and settings. Each is used through its own client.
-      - One other process sends the load: values of 256 bytes, with as many operations in flight as the row says. It shares the processors with the stores.
-      - The stores take turns of three seconds, in an order that changes. At each load each store first does 20,000 operations, or half a minute of them, as a warm-up. A value is the median of its turns; a ratio is the median of the ratios of the rounds.
-      - Syncs and bytes are counted in turns of their own. Bytes are all that the disk wrote.
+      - Each key-value store runs as three processes on one host, syncs a write before
+        acknowledging it, and is accessed through its own client. The notes list versions and
+        settings.
+      - A separate process generates the load, on the same CPUs as the stores. Values are 256
+        bytes long. Each row states the number of concurrent operations.
+      - The stores take three-second turns, in an order that varies between rounds. Before each
+        load, a store warms up with 20,000 operations, or for at most 30 seconds. Each value is
+        the median over a store's turns, and each ratio is the median of the per-round ratios.
+      - Syncs and bytes are counted in separate turns. The byte count includes every write to the
+        disk.
       - *÷* is our value divided by that of the store in the column *baseline*.
-      - *Ours* in the rows with operations *under way*, and *our member*, is a node that joins the cluster and holds no replica. *Our client* is `DcoreClient`, which is not a member and calls the admin API; it loads the same agents as the member. Like jetcd, it is given the leader's address. The rows with operations *in flight* have turns of two seconds, and at most ten warm-up turns; 256 in flight are measured before one.
-      - In the rows that begin with *jetcd*, the same client loads our agents, through their etcd API, and etcd. Their rates, and those of jobs, come from six paired turns after the compilers have gone quiet; a ratio is their geometric mean. The watchers watch the prefix of all keys, each on its own stream. One key is written at a time, and its latency ends when the last watcher has the event.
-      - *Jobs* have 256 bytes. One process puts them and runs 16 workers, with 256 jobs that are put and have not reached a worker yet. A worker takes one job, does nothing with it, and then acknowledges it and asks for the next in one round trip. A job counts, and its latency ends, when its put is confirmed and a worker has it, so at most 16 of those counted are not acknowledged yet. Ours is `DcoreClient` with `JobQueue.work`.
-      - The queues do not promise the same. Ours syncs each put, take and acknowledgement on a majority of three agents before it answers, many in one sync. beanstalkd is one process without a replica; it syncs each put and each delete by itself, and does not log a take. NATS JetStream confirms a put when a majority of three servers has it, but answers without a sync: it syncs on a timer, a minute or more apart, so a power failure can lose confirmed jobs. Version 2.9 has no setting for that.
-      - *State*: agents with `--state rocksdb --memory 320m`, values of 60 KiB, 64 writes in flight.
-      - *Calibrated* and *predicted*: the error of the simulator's median latency, against three agents whose links are delayed as between those regions. The first region has the leader. The calibrated placement sets the times of a message and a sync. This part needs root, for a network namespace.
-      - *Token and audit*: `DcoreClient` writes to agents with certificates, 256 in flight, in turns of two seconds. *Neither* is the agent's own token, which needs no check, at agents that are told not to audit those writes.
-      - *Monitored*: the agents send metrics, logs and the traces of one write in a hundred to a collector. Both kinds of agents are loaded over HTTP, with 64 writes in flight, in turns of two seconds. Both count what `/metrics` shows.
+      - Rows labelled *under way* access our store through a node that joins the cluster but holds
+        no replica. Other rows call this node *our member*.
+      - *Our client* is `DcoreClient`, which calls the admin API without joining the cluster. It
+        uses the same agents as the member. Like jetcd, it connects to the leader.
+      - Rows labelled *in flight* use two-second turns and at most ten warm-up turns. The load
+        with 256 concurrent operations runs before the sequential load.
+      - *jetcd*: the same client runs against our etcd API and against etcd. Throughput is
+        measured in six pairs of turns after JIT compilation has subsided, and the ratio is the
+        geometric mean over the pairs. Job throughput is measured in the same way.
+      - *Watchers*: each watcher watches all keys on its own stream. Keys are written one at a
+        time, and latency is measured until the last watcher has received the event.
+      - *Jobs*: one process enqueues 256-byte jobs and runs 16 workers. It keeps 256 jobs in
+        flight. A worker takes one job and does no work. It then acknowledges the job and requests
+        the next in a single round trip. A job counts as complete once its put is confirmed and a
+        worker has received it, so up to 16 counted jobs may still be unacknowledged. Our queue is
+        accessed through `DcoreClient` and `JobQueue.work`.
+      - The queues give different guarantees. Ours syncs every put, take and acknowledgement on a
+        majority of three agents before responding, using group commit. beanstalkd is a single,
+        unreplicated process. It syncs every put and delete individually, and does not log takes.
+        NATS JetStream confirms a put once a majority of three servers has received it. It syncs
+        at most once a minute, so a power failure can lose confirmed jobs. This is not
+        configurable in version 2.9.
+      - *State*: the agents run with `--state rocksdb --memory 320m`. Values are 60 KiB long, and
+        64 writes are in flight.
+      - *Calibrated* and *predicted*: these rows show how far the simulator's median latency
+        deviates from that of three real agents. The agents' links are delayed to imitate the
+        named regions, and the leader is in the first region. The *calibrated* rows are used to
+        fit the simulator's message and sync times. This part needs root to create a network
+        namespace.
+      - *Token and audit*: `DcoreClient` writes to agents that have certificates, in two-second
+        turns with 256 writes in flight. The baseline, labelled *neither*, has no access checks
+        and no auditing: it uses the agent's own token, and auditing of client writes is disabled.
+      - *Monitored*: the agents export metrics, logs, and traces of 1% of the writes to a
+        collector. The baseline agents export nothing, but still maintain the counters for
+        `/metrics`. Both clusters receive writes over HTTP, in two-second turns with 64 writes in
+        flight.
       """;
 
   private static final Table TABLE =
@@ -84,7 +117,7 @@ public final class Kv {
 
   private final Dcore dcore;
   private final Consumer<String> progress;
-  private int races;
+  private int comparisonCount;
 
   private Kv(Dcore dcore, Consumer<String> progress) {
     this.dcore = dcore;
@@ -98,7 +131,7 @@ public final class Kv {
     Set<KvKind> peers = peers(peerNames);
     Kv kv = new Kv(dcore, progress);
     Set<KvKind> etcd = EnumSet.of(KvKind.ETCD);
-    Set<KvKind> all = peers.isEmpty() ? EnumSet.copyOf(KvKind.peers()) : peers;
+    Set<KvKind> fullRunPeers = peers.isEmpty() ? EnumSet.copyOf(KvKind.peers()) : peers;
     Set<KvKind> quickRunPeers = peers.isEmpty() ? etcd : peers;
     ClientRaces clients = new ClientRaces(progress);
     return new Benchmark(
@@ -108,33 +141,33 @@ public final class Kv {
         TABLE,
         List.of(
             // Throughput, latency, syncs and bytes written.
-            new Benchmark.Part("load", () -> kv.versus(all, kv::allLoads)),
-            new Benchmark.Part("client", () -> kv.among(ClientRaces.KEYS, clients::keys)),
+            new Benchmark.Part("load", () -> kv.compareOursWith(fullRunPeers, kv::allLoads)),
+            new Benchmark.Part("client", () -> kv.compare(ClientRaces.KINDS, clients::compare)),
             new Benchmark.Part(
                 "etcd",
                 () ->
-                    kv.among(
-                        PublishedRaces.ETCD_KINDS, each -> kv.races(each).etcdApiWithTargets())),
+                    kv.compare(
+                        PublishedRaces.ETCD_KINDS, each -> kv.publishedComparisons(each).etcdApiWithTargets())),
             new Benchmark.Part(
-                "queues", () -> kv.among(QUEUES, each -> kv.races(each).queuesWithTargets())),
+                "queues", () -> kv.compare(QUEUES, each -> kv.publishedComparisons(each).queuesWithTargets())),
             // Measures leader failover and a restart with a large log. The only peer here is etcd.
-            new Benchmark.Part("failures", () -> kv.versus(etcd, new KvFailures(progress)::rows)),
+            new Benchmark.Part("failures", () -> kv.compareOursWith(etcd, new KvFailures(progress)::rows)),
             new Benchmark.Part("state", () -> new KvLargeState(dcore, progress).rows()),
             new Benchmark.Part("predictions", false, () -> KvPredictions.rows(dcore, progress)),
             new Benchmark.Part(
                 "rights",
                 () -> {
-                  progress.accept("writes with checks of rights and audit, and without");
+                  progress.accept("measuring the overhead of access checks and auditing");
                   return KvRights.rows(dcore);
                 }),
             new Benchmark.Part(
                 "monitoring",
                 () -> {
-                  progress.accept("agents that are monitored, and others that are not");
+                  progress.accept("measuring the overhead of monitoring");
                   return KvMonitoring.rows(dcore);
                 })),
         () ->
-            kv.versus(
+            kv.compareOursWith(
                 quickRunPeers,
                 each -> kv.load(each, QUICK_OUTSTANDING, QUICK_ROUNDS, QUICK_TURN, 1)),
         SKIPPED_IN_QUICK_RUN);
@@ -155,12 +188,12 @@ public final class Kv {
       rows.add(Row.of(Figure.atLeast(Dcore.RELEASE, "-", Figure.NONE), Samples.failed(e)));
     }
     // A second cluster of this build serves as a control: any difference from the first cluster is
-    // measurement noise. The control runs last, so the machine's speed has at least as much time to
-    // drift as it has for any peer.
+    // measurement noise. The control runs last, furthest from the first cluster, so that it shows
+    // the worst case of drift in the machine's speed.
     Dcore control = dcore.in(dcore.scratch().resolve("control"));
     entries.add(new Entry(PublishedRaces.CONTROL, KvKind.DCORE, control));
-    Race race = all -> new PublishedRaces(all, extent, progress).store();
-    rows.addAll(kv.run(entries, KvContender.FEW_KEYS, race));
+    Comparison comparison = stores -> new PublishedRaces(stores, extent, progress).store();
+    rows.addAll(kv.run(entries, KvContender.FEW_KEYS, comparison));
     return rows;
   }
 
@@ -169,10 +202,10 @@ public final class Kv {
   public static List<Row> etcdApi(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     return new Kv(dcore, progress)
-        .among(
+        .compare(
             PublishedRaces.ETCD_KINDS,
             KvContender.FEW_KEYS,
-            all -> new PublishedRaces(all, extent, progress).etcdApi());
+            stores -> new PublishedRaces(stores, extent, progress).etcdApi());
   }
 
   /// Measures how soon a write succeeds after the leader is killed, in our store and in etcd, for
@@ -180,33 +213,33 @@ public final class Kv {
   public static List<Row> failover(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     return new Kv(dcore, progress)
-        .among(
-            PublishedRaces.ETCD_KINDS, 0, all -> new KvFailures(progress).published(all, extent));
+        .compare(
+            PublishedRaces.ETCD_KINDS, 0, stores -> new KvFailures(progress).published(stores, extent));
   }
 
   /// Runs jobs through our queue and through NATS JetStream, for the published benchmark page.
   public static List<Row> queues(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     return new Kv(dcore, progress)
-        .among(
+        .compare(
             List.of(KvKind.QUEUE, KvKind.NATS),
             KvContender.FEW_KEYS,
-            all -> new PublishedRaces(all, extent, progress).queues());
+            stores -> new PublishedRaces(stores, extent, progress).queues());
   }
 
-  private PublishedRaces races(List<KvContender> contenders) {
+  private PublishedRaces publishedComparisons(List<KvContender> contenders) {
     return new PublishedRaces(contenders, Extent.FULL, progress);
   }
 
   /// @param words the values of `--peer`
   private static Set<KvKind> peers(List<String> words) throws CommandFailed {
-    Map<String, KvKind> known = new LinkedHashMap<>();
-    KvKind.peers().forEach(kind -> known.put(kind.word(), kind));
+    Map<String, KvKind> kindsByName = new LinkedHashMap<>();
+    KvKind.peers().forEach(kind -> kindsByName.put(kind.word(), kind));
     Set<KvKind> peers = EnumSet.noneOf(KvKind.class);
     for (String word : words) {
-      KvKind kind = known.get(word);
+      KvKind kind = kindsByName.get(word);
       if (kind == null) {
-        throw CommandFailed.unknown("store", word, List.copyOf(known.keySet()));
+        throw CommandFailed.unknown("store", word, List.copyOf(kindsByName.keySet()));
       }
       peers.add(kind);
     }
@@ -214,26 +247,26 @@ public final class Kv {
   }
 
   @FunctionalInterface
-  private interface Race {
+  private interface Comparison {
     /// Runs a comparison.
     ///
     /// @param contenders the running stores, with ours first
     List<Row> rows(List<KvContender> contenders) throws InterruptedException;
   }
 
-  private List<Row> versus(Set<KvKind> peers, Race race) throws InterruptedException {
+  private List<Row> compareOursWith(Set<KvKind> peers, Comparison comparison) throws InterruptedException {
     Set<KvKind> kinds = EnumSet.of(KvKind.DCORE);
     kinds.addAll(peers);
-    return among(List.copyOf(kinds), race);
+    return compare(List.copyOf(kinds), comparison);
   }
 
-  private List<Row> among(List<KvKind> kinds, Race race) throws InterruptedException {
-    return among(kinds, KvRecords.KEYS, race);
+  private List<Row> compare(List<KvKind> kinds, Comparison comparison) throws InterruptedException {
+    return compare(kinds, KvRecords.KEYS, comparison);
   }
 
   /// @param keys how many keys to write beforehand; a read load needs all of them
-  private List<Row> among(List<KvKind> kinds, int keys, Race race) throws InterruptedException {
-    return run(entries(kinds), keys, race);
+  private List<Row> compare(List<KvKind> kinds, int keys, Comparison comparison) throws InterruptedException {
+    return run(entries(kinds), keys, comparison);
   }
 
   /// A store that takes part in a comparison, but has not been started yet.
@@ -243,19 +276,19 @@ public final class Kv {
 
   private List<Entry> entries(List<KvKind> kinds) {
     // A fresh directory, so that no data is left from the previous comparison.
-    Dcore workspace = dcore.in(dcore.scratch().resolve("race-" + ++races));
+    Dcore workspace = dcore.in(dcore.scratch().resolve("race-" + ++comparisonCount));
     return kinds.stream().map(kind -> new Entry(kind.title(), kind, workspace)).toList();
   }
 
-  private List<Row> run(List<Entry> entries, int keys, Race race) throws InterruptedException {
+  private List<Row> run(List<Entry> entries, int keys, Comparison comparison) throws InterruptedException {
     List<KvContender> contenders = new ArrayList<>();
     Map<KvPlace, KvSystem> systems = new LinkedHashMap<>();
     try {
       for (Entry entry : entries) {
-        KvPlace place = new KvPlace(entry.dcore, entry.kind.served());
+        KvPlace place = new KvPlace(entry.dcore, entry.kind.serverKind());
         KvSystem system = systems.get(place);
         if (system == null) {
-          progress.accept("a cluster of " + entry.title);
+          progress.accept("starting a cluster: " + entry.title);
           system = new KvSystem(place);
           systems.put(place, system);
         }
@@ -264,7 +297,7 @@ public final class Kv {
         contender.start(keys);
         progress.accept(contender.version());
       }
-      return race.rows(contenders);
+      return comparison.rows(contenders);
     } catch (TestbedFailed e) {
       Figure figure = Figure.atLeast("replicated writes", "writes/s", Figure.NONE);
       return List.of(Row.of(figure, Samples.failed(e)));
@@ -276,7 +309,7 @@ public final class Kv {
   private List<Row> allLoads(List<KvContender> contenders) throws InterruptedException {
     List<Row> rows = new ArrayList<>(load(contenders, OUTSTANDING, ROUNDS, TURN, 1_000));
     String fixed = "writes, " + FIXED_RATE + " a second";
-    race(contenders, fixed, ROUNDS, loader -> loader.writePaced(FIXED_RATE, TURN));
+    runRounds(contenders, fixed, ROUNDS, loader -> loader.writePaced(FIXED_RATE, TURN));
     contenders.forEach(each -> rows.add(KvRows.tail(each, fixed)));
     return rows;
   }
@@ -294,20 +327,20 @@ public final class Kv {
       throws InterruptedException {
     for (int each : outstanding) {
       String load = KvRows.writes(each);
-      race(contenders, load, rounds, loader -> loader.write(each, turn));
+      runRounds(contenders, load, rounds, loader -> loader.write(each, turn));
       for (KvContender contender : each > countedMax ? List.<KvContender>of() : contenders) {
         contender.count(load, loader -> loader.write(each, turn));
       }
     }
     String reads = KvRows.reads(READS_OUTSTANDING);
-    race(contenders, reads, rounds, loader -> loader.read(READS_OUTSTANDING, turn));
+    runRounds(contenders, reads, rounds, loader -> loader.read(READS_OUTSTANDING, turn));
     return new KvRows(contenders, outstanding).all(reads);
   }
 
-  private void race(List<KvContender> contenders, String load, int rounds, KvContender.Turn turn)
+  private void runRounds(List<KvContender> contenders, String load, int rounds, KvContender.Turn turn)
       throws InterruptedException {
     progress.accept(load);
     int warmTurnsMax = rounds == QUICK_ROUNDS ? 1 : KvContender.WARM_TURNS_MAX;
-    KvContender.race(contenders, load, warmTurnsMax, rounds, turn);
+    KvContender.runRounds(contenders, load, warmTurnsMax, rounds, turn);
   }
 }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The state machine for Ratis, SOFAJRaft and Aeron, which have none of their own. It is an
-/// in-memory map, so it adds almost no cost.
+/// The key-value state machine that the benchmark runs on the consensus libraries Ratis, SOFAJRaft
+/// and Aeron. It is an in-memory map, so it adds almost no cost. Commands are encoded as follows:
 ///
 /// ```
 /// put: [key length, 1 byte][key][value]      get: [key]

@@ -17,7 +17,7 @@ public interface KvClient extends AutoCloseable {
   ///
   /// @return a future that completes when the store has confirmed the watch
   default CompletableFuture<?> watch(String prefix, Runnable onEvent) {
-    throw new UnsupportedOperationException("this client does not watch");
+    throw new UnsupportedOperationException("this client does not support watches");
   }
 
   @Override

@@ -32,7 +32,7 @@ final class KvContender implements AutoCloseable {
   ///
   /// @param syncs each node's syncs per operation
   /// @param writtenPerPayload bytes written to the disk by all processes, per byte of value
-  record Counted(List<Double> syncs, double writtenPerPayload) {
+  record DiskActivity(List<Double> syncs, double writtenPerPayload) {
     double clusterSyncs() {
       return syncs.stream().mapToDouble(Double::doubleValue).sum();
     }
@@ -47,19 +47,19 @@ final class KvContender implements AutoCloseable {
   /// Enough writes to connect a client and load its classes.
   static final int FEW_KEYS = 200;
 
-  private static final int ALL = -1;
+  private static final int ALL_SERVERS = -1;
 
   private final KvSystem system;
   private final KvKind kind;
   private final String title;
   private final Map<String, List<KvMeasured>> turns = new LinkedHashMap<>();
-  private final Map<String, Counted> counts = new LinkedHashMap<>();
+  private final Map<String, DiskActivity> counts = new LinkedHashMap<>();
   private @Nullable KvLoader loader;
   private @Nullable String error;
   private @Nullable String version;
 
-  /// The index of the server that the load process is connected to, or [#ALL].
-  private int connectedTo = ALL;
+  /// The index of the server that the load process is connected to, or [#ALL_SERVERS].
+  private int connectedTo = ALL_SERVERS;
 
   /// Creates a contender. Several contenders may share the servers in `system`, each with a
   /// different kind of client.
@@ -72,13 +72,13 @@ final class KvContender implements AutoCloseable {
   /// Warms up all contenders, and then gives each one turn per round.
   ///
   /// @param load the name under which the results are recorded
-  static void race(List<KvContender> all, String load, int warmTurnsMax, int rounds, Turn turn)
+  static void runRounds(List<KvContender> contenders, String load, int warmTurnsMax, int rounds, Turn turn)
       throws InterruptedException {
-    for (KvContender contender : all) {
+    for (KvContender contender : contenders) {
       contender.warmUp(turn, WARM_OPERATIONS, warmTurnsMax);
     }
     for (int round = 0; round < rounds; round++) {
-      for (KvContender contender : Rounds.order(all, round)) {
+      for (KvContender contender : Rounds.order(contenders, round)) {
         contender.take(load, turn);
       }
     }
@@ -113,11 +113,11 @@ final class KvContender implements AutoCloseable {
           version = system.version();
           system.start();
           // Retry once, because a store with cold JVMs may lose its leader under this load.
-          if (keys > 0 && loader().writeFirst(keys).errors() > 0) {
+          if (keys > 0 && loader().preload(keys).errors() > 0) {
             system.start();
-            loader().writeFirst(keys).requireAll();
+            loader().preload(keys).requireAll();
           }
-          system.rest(true);
+          system.setIdle(true);
         });
   }
 
@@ -152,13 +152,13 @@ final class KvContender implements AutoCloseable {
           long bytes = Machine.diskWrittenBytes(system.place().home()) - bytesBefore;
           double perPayload = operations == 0 ? 0 : bytes / (operations * KvRecords.VALUE_BYTES);
           // Wait until the last syncs show up in the servers' counters.
-          Thread.sleep(KvSystem.COUNTS_LATE);
+          Thread.sleep(KvSystem.SYNC_COUNTER_LAG);
           List<Double> perOperation = new ArrayList<>();
           List<Long> syncsAfter = system.syncs();
           for (int node = 0; node < KvSystem.NODES; node++) {
             perOperation.add((syncsAfter.get(node) - syncsBefore.get(node)) / operations);
           }
-          counts.put(load, new Counted(perOperation, perPayload));
+          counts.put(load, new DiskActivity(perOperation, perPayload));
         });
   }
 
@@ -167,31 +167,31 @@ final class KvContender implements AutoCloseable {
     return new Turns(this, turns.getOrDefault(load, List.of()));
   }
 
-  record Turns(KvContender of, List<KvMeasured> all) {
+  record Turns(KvContender contender, List<KvMeasured> results) {
     List<Double> values(ToDoubleFunction<KvMeasured> metric) {
-      return all.stream().mapToDouble(metric).boxed().toList();
+      return results.stream().mapToDouble(metric).boxed().toList();
     }
 
     long errors() {
-      return all.stream().mapToLong(KvMeasured::errors).sum();
+      return results.stream().mapToLong(KvMeasured::errors).sum();
     }
 
     /// Why these results are incomplete or unreliable, or null.
     @Nullable String error() {
-      String title = of.kind().title() + ": ";
-      if (of.error != null) {
-        return title + of.error;
+      String title = contender.kind().title() + ": ";
+      if (contender.error != null) {
+        return title + contender.error;
       }
-      if (all.isEmpty()) {
-        return title + "it was not measured";
+      if (results.isEmpty()) {
+        return title + "no measurement was taken";
       }
       String first =
-          all.stream().map(KvMeasured::firstError).filter(e -> !e.isEmpty()).findFirst().orElse("");
+          results.stream().map(KvMeasured::firstError).filter(e -> !e.isEmpty()).findFirst().orElse("");
       return errors() == 0 ? null : title + errors() + " operations failed, " + first;
     }
   }
 
-  @Nullable Counted counted(String load) {
+  @Nullable DiskActivity diskActivity(String load) {
     return counts.get(load);
   }
 
@@ -214,24 +214,24 @@ final class KvContender implements AutoCloseable {
     }
   }
 
-  /// Runs one turn. Between turns the servers "rest": they stop busy-polling, so that they take no
+  /// Runs one turn. Between turns the servers stop busy-polling, so that they take no
   /// CPU time from the other contenders.
   private KvMeasured run(Turn turn) throws TestbedFailed, InterruptedException {
-    system.rest(false);
+    system.setIdle(false);
     KvMeasured measured = turn.take(loader());
-    system.rest(true);
+    system.setIdle(true);
     return measured;
   }
 
   /// Returns a [Contender] that runs the given workload against this store.
-  Contender under(Work work) {
-    return new Loaded(work);
+  Contender withWorkload(Work work) {
+    return new WorkloadContender(work);
   }
 
-  private final class Loaded implements Contender {
+  private final class WorkloadContender implements Contender {
     private final Work work;
 
-    Loaded(Work work) {
+    WorkloadContender(Work work) {
       this.work = work;
     }
 
@@ -256,7 +256,7 @@ final class KvContender implements AutoCloseable {
     public void resume() throws InterruptedException {
       attempt(
           () -> {
-            system.rest(false);
+            system.setIdle(false);
             var _ = loader();
           });
     }
@@ -268,24 +268,24 @@ final class KvContender implements AutoCloseable {
 
     @Override
     public void pause() throws InterruptedException {
-      attempt(() -> system.rest(true));
+      attempt(() -> system.setIdle(true));
     }
 
     private KvLoader requireLoader() throws TestbedFailed {
       if (loader == null) {
-        throw new TestbedFailed(error == null ? "it does not run" : error);
+        throw new TestbedFailed(error == null ? "the load generator is not running" : error);
       }
       return loader;
     }
   }
 
   /// Switches to a client that knows all servers, and so survives a failover.
-  KvLoader loaderOfAll() throws TestbedFailed, InterruptedException {
-    if (loader == null || connectedTo != ALL) {
+  KvLoader failoverLoader() throws TestbedFailed, InterruptedException {
+    if (loader == null || connectedTo != ALL_SERVERS) {
       closeLoader();
-      loader = system.loaderOfAll();
-      connectedTo = ALL;
-      loader.writeFirst(FEW_KEYS).requireAll();
+      loader = system.failoverLoader();
+      connectedTo = ALL_SERVERS;
+      loader.preload(FEW_KEYS).requireAll();
     }
     return loader;
   }

@@ -39,7 +39,7 @@ record KvFailures(Consumer<String> progress) {
 
   private static final int WARM_UP_IN_FLIGHT = 16;
 
-  /// The number of restarts with a cold page cache, and again with a warm one.
+  /// The number of restarts for each state of the page cache, cold and warm.
   private static final int RESTARTS = 5;
 
   /// How long writes run before all servers are killed.
@@ -67,7 +67,7 @@ record KvFailures(Consumer<String> progress) {
     rows.add(failover("p50", TARGET_P50_SECONDS, seconds, Statistic.MEDIAN));
     rows.add(failover("p99", TARGET_P99_SECONDS, seconds, Statistic.P99));
     for (KvContender each : contenders) {
-      progress.accept("1 GiB of log: " + each.kind().title());
+      progress.accept("writing 1 GiB of log: " + each.kind().title());
       each.attempt(() -> fill(each.system()));
     }
     progress.accept("restart, " + RESTARTS + " times with a cold page cache");
@@ -116,7 +116,7 @@ record KvFailures(Consumer<String> progress) {
   private static void warmUp(KvContender contender, Duration time)
       throws TestbedFailed, InterruptedException {
     contender.system().start();
-    var _ = contender.loaderOfAll().write(WARM_UP_IN_FLIGHT, time);
+    var _ = contender.failoverLoader().write(WARM_UP_IN_FLIGHT, time);
   }
 
   @FunctionalInterface
@@ -137,21 +137,21 @@ record KvFailures(Consumer<String> progress) {
         contender.attempt(() -> contenderSeconds.add(failure.seconds(contender)));
       }
     }
-    List<Samples> all = new ArrayList<>();
+    List<Samples> samples = new ArrayList<>();
     for (int i = 0; i < contenders.size(); i++) {
-      all.add(new Samples(seconds.get(i), contenders.get(i).error()));
+      samples.add(new Samples(seconds.get(i), contenders.get(i).error()));
     }
-    return all;
+    return samples;
   }
 
   /// Builds the row that compares the failover times.
   ///
   /// @param seconds the samples of our store, followed by those of etcd
   private static Row failover(
-      String what, double target, List<Samples> seconds, Statistic statistic) {
+      String percentile, double target, List<Samples> seconds, Statistic statistic) {
     Samples etcd = seconds.getLast();
     return Row.of(
-        Figure.atMost("writes go on after kill -9 of the leader, " + what, "s", target),
+        Figure.atMost("writes go on after kill -9 of the leader, " + percentile, "s", target),
         seconds.getFirst(),
         statistic,
         "etcd",
@@ -164,13 +164,13 @@ record KvFailures(Consumer<String> progress) {
       throws TestbedFailed, InterruptedException {
     KvSystem system = contender.system();
     system.start();
-    KvLoader loader = contender.loaderOfAll();
+    KvLoader loader = contender.failoverLoader();
     loader.beginFailover();
     Thread.sleep(SETTLING);
     int leader = system.leader();
-    long killed = System.nanoTime();
+    long killedAtNanos = System.nanoTime();
     system.kill(leader);
-    return loader.endFailover(killed).toNanos() / 1e9;
+    return loader.endFailover(killedAtNanos).toNanos() / 1e9;
   }
 
   private static Row restart(String cache, List<Samples> seconds) {
@@ -203,23 +203,23 @@ record KvFailures(Consumer<String> progress) {
   ///
   /// @param cold whether to evict their files from the page cache first
   static double restart(KvSystem system, boolean cold) throws TestbedFailed, InterruptedException {
-    try (KvLoader loader = system.loaderOfAll()) {
+    try (KvLoader loader = system.failoverLoader()) {
       loader.beginFailover();
       Thread.sleep(BEFORE_RESTART);
       system.close();
       if (cold) {
         evict(system.place().home());
       }
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       system.start();
-      return loader.endFailover(begun).toNanos() / 1e9;
+      return loader.endFailover(startNanos).toNanos() / 1e9;
     }
   }
 
   /// Evicts the files from the page cache one by one, which needs no privileges.
   private static void evict(Path directory) throws TestbedFailed {
-    String each = "sync; for f; do dd if=\"$f\" iflag=nocache count=0; done";
-    List<String> command = new ArrayList<>(List.of("sh", "-c", each, "sh"));
+    String script = "sync; for f; do dd if=\"$f\" iflag=nocache count=0; done";
+    List<String> command = new ArrayList<>(List.of("sh", "-c", script, "sh"));
     try (Stream<Path> files = Files.walk(directory)) {
       files.filter(Files::isRegularFile).map(Path::toString).forEach(command::add);
     } catch (IOException e) {

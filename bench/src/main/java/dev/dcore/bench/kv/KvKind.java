@@ -48,7 +48,7 @@ public enum KvKind {
 
   /// Returns the kind whose servers this kind uses. `CLIENT` and `QUEUE` use the servers of
   /// `DCORE`, and every other kind has its own.
-  KvKind served() {
+  KvKind serverKind() {
     return this == CLIENT || this == QUEUE ? DCORE : this;
   }
 

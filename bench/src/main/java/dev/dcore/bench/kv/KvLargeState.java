@@ -23,10 +23,13 @@ record KvLargeState(Dcore dcore, Consumer<String> progress) {
   private static final double PAUSE_MAX_SECONDS = 1;
   private static final double RESTART_MAX_SECONDS = 30;
 
+  /// An agent's memory use with the full data set, divided by its memory use with 1 GiB.
   private static final Figure MEMORY =
       Figure.atMost("memory of an agent with " + GIB + " GiB of state ÷ with 1", "×", GROWTH_MAX);
+  /// The highest write latency while the full data set is being loaded.
   private static final Figure PAUSE =
       Figure.atMost("the longest write meanwhile", "s", PAUSE_MAX_SECONDS);
+  /// The time from restarting all agents until a write succeeds.
   private static final Figure RESTART =
       Figure.atMost(
           "writes go on after a restart with " + GIB + " GiB of state", "s", RESTART_MAX_SECONDS);
@@ -37,15 +40,15 @@ record KvLargeState(Dcore dcore, Consumer<String> progress) {
       KvMeasured fullLoad;
       double smallStateMib;
       try (KvLoader loader = system.loader()) {
-        progress.accept("1 GiB of state");
+        progress.accept("writing 1 GiB of state");
         loader.fill(KEYS_PER_GIB, KEYS_PER_GIB, VALUE_BYTES).requireAll();
         smallStateMib = system.residentMib();
-        progress.accept(GIB + " GiB of state");
+        progress.accept("writing " + GIB + " GiB of state");
         fullLoad = loader.fill(GIB * KEYS_PER_GIB, GIB * KEYS_PER_GIB, VALUE_BYTES);
         fullLoad.requireAll();
       }
       double largeStateMib = system.residentMib();
-      progress.accept("a restart of all agents");
+      progress.accept("restarting all agents");
       // This is a cold restart: the agents' files are first evicted from the page cache.
       double restart = KvFailures.restart(system, true);
       return List.of(

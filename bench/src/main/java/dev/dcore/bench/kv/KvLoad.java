@@ -44,15 +44,15 @@ public final class KvLoad {
   private final KvRecords records;
   private final Kind kind;
   private final int valueBytes;
-  private final long begun = System.nanoTime();
-  private final long until;
+  private final long runStartNanos = System.nanoTime();
+  private final long deadlineNanos;
   private final Latencies latencies = new Latencies();
   private final AtomicLong successes = new AtomicLong();
   private final AtomicLong errors = new AtomicLong();
   private final AtomicReference<String> firstError = new AtomicReference<>("");
 
   private KvLoad(KvClient client, KvRecords records, Kind kind, int valueBytes, long nanos) {
-    this.until = begun + nanos;
+    this.deadlineNanos = runStartNanos + nanos;
     this.client = client;
     this.records = records;
     this.kind = kind;
@@ -73,7 +73,7 @@ public final class KvLoad {
       KvClient client, KvRecords records, Kind kind, int outstanding, int valueBytes, long nanos)
       throws InterruptedException {
     KvLoad load = new KvLoad(client, records, kind, valueBytes, nanos);
-    SplittableRandom keys = new SplittableRandom(load.begun);
+    SplittableRandom keys = new SplittableRandom(load.runStartNanos);
     load.loop(
         outstanding,
         nanos,
@@ -83,19 +83,19 @@ public final class KvLoad {
             callerRandom = keys.split();
           }
           return new IntSupplier() {
-            private boolean begun;
+            private boolean started;
 
             // Returns the next key number, or -1 after the deadline. The first call always returns
             // a key, so that a caller that starts late still makes one operation.
             @Override
             public int getAsInt() {
-              boolean over = begun && System.nanoTime() >= load.until;
-              begun = true;
-              return over ? -1 : callerRandom.nextInt(KvRecords.KEYS);
+              boolean finished = started && System.nanoTime() >= load.deadlineNanos;
+              started = true;
+              return finished ? -1 : callerRandom.nextInt(KvRecords.KEYS);
             }
           };
         });
-    return load.measured();
+    return load.result();
   }
 
   /// Runs an open loop: writes start at a fixed rate, whether or not earlier ones have ended.
@@ -104,7 +104,7 @@ public final class KvLoad {
   static KvMeasured paced(KvClient client, KvRecords records, int perSecond, long nanos)
       throws InterruptedException {
     KvLoad load = new KvLoad(client, records, Kind.WRITE, KvRecords.VALUE_BYTES, nanos);
-    SplittableRandom random = new SplittableRandom(load.begun);
+    SplittableRandom random = new SplittableRandom(load.runStartNanos);
     long periodNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
     int writes = Math.toIntExact(nanos / periodNanos);
     CountDownLatch running = new CountDownLatch(writes);
@@ -118,12 +118,12 @@ public final class KvLoad {
           load.begin(records.key(random.nextInt(KvRecords.KEYS)), random)
               .whenComplete(
                   (_, failure) -> {
-                    load.ended(due, failure);
+                    load.recordCompletion(due, failure);
                     running.countDown();
                   });
     }
     load.await(running, 0);
-    return load.measured();
+    return load.result();
   }
 
   /// Makes a fixed number of writes, cycling through the keys in order.
@@ -148,7 +148,7 @@ public final class KvLoad {
               int number = next.getAndIncrement();
               return number < writes ? number % keys : -1;
             });
-    return load.measured();
+    return load.result();
   }
 
   /// Starts `outstanding` concurrent callers, and waits until all have stopped.
@@ -159,25 +159,25 @@ public final class KvLoad {
       throws InterruptedException {
     CountDownLatch running = new CountDownLatch(outstanding);
     for (int i = 0; i < outstanding; i++) {
-      new Slot(keys.get(), running, begun + i).go();
+      new Slot(keys.get(), running, runStartNanos + i).runNext();
     }
     await(running, nanos);
   }
 
   private void await(CountDownLatch running, long nanos) throws InterruptedException {
     if (!running.await(nanos + STRAGGLERS_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
-      failed(running.getCount(), "no answer for " + STRAGGLERS_MAX.toSeconds() + " s");
+      recordErrors(running.getCount(), "no answer for " + STRAGGLERS_MAX.toSeconds() + " s");
     }
   }
 
   /// Returns the result. Its duration extends to the end of the last operation. Cutting off at the
   /// deadline would penalize a slow store, because its work on the operations in flight would not
   /// be counted.
-  private KvMeasured measured() {
+  private KvMeasured result() {
     return new KvMeasured(
         successes.get(),
         errors.get(),
-        System.nanoTime() - begun,
+        System.nanoTime() - runStartNanos,
         latencies.quantile(0.5),
         latencies.quantile(0.99),
         latencies.quantile(1),
@@ -195,18 +195,18 @@ public final class KvLoad {
     }
   }
 
-  private void ended(long startNanos, @Nullable Throwable failure) {
+  private void recordCompletion(long startNanos, @Nullable Throwable failure) {
     if (failure != null) {
-      failed(1, failure.toString());
+      recordErrors(1, failure.toString());
       return;
     }
     latencies.add(System.nanoTime() - startNanos);
     successes.incrementAndGet();
   }
 
-  private void failed(long count, String why) {
+  private void recordErrors(long count, String message) {
     errors.addAndGet(count);
-    firstError.compareAndSet("", why);
+    firstError.compareAndSet("", message);
   }
 
   /// One of the concurrent callers. It has one operation in flight at a time.
@@ -223,7 +223,7 @@ public final class KvLoad {
 
     /// Starts this caller's next operation. If operations complete immediately, it continues in a
     /// loop instead of a callback, so that the stack does not grow.
-    void go() {
+    void runNext() {
       while (true) {
         int number = keys.getAsInt();
         if (number < 0) {
@@ -237,7 +237,7 @@ public final class KvLoad {
               answer.whenComplete(
                   (_, failure) -> {
                     if (recordResult(now, failure)) {
-                      go();
+                      runNext();
                     }
                   });
           return;
@@ -251,18 +251,18 @@ public final class KvLoad {
     /// Records the result, and returns whether the operation succeeded. After a failure, it
     /// schedules this slot to resume later.
     private boolean recordResult(long startNanos, @Nullable Throwable failure) {
-      ended(startNanos, failure);
+      recordCompletion(startNanos, failure);
       if (failure != null) {
-        AFTER_ERROR.execute(this::go);
+        AFTER_ERROR.execute(this::runNext);
       }
       return failure == null;
     }
   }
 
   private static CompletableFuture<byte[]> verifyValue(String key, byte[] value) {
-    return KvRecords.isOf(key, value)
+    return KvRecords.isValueFor(key, value)
         ? CompletableFuture.completedFuture(value)
         : CompletableFuture.failedFuture(
-            new IOException(key + " has " + value.length + " bytes of something else"));
+            new IOException(key + " has an unexpected value of " + value.length + " bytes"));
   }
 }

@@ -6,18 +6,18 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The main class of the process that loads a store. Each store gets its own JVM, so that one
-/// client's JIT profile cannot slow down another. It answers each command from [KvLoader] with one
-/// line, and exits when its input is closed.
+/// The main class of the process that generates load on a store. Each store's client gets its own
+/// JVM, so that one client's JIT profile cannot slow down another. The process answers each command
+/// from [KvLoader] with one line, and exits when its input is closed.
 ///
 /// ```
-/// fill OUTSTANDING WRITES KEYS BYTES    writes the keys in order
-/// write OUTSTANDING MILLIS              writes random keys
-/// read OUTSTANDING MILLIS               reads random keys
-/// paced PER_SECOND MILLIS               writes random keys at a fixed rate
-/// watched WATCHERS MILLIS               writes one key at a time, and waits for all watchers
-/// failover                              starts writing every few milliseconds; answers at once
-/// killed NANOS                          answers the time from NANOS until a later write succeeded
+/// fill IN_FLIGHT WRITES KEYS BYTES  writes the keys in order
+/// write IN_FLIGHT MILLIS            writes random keys
+/// read IN_FLIGHT MILLIS             reads random keys
+/// paced PER_SECOND MILLIS           writes random keys at a fixed rate
+/// watched WATCHERS MILLIS           writes one key at a time, and waits for all watchers
+/// failover                          starts writing in the background, to measure a failover
+/// killed NANOS                      returns how long writes took to resume after a kill at NANOS
 /// ```
 public final class KvLoadMain {
   private static final Duration FILL_MAX = Duration.ofMinutes(38);

@@ -25,7 +25,7 @@ public final class KvLoader implements AutoCloseable {
   }
 
   /// Preloads the store with `keys` keys, so that later reads find a value.
-  KvMeasured writeFirst(int keys) throws TestbedFailed, InterruptedException {
+  KvMeasured preload(int keys) throws TestbedFailed, InterruptedException {
     return fill(keys, keys, KvRecords.VALUE_BYTES);
   }
 

@@ -27,15 +27,19 @@ final class KvMonitoring {
   private static final int OUTSTANDING = 64;
   private static final Duration LOAD_DURATION = Duration.ofSeconds(2);
 
-  /// The number of warm-up rounds. In the first minute, JIT compilation takes at least a tenth of
-  /// the agents' time. The two clusters alternate even during warm-up. Otherwise the first cluster
-  /// would get a cold client, and would shrink its heap while the second warmed up.
+  /// The number of warm-up rounds. A long warm-up is needed, because JIT compilation takes at least
+  /// a tenth of the agents' time during the first minute.
+  ///
+  /// The two clusters also alternate during the warm-up. Warming them up one after the other would
+  /// be unfair to the first: the client's code would still be uncompiled during its warm-up, and
+  /// its heap would shrink while it waited for the second.
   private static final int WARM_UPS = 30;
 
+  /// The CPU time per write with monitoring, divided by the time without it.
   private static final Figure COST =
       Figure.atMost("processor time a write, monitored ÷ not", "ratio", 1.05);
 
-  /// Confirms that the expected share of writes was really traced.
+  /// The number of traces received per 100 writes. It confirms that 1 % were really traced.
   private static final Figure TRACED =
       Figure.atLeast("traces that the collector got, of 100 writes", "traces", 0.95);
 
@@ -68,13 +72,13 @@ final class KvMonitoring {
         });
     collector.start();
     String address = "http://" + KvPlace.HOST + ":" + collector.getAddress().getPort();
-    try (Loaded monitored =
-            Loaded.start(dcore, "monitored", List.of("--otlp", address, "--trace-share", "0.01"));
-        Loaded plain = Loaded.start(dcore, "plain", List.of())) {
+    try (Cluster monitored =
+            Cluster.start(dcore, "monitored", List.of("--otlp", address, "--trace-share", "0.01"));
+        Cluster plain = Cluster.start(dcore, "plain", List.of())) {
       List<Double> ratios = new ArrayList<>();
       for (int round = -WARM_UPS; round < ROUNDS; round++) {
-        for (Loaded each : Rounds.order(List.of(monitored, plain), Math.abs(round))) {
-          each.take(LOAD_DURATION);
+        for (Cluster each : Rounds.order(List.of(monitored, plain), Math.abs(round))) {
+          each.runLoad(LOAD_DURATION);
         }
         if (round >= 0) {
           ratios.add(monitored.cpuPerWrite / plain.cpuPerWrite);
@@ -92,7 +96,7 @@ final class KvMonitoring {
   }
 
   /// A cluster and the client that writes to it.
-  private static final class Loaded implements AutoCloseable {
+  private static final class Cluster implements AutoCloseable {
     private final KvSystem system;
     private final KvClient client;
     private final KvRecords records = new KvRecords();
@@ -101,12 +105,12 @@ final class KvMonitoring {
     /// The CPU seconds per write in the most recent round.
     private double cpuPerWrite;
 
-    private Loaded(KvSystem system, KvClient client) {
+    private Cluster(KvSystem system, KvClient client) {
       this.system = system;
       this.client = client;
     }
 
-    static Loaded start(Dcore dcore, String name, List<String> options)
+    static Cluster start(Dcore dcore, String name, List<String> options)
         throws TestbedFailed, InterruptedException {
       Dcore withOwnDirectory =
           new Dcore(dcore.root(), dcore.java(), dcore.classPath(), dcore.scratch().resolve(name));
@@ -114,9 +118,9 @@ final class KvMonitoring {
       boolean started = false;
       try {
         system.start();
-        Loaded loaded = new Loaded(system, new HttpKeys(system.home(system.leader())));
+        Cluster cluster = new Cluster(system, new HttpKeys(system.home(system.leader())));
         started = true;
-        return loaded;
+        return cluster;
       } finally {
         if (!started) {
           system.close();
@@ -124,7 +128,7 @@ final class KvMonitoring {
       }
     }
 
-    void take(Duration duration) throws TestbedFailed, InterruptedException {
+    void runLoad(Duration duration) throws TestbedFailed, InterruptedException {
       double cpuSecondsAtStart = system.cpuSeconds();
       KvMeasured measured =
           KvLoad.run(client, records, KvLoad.Kind.WRITE, OUTSTANDING, duration.toNanos());

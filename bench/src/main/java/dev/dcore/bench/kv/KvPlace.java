@@ -33,7 +33,7 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
   }
 
   /// Returns the command that runs a main class with this store's libraries.
-  List<String> peer(String main, List<String> arguments) throws TestbedFailed {
+  List<String> jvmCommand(String main, List<String> arguments) throws TestbedFailed {
     return dcore.jvm(JVM, classPath(), main, arguments);
   }
 
@@ -41,7 +41,7 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
   List<String> loader(KvKind client, List<String> servers) throws TestbedFailed {
     List<String> arguments = new ArrayList<>(List.of(client.name()));
     arguments.addAll(servers);
-    return peer(KvLoadMain.class.getName(), arguments);
+    return jvmCommand(KvLoadMain.class.getName(), arguments);
   }
 
   private String classPath() throws TestbedFailed {

@@ -49,30 +49,30 @@ final class KvPredictions {
 
   /// One measured workload: a single client that runs on the machine of `node`, and either only
   /// reads or only writes.
-  private record Case(int node, boolean reads) {
-    static final List<Case> ALL =
-        IntStream.range(0, 2 * KvSystem.NODES).mapToObj(i -> new Case(i / 2, i % 2 == 1)).toList();
+  private record Workload(int node, boolean reads) {
+    static final List<Workload> ALL =
+        IntStream.range(0, 2 * KvSystem.NODES).mapToObj(i -> new Workload(i / 2, i % 2 == 1)).toList();
   }
 
   /// One workload in one placement.
-  private record Placed(Regions links, Case client) {}
+  private record PlacedWorkload(Regions links, Workload client) {}
 
   private KvPredictions() {}
 
   static List<Row> rows(Dcore dcore, Consumer<String> progress) throws InterruptedException {
-    Map<Placed, List<Double>> real = new LinkedHashMap<>();
+    Map<PlacedWorkload, List<Double>> real = new LinkedHashMap<>();
     List<Regions> placements = PLACEMENTS.stream().map(DelayedAgents::links).toList();
     try (Namespace namespace = Namespace.make();
         DelayedAgents agents = new DelayedAgents(dcore, namespace)) {
-      progress.accept("three agents start and warm up");
+      progress.accept("starting and warming up three agents");
       agents.start();
       for (int round = 0; round < ROUNDS; round++) {
         progress.accept("agents behind delayed links, round " + (round + 1));
         for (Regions links : Rounds.order(placements, round)) {
           agents.place(links);
-          for (Case each : Case.ALL) {
-            real.computeIfAbsent(new Placed(links, each), _ -> new ArrayList<>())
-                .addAll(agents.millis(each.node, each.reads, OPERATIONS));
+          for (Workload workload : Workload.ALL) {
+            real.computeIfAbsent(new PlacedWorkload(links, workload), _ -> new ArrayList<>())
+                .addAll(agents.measureLatencies(workload.node, workload.reads, OPERATIONS));
           }
           agents.requireLeader();
         }
@@ -82,24 +82,24 @@ final class KvPredictions {
     }
     return compare(
         placements,
-        (links, each) ->
-            new Samples(real.getOrDefault(new Placed(links, each), List.of())).median());
+        (links, workload) ->
+            new Samples(real.getOrDefault(new PlacedWorkload(links, workload), List.of())).median());
   }
 
   private static List<Row> compare(
-      List<Regions> placements, ToDoubleBiFunction<Regions, Case> realMillis) {
+      List<Regions> placements, ToDoubleBiFunction<Regions, Workload> realMillis) {
     Regions first = placements.getFirst();
-    ToDoubleFunction<Case> wanted = each -> realMillis.applyAsDouble(first, each);
+    ToDoubleFunction<Workload> targetMillis = workload -> realMillis.applyAsDouble(first, workload);
     // Fit the message time to the reads, which do not sync. Then fit the sync time to the writes.
-    Costs messageCosts = fit(Costs.free(first)::withMessage, MESSAGE_MAX, true, wanted);
-    Costs costs = fit(messageCosts::withSync, SYNC_MAX, false, wanted);
+    Costs messageCosts = fit(Costs.free(first)::withMessage, MESSAGE_MAX, true, targetMillis);
+    Costs costs = fit(messageCosts::withSync, SYNC_MAX, false, targetMillis);
 
     List<Row> rows = new ArrayList<>();
     for (Regions links : placements) {
       String kind = links.equals(first) ? "calibrated" : "predicted";
       String where = kind + ", " + String.join("/", links.names());
-      for (Case each : Case.ALL) {
-        rows.add(row(where, costs.withRegions(links), each, realMillis.applyAsDouble(links, each)));
+      for (Workload workload : Workload.ALL) {
+        rows.add(row(where, costs.withRegions(links), workload, realMillis.applyAsDouble(links, workload)));
       }
     }
     return rows;
@@ -113,28 +113,28 @@ final class KvPredictions {
       Function<Duration, Costs> costsFor,
       Duration max,
       boolean reads,
-      ToDoubleFunction<Case> real) {
-    List<Case> cases = Case.ALL.stream().filter(each -> each.reads == reads).toList();
-    double wanted = cases.stream().mapToDouble(real).sum();
+      ToDoubleFunction<Workload> real) {
+    List<Workload> cases = Workload.ALL.stream().filter(workload -> workload.reads == reads).toList();
+    double targetMillis = cases.stream().mapToDouble(real).sum();
     Duration time = Duration.ZERO;
     for (int step = 1; step <= BISECTIONS; step++) {
       Duration longer = time.plus(max.dividedBy(1L << step));
       Costs costs = costsFor.apply(longer);
-      if (cases.stream().mapToDouble(each -> simulatedMillis(costs, each)).sum() <= wanted) {
+      if (cases.stream().mapToDouble(workload -> simulatedMillis(costs, workload)).sum() <= targetMillis) {
         time = longer;
       }
     }
     return costsFor.apply(time);
   }
 
-  private static double simulatedMillis(Costs costs, Case each) {
+  private static double simulatedMillis(Costs costs, Workload workload) {
     Experiment store = new Experiment(KvSystem.NODES, Map.of());
     store.store();
     Load load =
         new Load(
             new Load.Closed(1),
-            List.of(each.node),
-            each.reads ? 1 : 0,
+            List.of(workload.node),
+            workload.reads ? 1 : 0,
             1,
             0,
             ROUNDS * OPERATIONS,
@@ -145,12 +145,12 @@ final class KvPredictions {
     return Measurement.take(store, setup, 1, _ -> {}).latency().p50();
   }
 
-  private static Row row(String where, Costs costs, Case each, double realMillis) {
-    double simulated = simulatedMillis(costs, each);
+  private static Row row(String where, Costs costs, Workload workload, double realMillis) {
+    double simulated = simulatedMillis(costs, workload);
     String name =
         "%s: error of a %s in %s"
             .formatted(
-                where, each.reads ? "read" : "write", costs.regions().names().get(each.node));
+                where, workload.reads ? "read" : "write", costs.regions().names().get(workload.node));
     return Row.of(figure(name), Samples.of(100 * Math.abs(simulated - realMillis) / realMillis))
         .with("realMillis", realMillis)
         .with("simulatedMillis", simulated)

@@ -57,7 +57,7 @@ public final class KvRecords {
   }
 
   /// Whether the value was generated for this key.
-  static boolean isOf(String key, byte[] value) {
+  static boolean isValueFor(String key, byte[] value) {
     byte[] header = header(key);
     return value.length >= header.length
         && Arrays.equals(value, 0, header.length, header, 0, header.length);

@@ -17,9 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Measures the overhead of access checks and the audit log on writes. It tests a "team" token,
-/// which may write one key prefix, and a token with the role `operate`. The baseline uses the
-/// agent's own token, on agents that do not audit writes.
+/// Measures how much access checks and the audit log slow down writes. It compares three clients:
+///
+/// - The "team" client has a token that may write one key prefix.
+/// - The "role" client has a token with the role `operate`.
+/// - The baseline has the agent's own token, which needs no access check. Its agents do not audit
+///   writes.
 final class KvRights {
   private static final int ROUNDS = 21;
   private static final int OUTSTANDING = 256;
@@ -30,8 +33,10 @@ final class KvRights {
 
   private static final List<String> UNAUDITED = List.of("--audit-drop-client-writes");
 
+  /// The team client's write throughput, divided by the baseline's.
   private static final Figure TEAM =
       Figure.atLeast("writes, a team's token and audit ÷ neither", "ratio", 0.95);
+  /// The role client's write throughput, divided by the baseline's.
   private static final Figure ROLE =
       Figure.atLeast("writes, a role's token and audit ÷ neither", "ratio", 0.95);
 

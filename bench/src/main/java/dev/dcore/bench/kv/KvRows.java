@@ -31,6 +31,7 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
   private static final double NANOS_PER_MICRO = 1e3;
   private static final double NANOS_PER_MILLI = 1e6;
 
+  /// Returns the name of the write workload with this many operations in flight.
   static String writes(int outstanding) {
     return "writes, " + outstanding + " under way";
   }
@@ -45,9 +46,9 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
     List<Row> rows = new ArrayList<>();
     for (int inFlight : outstanding) {
       String load = writes(inFlight);
-      contenders.forEach(contender -> rows.add(own(contender, load)));
+      contenders.forEach(contender -> rows.add(contenderRow(contender, load)));
       for (KvContender peer : peers()) {
-        rows.add(rates(peer, load, inFlight < HIGH_CONCURRENCY ? NONE : writesTarget(peer.kind())));
+        rows.add(throughputRatio(peer, load, inFlight < HIGH_CONCURRENCY ? NONE : writesTarget(peer.kind())));
       }
       for (KvContender peer : peers()) {
         if (inFlight == 1) {
@@ -61,18 +62,18 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
         }
       }
     }
-    contenders.forEach(contender -> rows.add(own(contender, reads)));
+    contenders.forEach(contender -> rows.add(contenderRow(contender, reads)));
     for (KvContender peer : peers()) {
-      rows.add(rates(peer, reads, peer.kind() == KvKind.ETCD ? READS_RATIO_TARGET : NONE));
+      rows.add(throughputRatio(peer, reads, peer.kind() == KvKind.ETCD ? READS_RATIO_TARGET : NONE));
     }
     return rows;
   }
 
   private void addSyncComparison(List<Row> rows, KvContender etcd, int inFlight) {
     String load = writes(inFlight);
-    KvContender.Counted theirs = etcd.counted(load);
+    KvContender.DiskActivity theirs = etcd.diskActivity(load);
     if (inFlight == 1 || theirs != null) {
-      KvContender.Counted ours = ours().counted(load);
+      KvContender.DiskActivity ours = ours().diskActivity(load);
       @Nullable Double etcdSyncs = theirs == null ? null : theirs.clusterSyncs();
       // With concurrent writes, the target is to sync no more often than etcd did in the same run.
       double target = inFlight == 1 || etcdSyncs == null ? SYNCS_TARGET : Row.rounded(etcdSyncs);
@@ -106,29 +107,29 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
     };
   }
 
-  private static Row own(KvContender contender, String load) {
-    return own(contender, contender.kind().title(), load, "operations/s");
+  private static Row contenderRow(KvContender contender, String load) {
+    return contenderRow(contender, contender.kind().title(), load, "operations/s");
   }
 
   /// Returns a row for one contender's throughput.
-  static Row own(KvContender contender, String title, String load, String unit) {
+  static Row contenderRow(KvContender contender, String title, String load, String unit) {
     Figure figure = Figure.atLeast(load + ": " + title, unit, NONE);
-    return own(contender, figure, load, KvMeasured::perSecond);
+    return contenderRow(contender, figure, load, KvMeasured::perSecond);
   }
 
   /// Returns a row for the median latency.
   static Row latency(KvContender contender, String load) {
     Figure figure = Figure.atMost(load + ": " + contender.kind().title(), "ms", NONE);
-    return own(contender, figure, load, turn -> turn.p50Nanos() / NANOS_PER_MILLI);
+    return contenderRow(contender, figure, load, turn -> turn.p50Nanos() / NANOS_PER_MILLI);
   }
 
   /// Returns a row for the p99 latency.
   static Row tail(KvContender contender, String load) {
     Figure figure = Figure.atMost(load + ", p99: " + contender.kind().title(), "ms", NONE);
-    return own(contender, figure, load, turn -> turn.p99Nanos() / NANOS_PER_MILLI);
+    return contenderRow(contender, figure, load, turn -> turn.p99Nanos() / NANOS_PER_MILLI);
   }
 
-  private static Row own(
+  private static Row contenderRow(
       KvContender contender, Figure figure, String load, ToDoubleFunction<KvMeasured> value) {
     KvContender.Turns turns = contender.turns(load);
     Samples values = new Samples(turns.values(value)).withErrors(turns.error());
@@ -139,38 +140,38 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
               .with("p99Micros", micros(turns, KvMeasured::p99Nanos))
               .with("errors", turns.errors());
     }
-    KvContender.Counted counted = contender.counted(load);
-    return counted == null
+    KvContender.DiskActivity diskActivity = contender.diskActivity(load);
+    return diskActivity == null
         ? row
-        : row.with("syncsPerWrite", counted.syncs().stream().map(Row::rounded).toList())
-            .with("writtenPerPayload", counted.writtenPerPayload());
+        : row.with("syncsPerWrite", diskActivity.syncs().stream().map(Row::rounded).toList())
+            .with("writtenPerPayload", diskActivity.writtenPerPayload());
   }
 
   private static double micros(KvContender.Turns turns, ToDoubleFunction<KvMeasured> nanos) {
     return new Samples(turns.values(nanos)).median() / NANOS_PER_MICRO;
   }
 
-  private Row rates(KvContender peer, String load, double target) {
-    return rates(ours(), "ours", peer, load, target);
+  private Row throughputRatio(KvContender peer, String load, double target) {
+    return throughputRatio(ours(), "ours", peer, load, target);
   }
 
   /// Returns a row for the ratio of two contenders' throughputs.
-  static Row rates(KvContender one, String title, KvContender peer, String load, double target) {
+  static Row throughputRatio(KvContender subject, String title, KvContender peer, String load, double target) {
     String name = title + " ÷ " + peer.kind().title() + ": " + load;
-    return ratio(Figure.atLeast(name, "ratio", target), one, peer, load, KvMeasured::perSecond);
+    return ratio(Figure.atLeast(name, "ratio", target), subject, peer, load, KvMeasured::perSecond);
   }
 
-  /// Returns a row that compares a metric of two contenders. It divides `one`'s value by `peer`'s
-  /// for each round, and reports the median.
+  /// Returns a row that compares a metric of two contenders. It divides `subject`'s value by
+  /// `peer`'s for each round, and reports the median.
   static Row ratio(
       Figure figure,
-      KvContender one,
+      KvContender subject,
       KvContender peer,
       String load,
-      ToDoubleFunction<KvMeasured> of) {
-    KvContender.Turns ours = one.turns(load);
+      ToDoubleFunction<KvMeasured> metric) {
+    KvContender.Turns ours = subject.turns(load);
     KvContender.Turns others = peer.turns(load);
-    Samples ratios = Samples.ratios(ours.values(of), others.values(of));
+    Samples ratios = Samples.ratios(ours.values(metric), others.values(metric));
     return Row.of(figure, ratios.withErrors(ours.error(), others.error()));
   }
 }

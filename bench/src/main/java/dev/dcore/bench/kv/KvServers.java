@@ -14,7 +14,7 @@ import java.util.List;
 /// Describes how to start and query the servers of one kind of store or queue. [KvSystem] runs
 /// them.
 interface KvServers {
-  Duration ANSWER_MAX = Duration.ofSeconds(5);
+  Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   /// The role that a server reports.
   enum Role {
@@ -51,14 +51,14 @@ interface KvServers {
   }
 
   /// Tells a server that polls in a busy loop to stop using the CPU while another system is
-  /// measured. If `resting` is false, tells it to resume.
-  default void rest(Child server, boolean resting) throws TestbedFailed, InterruptedException {}
+  /// measured. If `idle` is false, tells it to resume.
+  default void setIdle(Child server, boolean idle) throws TestbedFailed, InterruptedException {}
 
   /// Deletes what the killed servers left outside their data directories.
   default void cleanUp() {}
 
   /// Returns the details that [KvKind#client] needs to connect to the given servers.
-  List<String> known(List<Integer> nodes) throws TestbedFailed;
+  List<String> connectionDetails(List<Integer> nodes) throws TestbedFailed;
 
   /// Returns the path of an installed program. If it is missing, the error suggests installing the
   /// Debian package of the same name.
@@ -69,15 +69,15 @@ interface KvServers {
 
   /// Returns the program's output for `-v`.
   static String versionOf(String name) throws TestbedFailed {
-    return Child.run(ANSWER_MAX, List.of(program(name), "-v")).out().strip();
+    return Child.run(REQUEST_TIMEOUT, List.of(program(name), "-v")).out().strip();
   }
 
   /// Returns the body of an HTTP GET.
-  static String page(String server, String url) throws TestbedFailed {
+  static String httpGet(String server, String url) throws TestbedFailed {
     try {
       URLConnection connection = URI.create(url).toURL().openConnection();
-      connection.setConnectTimeout((int) ANSWER_MAX.toMillis());
-      connection.setReadTimeout((int) ANSWER_MAX.toMillis());
+      connection.setConnectTimeout((int) REQUEST_TIMEOUT.toMillis());
+      connection.setReadTimeout((int) REQUEST_TIMEOUT.toMillis());
       try (InputStream body = connection.getInputStream()) {
         return new String(body.readAllBytes(), StandardCharsets.UTF_8);
       }

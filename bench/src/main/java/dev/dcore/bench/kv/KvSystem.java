@@ -19,7 +19,7 @@ public final class KvSystem implements AutoCloseable {
   static final int NODES = 3;
 
   /// How long it can take for a file sync to appear in a server's sync counter.
-  static final Duration COUNTS_LATE = Duration.ofMillis(2_500);
+  static final Duration SYNC_COUNTER_LAG = Duration.ofMillis(2_500);
 
   /// How long to wait for a leader. This is several times the election timeout of most systems.
   private static final Duration ELECTION_MAX = Duration.ofSeconds(20);
@@ -27,7 +27,7 @@ public final class KvSystem implements AutoCloseable {
   private final KvPlace place;
   private final KvServers servers;
 
-  private final List<Integer> all;
+  private final List<Integer> allNodes;
   private final List<String> options;
   private final Map<Integer, Child> running = new TreeMap<>();
 
@@ -41,7 +41,7 @@ public final class KvSystem implements AutoCloseable {
     this.options = options;
 
     this.servers = place.kind().servers(place);
-    this.all = IntStream.range(0, servers.count()).boxed().toList();
+    this.allNodes = IntStream.range(0, servers.count()).boxed().toList();
   }
 
   KvPlace place() {
@@ -60,7 +60,7 @@ public final class KvSystem implements AutoCloseable {
   /// Starts the servers that are not running, with their existing data. Returns when all answer and
   /// there is a leader.
   public void start() throws TestbedFailed, InterruptedException {
-    for (int node : all) {
+    for (int node : allNodes) {
       if (!running.containsKey(node)) {
         String name = place.kind().title() + " n" + node;
         Path log = place.home().resolve("n" + node + ".out");
@@ -75,7 +75,7 @@ public final class KvSystem implements AutoCloseable {
         running.values(),
         () -> {
           List<KvServers.Role> roles = new ArrayList<>();
-          for (int node : all) {
+          for (int node : allNodes) {
             roles.add(role(node));
           }
           boolean allReady = !roles.contains(KvServers.Role.NONE);
@@ -92,7 +92,7 @@ public final class KvSystem implements AutoCloseable {
   private Child running(int node) {
     Child server = running.get(node);
     if (server == null) {
-      throw new IllegalStateException(place.kind().title() + " n" + node + " does not run");
+      throw new IllegalStateException(place.kind().title() + " n" + node + " is not running");
     }
     return server;
   }
@@ -120,10 +120,10 @@ public final class KvSystem implements AutoCloseable {
   }
 
   /// Tells busy-polling servers to yield the CPU while another system is measured, or to resume if
-  /// `resting` is false. See [KvServers#rest].
-  void rest(boolean resting) throws TestbedFailed, InterruptedException {
+  /// `idle` is false. See [KvServers#setIdle].
+  void setIdle(boolean idle) throws TestbedFailed, InterruptedException {
     for (Child server : running.values()) {
-      servers.rest(server, resting);
+      servers.setIdle(server, idle);
     }
   }
 
@@ -149,18 +149,18 @@ public final class KvSystem implements AutoCloseable {
 
   /// The largest resident set size among the servers.
   double residentMib() throws TestbedFailed {
-    double most = 0;
+    double max = 0;
     for (Child server : running.values()) {
-      most = Math.max(most, Machine.residentMib(server.pid()));
+      max = Math.max(max, Machine.residentMib(server.pid()));
     }
-    return most;
+    return max;
   }
 
   /// Returns how many file syncs each server has made ([KvServers#syncs]). The counts may lag by
-  /// [#COUNTS_LATE].
+  /// [#SYNC_COUNTER_LAG].
   List<Long> syncs() throws TestbedFailed, InterruptedException {
     List<Long> syncs = new ArrayList<>();
-    for (int node : all) {
+    for (int node : allNodes) {
       syncs.add(servers.syncs(node, running(node)));
     }
     return syncs;
@@ -171,33 +171,34 @@ public final class KvSystem implements AutoCloseable {
     return loader(place.kind());
   }
 
-  /// Starts a load process like [#loader()], but with the given kind of client. If that is not the
-  /// system's default client, it is one of distributed-core's remote clients, which locate the
-  /// leader by reading the leader's data directory.
+  /// Starts a load process like [#loader()], but with the given kind of client.
+  ///
+  /// @param kind either this system's own kind, or one of our remote clients. A remote client is
+  ///   given the leader's data directory, from which it reads the leader's address
   KvLoader loader(KvKind kind) throws TestbedFailed, InterruptedException {
-    return loader(kind, kind == place.kind() ? knownLeader() : List.of(home(leader()).toString()));
+    return loader(kind, kind == place.kind() ? leaderConnectionDetails() : List.of(home(leader()).toString()));
   }
 
   /// Starts a load process that knows all servers, and finds a new leader by itself.
-  KvLoader loaderOfAll() throws TestbedFailed {
-    return loader(place.kind(), known());
+  KvLoader failoverLoader() throws TestbedFailed {
+    return loader(place.kind(), connectionDetails());
   }
 
   /// The connection details of all servers.
-  public List<String> known() throws TestbedFailed {
-    return servers.known(all);
+  public List<String> connectionDetails() throws TestbedFailed {
+    return servers.connectionDetails(allNodes);
   }
 
   /// The connection details of the leader.
-  public List<String> knownLeader() throws TestbedFailed, InterruptedException {
-    return servers.known(List.of(leader()));
+  public List<String> leaderConnectionDetails() throws TestbedFailed, InterruptedException {
+    return servers.connectionDetails(List.of(leader()));
   }
 
-  private KvLoader loader(KvKind kind, List<String> known) throws TestbedFailed {
+  private KvLoader loader(KvKind kind, List<String> connectionDetails) throws TestbedFailed {
     return new KvLoader(
         Child.start(
-            "the load of " + kind.title(),
-            place.loader(kind, known),
+            "the load generator for " + kind.title(),
+            place.loader(kind, connectionDetails),
             place.home().resolve("load-" + kind.word() + ".out")));
   }
 

@@ -75,6 +75,7 @@ final class NatsQueue implements QueueClient {
             .build());
     streams.addOrUpdateConsumer(
         NAME, ConsumerConfiguration.builder().durable(NAME).ackPolicy(AckPolicy.Explicit).build());
+    // Server names are "n" followed by the index.
     return Integer.parseInt(streams.getStreamInfo(NAME).getClusterInfo().getLeader().substring(1));
   }
 
@@ -84,7 +85,7 @@ final class NatsQueue implements QueueClient {
   }
 
   @Override
-  public void work(Consumer<byte[]> handler, Consumer<Exception> failed) {
+  public void work(Consumer<byte[]> handler, Consumer<Exception> onFailure) {
     Thread.ofPlatform()
         .daemon()
         .start(
@@ -95,13 +96,15 @@ final class NatsQueue implements QueueClient {
                   | JetStreamApiException
                   | InterruptedException
                   | RuntimeException e) {
-                failed.accept(e);
+                onFailure.accept(e);
               }
             });
   }
 
   private void work(JetStreamSubscription jobs, Consumer<byte[]> handler)
       throws InterruptedException {
+    // The subscription's subject has a wildcard. Fill it in to get a reply address for the next
+    // job.
     String inbox = jobs.getSubject().replace("*", "next");
     jobs.pull(1);
     while (true) {

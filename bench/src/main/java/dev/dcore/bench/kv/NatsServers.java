@@ -29,7 +29,7 @@ final class NatsServers implements KvServers {
   @Override
   public String version() throws TestbedFailed {
     return KvServers.versionOf(NAME).replace(": v", " ")
-        + ", a work queue in files with three replicas, jnats "
+        + ", a file-backed work queue with three replicas, jnats "
         + place.dcore().versionOf("jnats");
   }
 
@@ -49,14 +49,14 @@ final class NatsServers implements KvServers {
   @Override
   public Role role(int node, Child server) throws TestbedFailed {
     String url = "http://" + KvPlace.HOST + ":" + monitorPorts.get(node) + "/jsz";
-    Matcher leader = LEADER.matcher(KvServers.page(NAME + " n" + node, url));
+    Matcher leader = LEADER.matcher(KvServers.httpGet(NAME + " n" + node, url));
     return leader.find() ? Role.of(Integer.parseInt(leader.group(1)) == node) : Role.NONE;
   }
 
   /// Returns the URLs that a client should connect to. It ignores `nodes` and lists every server,
   /// because the NATS client finds the stream's leader by itself.
   @Override
-  public List<String> known(List<Integer> nodes) {
+  public List<String> connectionDetails(List<Integer> nodes) {
     return urls(clientPorts);
   }
 

@@ -10,7 +10,7 @@ import java.util.List;
 /// The servers of a Ratis or SOFAJRaft cluster. Both systems are libraries, so this benchmark
 /// supplies the main classes that run them.
 final class PeerServers implements KvServers {
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final KvPlace place;
   private final boolean ratis;
@@ -27,15 +27,15 @@ final class PeerServers implements KvServers {
   @Override
   public String version() throws TestbedFailed {
     return ratis
-        ? "Ratis " + place.dcore().versionOf("ratis-server") + " over gRPC, a map as its state"
+        ? "Ratis " + place.dcore().versionOf("ratis-server") + " with gRPC and an in-memory map"
         : "SOFAJRaft "
             + place.dcore().versionOf("jraft-core")
-            + " with sync=true, a map as its state";
+            + " with sync=true and an in-memory map";
   }
 
   @Override
   public String syncsCountedBy() {
-    return ratis ? FileSyncs.HOW : "RocksDB's ticker rocksdb.wal.synced in each server";
+    return ratis ? FileSyncs.DESCRIPTION : "RocksDB's ticker rocksdb.wal.synced in each server";
   }
 
   @Override
@@ -47,25 +47,25 @@ final class PeerServers implements KvServers {
     // Name the class in a string, because loading it needs a library that is not on this class
     // path.
     String main = ratis ? "RatisServer" : "JraftServer";
-    return place.peer(PeerServers.class.getPackageName() + "." + main, arguments);
+    return place.jvmCommand(PeerServers.class.getPackageName() + "." + main, arguments);
   }
 
   @Override
   public Role role(int node, Child server) throws TestbedFailed, InterruptedException {
-    return Role.of(server.ask("leader", ANSWER_MAX).equals("true"));
+    return Role.of(server.ask("leader", REQUEST_TIMEOUT).equals("true"));
   }
 
   @Override
   public long syncs(int node, Child server) throws TestbedFailed, InterruptedException {
     return ratis
         ? syncs.count(server.pid(), place.dcore().java(), place.home())
-        : Long.parseLong(server.ask("syncs", ANSWER_MAX));
+        : Long.parseLong(server.ask("syncs", REQUEST_TIMEOUT));
   }
 
   /// Returns the addresses that a client connects to. All servers are included regardless of
   /// `nodes`, because the Ratis and SOFAJRaft clients find the leader by themselves.
   @Override
-  public List<String> known(List<Integer> nodes) {
+  public List<String> connectionDetails(List<Integer> nodes) {
     return servers;
   }
 }

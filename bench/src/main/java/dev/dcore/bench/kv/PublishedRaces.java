@@ -31,6 +31,7 @@ final class PublishedRaces {
 
   private static final Duration SHORT_WARM_UP = Duration.ofSeconds(60);
 
+  // In each load, the number is the minimum count of warm-up operations.
   private static final Load WRITES =
       new Load("writes, 256 in flight", RATE, 300_000, LONG_WARM_UP, true);
   private static final Load READS = new Load("reads, 256 in flight", RATE, 300_000, SHORT_WARM_UP);
@@ -74,30 +75,30 @@ final class PublishedRaces {
     String jraft = KvKind.JRAFT.title();
     String aeron = KvKind.AERON.title();
     String zooKeeper = KvKind.ZOOKEEPER.title();
-    race(WRITES, writes(MANY_IN_FLIGHT), findByTitle(ours, jraft, aeron, Dcore.RELEASE, CONTROL));
+    compare(WRITES, writes(MANY_IN_FLIGHT), findByTitle(ours, jraft, aeron, Dcore.RELEASE, CONTROL));
     findByTitle(aeron, CONTROL).forEach(KvContender::close);
 
     fill(findByTitle(ours, jraft, zooKeeper, Dcore.RELEASE));
-    race(READS, reads(MANY_IN_FLIGHT), findByTitle(ours, jraft));
+    compare(READS, reads(MANY_IN_FLIGHT), findByTitle(ours, jraft));
     findByTitle(jraft).forEach(KvContender::close);
 
     for (KvContender contender : findByTitle(zooKeeper)) {
       contender.warmUp(
           loader -> loader.write(MANY_IN_FLIGHT, extent.time(CATCH_UP)), Long.MAX_VALUE, 1);
     }
-    race(ONE_WRITE, writes(1), findByTitle(ours, zooKeeper, Dcore.RELEASE));
+    compare(ONE_WRITE, writes(1), findByTitle(ours, zooKeeper, Dcore.RELEASE));
     return rows;
   }
 
   List<Row> etcdApi() throws InterruptedException {
-    race(JETCD_WRITES, writes(MANY_IN_FLIGHT), contenders);
+    compare(JETCD_WRITES, writes(MANY_IN_FLIGHT), contenders);
     fill(contenders);
-    race(JETCD_READS, reads(MANY_IN_FLIGHT), contenders);
+    compare(JETCD_READS, reads(MANY_IN_FLIGHT), contenders);
     return rows;
   }
 
   List<Row> queues() throws InterruptedException {
-    race(JOBS, writes(MANY_IN_FLIGHT), contenders);
+    compare(JOBS, writes(MANY_IN_FLIGHT), contenders);
     return rows;
   }
 
@@ -106,8 +107,8 @@ final class PublishedRaces {
   /// etcd.
   List<Row> etcdApiWithTargets() throws InterruptedException {
     var _ = etcdApi();
-    race(JETCD_ONE_WRITE, writes(1), contenders);
-    race(JETCD_ONE_READ, reads(1), contenders);
+    compare(JETCD_ONE_WRITE, writes(1), contenders);
+    compare(JETCD_ONE_READ, reads(1), contenders);
     List.of(JETCD_WRITES, JETCD_READS).forEach(load -> setTarget(load, 2));
     List.of(JETCD_ONE_WRITE, JETCD_ONE_READ).forEach(load -> setTarget(load, 1));
 
@@ -115,7 +116,7 @@ final class PublishedRaces {
     String name = "jetcd, a write reaches " + WATCHERS + " watchers";
     progress.accept(name);
     KvContender.Turn turn = loader -> loader.writeWatched(WATCHERS, WATCHED_TURN);
-    KvContender.race(contenders, name, KvContender.WARM_TURNS_MAX, WATCHED_ROUNDS, turn);
+    KvContender.runRounds(contenders, name, KvContender.WARM_TURNS_MAX, WATCHED_ROUNDS, turn);
     contenders.forEach(each -> rows.add(KvRows.latency(each, name)));
     Figure p50 = Figure.atMost("p50 ÷ etcd: " + name, Ratio.UNIT, 1);
     rows.add(
@@ -156,13 +157,13 @@ final class PublishedRaces {
   /// Writes every key once, because the random writes may have missed keys that reads will ask for.
   private static void fill(List<KvContender> stores) throws InterruptedException {
     for (KvContender each : stores) {
-      each.warmUp(loader -> loader.writeFirst(KvRecords.KEYS), Long.MAX_VALUE, 1);
+      each.warmUp(loader -> loader.preload(KvRecords.KEYS), Long.MAX_VALUE, 1);
     }
   }
 
-  private void race(Load load, Work work, List<KvContender> participants)
+  private void compare(Load load, Work work, List<KvContender> participants)
       throws InterruptedException {
     Contest contest = new Contest(extent, progress);
-    rows.addAll(contest.rows(load, participants.stream().map(each -> each.under(work)).toList()));
+    rows.addAll(contest.rows(load, participants.stream().map(each -> each.withWorkload(work)).toList()));
   }
 }

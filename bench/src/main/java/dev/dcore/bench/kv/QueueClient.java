@@ -11,8 +11,8 @@ interface QueueClient extends AutoCloseable {
   /// Starts a worker. It takes one job and calls the handler. Then it acknowledges the job and asks
   /// for the next in one round trip.
   ///
-  /// @param failed receives the cause if the worker stops
-  void work(Consumer<byte[]> handler, Consumer<Exception> failed);
+  /// @param onFailure receives the cause if the worker stops
+  void work(Consumer<byte[]> handler, Consumer<Exception> onFailure);
 
   @Override
   void close();

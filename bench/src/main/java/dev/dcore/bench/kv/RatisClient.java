@@ -51,7 +51,7 @@ final class RatisClient implements KvClient {
     try {
       client.close();
     } catch (IOException e) {
-      throw new IllegalStateException("the client does not close", e);
+      throw new IllegalStateException("cannot close the Ratis client", e);
     }
   }
 

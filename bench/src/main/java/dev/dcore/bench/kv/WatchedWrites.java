@@ -42,7 +42,7 @@ final class WatchedWrites implements KvClient {
       for (long events : received) {
         if (events != writeCount) {
           return CompletableFuture.failedFuture(
-              new IOException("a watcher has " + events + " events of " + writeCount + " writes"));
+              new IOException("a watcher received " + events + " events for " + writeCount + " writes"));
         }
       }
       writeCount++;

@@ -10,8 +10,8 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-/// ZooKeeper's own client, with one session. Each read follows a `sync`, which makes it almost
-/// linearizable.
+/// Accesses ZooKeeper through its own client, with one session. Each read is preceded by a `sync`.
+/// This prevents stale reads, except during a leader change.
 final class ZooKeeperClient implements KvClient {
   private static final int SESSION_MILLIS = 10_000;
   private static final int ANY_VERSION = -1;

@@ -14,7 +14,7 @@ import java.util.List;
 
 /// ZooKeeper servers with the settings of its sample configuration.
 final class ZooKeeperServers implements KvServers {
-  private static final int ANSWER_MILLIS_MAX = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
 
   private final KvPlace place;
 
@@ -35,7 +35,7 @@ final class ZooKeeperServers implements KvServers {
 
   @Override
   public String syncsCountedBy() {
-    return "its metric fsynctime, one for each sync of its log";
+    return "ZooKeeper's fsynctime metric, which has one sample per log sync";
   }
 
   @Override
@@ -49,7 +49,7 @@ final class ZooKeeperServers implements KvServers {
     } catch (IOException e) {
       throw new TestbedFailed(data + " cannot be written: " + e.getMessage(), e);
     }
-    return place.peer(
+    return place.jvmCommand(
         "org.apache.zookeeper.server.quorum.QuorumPeerMain", List.of(configuration.toString()));
   }
 
@@ -91,7 +91,7 @@ final class ZooKeeperServers implements KvServers {
 
   /// Returns the addresses at which clients connect to the given servers.
   @Override
-  public List<String> known(List<Integer> nodes) {
+  public List<String> connectionDetails(List<Integer> nodes) {
     return nodes.stream().map(node -> KvPlace.HOST + ":" + ports.get(node)).toList();
   }
 
@@ -100,8 +100,8 @@ final class ZooKeeperServers implements KvServers {
     try (Socket socket = new Socket()) {
       socket.connect(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(node)),
-          ANSWER_MILLIS_MAX);
-      socket.setSoTimeout(ANSWER_MILLIS_MAX);
+          TIMEOUT_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.getOutputStream().write("mntr".getBytes(StandardCharsets.US_ASCII));
       String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
       return reply

@@ -91,7 +91,7 @@ final class Restarts {
     Deque<Child> members = new ArrayDeque<>();
     try (KvSystem servers = new KvSystem(place)) {
       servers.start();
-      List<String> known = servers.known();
+      List<String> known = servers.connectionDetails();
       try (Node node = DcoreClient.node(known, NodeBuilder::voters);
           ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
         String cache = buildStartupCache(dcore, known, node);

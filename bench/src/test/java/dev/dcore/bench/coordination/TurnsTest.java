@@ -31,7 +31,7 @@ class TurnsTest {
           return () -> Thread.sleep(1);
         };
 
-    KvMeasured measured = new LockTurns(List.of(locks), 16, false).take(TURN);
+    KvMeasured measured = new LockTurns(List.of(locks), 16, false).run(TURN);
 
     assertEquals(16, taken.size());
     assertTrue(measured.operations() >= 16);
@@ -44,7 +44,7 @@ class TurnsTest {
           throw new IllegalStateException("closed");
         };
 
-    assertThrows(IOException.class, () -> new LockTurns(List.of(failing), 16, false).take(TURN));
+    assertThrows(IOException.class, () -> new LockTurns(List.of(failing), 16, false).run(TURN));
   }
 
   @Test
@@ -59,7 +59,7 @@ class TurnsTest {
                   return lock;
                 });
 
-    var _ = new LockTurns(List.of(session.apply("a"), session.apply("b")), 2, true).take(TURN);
+    var _ = new LockTurns(List.of(session.apply("a"), session.apply("b")), 2, true).run(TURN);
 
     assertEquals(Set.of("a shared", "b shared"), taken);
   }
@@ -69,13 +69,13 @@ class TurnsTest {
     Locks open = _ -> () -> {};
 
     // The turn ends at the first waiter that runs within the hold.
-    assertThrows(IOException.class, () -> new ReleaseTurns(open, open).take(Duration.ofMinutes(1)));
+    assertThrows(IOException.class, () -> new ReleaseTurns(open, open).run(Duration.ofMinutes(1)));
   }
 
   @Test
   void everyPutIsNoticedOnce() throws Exception {
     try (MemoryStore store = new MemoryStore()) {
-      KvMeasured measured = new WatchTurns(store).take(TURN);
+      KvMeasured measured = new WatchTurns(store).run(TURN);
 
       assertEquals(20, measured.operations());
       assertTrue(measured.p99Nanos() > 0);

@@ -44,7 +44,7 @@ class WorkloadTest {
     entries.pollLastEntry();
 
     IOException thrown = assertThrows(IOException.class, () -> checksum(entries));
-    assertEquals("it has 499 entries instead of 500", thrown.getMessage());
+    assertEquals("the map has 499 entries instead of 500", thrown.getMessage());
   }
 
   @Test

@@ -58,6 +58,6 @@ class JobLoadTest {
     workers.getFirst().accept(jobs.getFirst());
     workers.getLast().accept(jobs.getFirst());
 
-    assertEquals("job 1 came twice", put().exceptionNow().getMessage());
+    assertEquals("job 1 was delivered twice", put().exceptionNow().getMessage());
   }
 }

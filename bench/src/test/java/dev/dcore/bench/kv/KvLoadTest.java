@@ -86,7 +86,7 @@ class KvLoadTest {
     assertEquals(200, filled.operations());
     assertEquals(100, store.values.size());
     assertTrue(store.values.values().stream().allMatch(value -> value.length == 300));
-    store.values.forEach((key, value) -> assertTrue(KvRecords.isOf(key, value)));
+    store.values.forEach((key, value) -> assertTrue(KvRecords.isValueFor(key, value)));
   }
 
   @Test
@@ -122,7 +122,7 @@ class KvLoadTest {
 
     assertEquals(0, measured.operations());
     assertTrue(measured.errors() >= OUTSTANDING);
-    assertTrue(measured.firstError().contains("0 bytes of something else"), measured.firstError());
+    assertTrue(measured.firstError().contains("unexpected value of 0 bytes"), measured.firstError());
   }
 
   @Test

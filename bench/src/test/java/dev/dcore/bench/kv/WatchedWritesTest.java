@@ -60,7 +60,7 @@ class WatchedWritesTest {
 
     watchers.getLast().run();
     assertEquals(
-        "a watcher has 2 events of 1 writes",
+        "a watcher received 2 events for 1 writes",
         writes.put("key", new byte[0]).exceptionNow().getMessage());
   }
 }
