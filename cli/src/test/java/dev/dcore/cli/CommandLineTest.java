@@ -186,7 +186,7 @@ public final class CommandLineTest {
     }
     assertEquals(0, run("wal", "verify", directory.toString()).exitCode());
     run("wal", "salvage", directory.toString(), directory.resolve("copy").toString())
-        .says(1, "this is the log of a node");
+        .says(1, "a node's log cannot be salvaged");
   }
 
   @Test
@@ -516,7 +516,7 @@ public final class CommandLineTest {
   /// As of a shell's variable that is not set.
   @Test
   void aMissingValue() {
-    putFrom(InputStream.nullInputStream()).is(2, "give '' to store an empty one");
+    putFrom(InputStream.nullInputStream()).is(2, "pass '' to store an empty value");
   }
 
   private Ended putFrom(InputStream input) {

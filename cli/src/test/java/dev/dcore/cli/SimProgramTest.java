@@ -201,7 +201,7 @@ final class SimProgramTest {
         """;
 
     Ended ended = run(brief, "--runs=2", "--faults=disk-full");
-    assertTrue(ended.err().contains("the work ends before they strike"), ended::toString);
+    assertTrue(ended.err().contains("the workload ends before the faults begin"), ended::toString);
   }
 
   @Test

@@ -132,7 +132,7 @@ class StoreRecoveryIT {
 
     assertTrue(running.out().contains("\"confirmed\":false"), running.out());
     assertTrue(ordinary.err().contains("--read local --agent n3"), ordinary.err());
-    assertTrue(stopped.out().contains("writes that others acknowledged"), stopped.out());
+    assertTrue(stopped.out().contains("writes that other replicas acknowledged"), stopped.out());
     dcore.run("restore", "running").succeeded();
     dcore.run("up", "--detach").succeeded();
     assertEquals("the last", dcore.run("kv", "get", "greeting").succeeded().out());

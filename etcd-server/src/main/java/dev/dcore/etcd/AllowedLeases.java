@@ -16,25 +16,25 @@ final class AllowedLeases {
   private AllowedLeases() {}
 
   static CompletableFuture<EtcdResponse.TimeToLive> timeToLive(
-      EtcdService service, Identity caller, long id, boolean keys) {
+      EtcdService service, Identity caller, long id, boolean includeKeys) {
     return service
-        .leaseTimeToLive(id, keys)
+        .leaseTimeToLive(id, includeKeys)
         .thenCompose(
-            time ->
-                caller.mayAll(Action.READ) || caller.mayAll(Action.READ, time.keys())
-                    ? CompletableFuture.completedFuture(time)
+            lease ->
+                caller.mayAll(Action.READ) || caller.mayAll(Action.READ, lease.keys())
+                    ? CompletableFuture.completedFuture(lease)
                     : CompletableFuture.failedFuture(new EtcdFailed(EtcdError.PERMISSION_DENIED)));
   }
 
   /// Lists the leases whose keys the caller may read. Leases without keys are hidden from a caller
   /// with limited rights, because anyone who knows the id of such a lease can revoke it.
   static CompletableFuture<EtcdResponse.Leases> list(EtcdService service, Identity caller) {
-    CompletableFuture<EtcdResponse.Leases> all = service.leaseList();
+    CompletableFuture<EtcdResponse.Leases> allLeases = service.leaseList();
     if (caller.mayAll(Action.READ)) {
-      return all;
+      return allLeases;
     }
     CompletableFuture<EtcdResponse.Leases> result = new CompletableFuture<>();
-    Thread.ofVirtual().name("etcd-leases").start(() -> filter(service, caller, all, result));
+    Thread.ofVirtual().name("etcd-leases").start(() -> filter(service, caller, allLeases, result));
     return result;
   }
 
@@ -43,11 +43,11 @@ final class AllowedLeases {
   private static void filter(
       EtcdService service,
       Identity caller,
-      CompletableFuture<EtcdResponse.Leases> all,
+      CompletableFuture<EtcdResponse.Leases> allLeases,
       CompletableFuture<EtcdResponse.Leases> result) {
     try {
       List<Long> allowed = new ArrayList<>();
-      for (long id : all.join().ids()) {
+      for (long id : allLeases.join().ids()) {
         if (result.isDone()) {
           return;
         }
@@ -56,7 +56,7 @@ final class AllowedLeases {
           allowed.add(id);
         }
       }
-      result.complete(new EtcdResponse.Leases(all.join().revision(), allowed));
+      result.complete(new EtcdResponse.Leases(allLeases.join().revision(), allowed));
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
     }

@@ -9,9 +9,9 @@ import java.util.LinkedHashMap;
 final class Attempts {
   /// Maximum burst of failed logins for one user name at one address. The allowance refills over
   /// one [#PERIOD].
-  static final int FOR_NAME = 10;
+  static final int FAILURES_PER_NAME = 10;
 
-  private static final int FOR_ADDRESS = 60;
+  private static final int FAILURES_PER_ADDRESS = 60;
   static final Duration PERIOD = Duration.ofMinutes(1);
 
   /// Maximum number of tracked [Source]s. Each failed login requires a slow password hash, so the
@@ -31,7 +31,7 @@ final class Attempts {
     }
 
     long costNanos() {
-      return PERIOD.toNanos() / (name < 0 ? FOR_ADDRESS : FOR_NAME);
+      return PERIOD.toNanos() / (name < 0 ? FAILURES_PER_ADDRESS : FAILURES_PER_NAME);
     }
   }
 

@@ -20,13 +20,13 @@ import java.util.function.Function;
 /// `dcore access grant` as its password ([Passes]). Confined to the event loop of the [Port].
 final class AuthCalls {
   /// Builds a response from the stored users and roles.
-  interface Answer<Q> {
+  interface ResponseBuilder<Q> {
     Message of(Q request, Accounts accounts, Wire.Header header) throws EtcdFailed;
   }
 
   /// Converts a request into a change to the users or roles. It is asynchronous because it may have
   /// to hash a password.
-  interface Prepare<Q> {
+  interface ChangePreparer<Q> {
     CompletableFuture<AccountChange> of(Q request) throws Status.Refusal;
   }
 
@@ -53,7 +53,7 @@ final class AuthCalls {
     return Method.of(Method.Kind.UNARY, type, Need.NOTHING, Login::new);
   }
 
-  private final class Login extends Steps {
+  private final class Login extends MultiStepHandler {
     Login(Call call) {
       super(call);
     }
@@ -74,7 +74,7 @@ final class AuthCalls {
           .isPresent()) {
         onToken(in.getName(), Identities.GRANT + token);
       } else {
-        then(identities.latest(), copy -> logIn(in, copy.accounts()));
+        then(identities.latest(), snapshot -> logIn(in, snapshot.accounts()));
       }
     }
 
@@ -86,10 +86,10 @@ final class AuthCalls {
             token -> onToken(name, token));
         return;
       }
-      // An invalid token must get AUTH_FAILED. If it got AUTH_NOT_ENABLED, the client would
-      // continue with the permissions of its connection, which may be broader than those of the
-      // token. The error does not depend on the user name, so it does not reveal which users have
-      // been granted access.
+      // etcd's own authentication is disabled, so the usual answer is AUTH_NOT_ENABLED. But a
+      // client that gets this answer continues with the permissions of its connection, which may be
+      // broader than those of its token. So an invalid token gets AUTH_FAILED instead. The error
+      // does not depend on the user name, so it does not reveal which users have access.
       boolean loginRequired =
           call.caller().needsPassword() || Passes.resemblesToken(in.getPassword());
       call.finish(Status.of(loginRequired ? EtcdError.AUTH_FAILED : EtcdError.AUTH_NOT_ENABLED));
@@ -105,7 +105,7 @@ final class AuthCalls {
 
   // ----------------------------------------------------------------------------------------- reads
 
-  <Q extends Message> Method read(Q type, Need<? super Q> need, Answer<Q> answer) {
+  <Q extends Message> Method read(Q type, Need<? super Q> need, ResponseBuilder<Q> answer) {
     return UnaryCall.method(
         type,
         need,
@@ -115,13 +115,13 @@ final class AuthCalls {
               .accounts()
               .read()
               .thenCompose(
-                  accounts -> header.thenCompose(known -> answer(answer, in, accounts, known)));
+                  accounts -> header.thenCompose(ready -> answer(answer, in, accounts, ready)));
         },
         Function.identity());
   }
 
   private static <Q> CompletableFuture<Message> answer(
-      Answer<Q> answer, Q request, Accounts accounts, Wire.Header header) {
+      ResponseBuilder<Q> answer, Q request, Accounts accounts, Wire.Header header) {
     try {
       return CompletableFuture.completedFuture(answer.of(request, accounts, header));
     } catch (EtcdFailed e) {
@@ -161,10 +161,10 @@ final class AuthCalls {
       throws EtcdFailed {
     Wire.PermissionsResponse.Builder out = Wire.PermissionsResponse.newBuilder().setHeader(header);
     for (Accounts.Permission each : AccountChange.role(accounts, in.getRole()).permissions()) {
-      Wire.Permission.Type writing =
+      Wire.Permission.Type typeIfWritable =
           each.read() ? Wire.Permission.Type.READWRITE : Wire.Permission.Type.WRITE;
       out.addPermBuilder()
-          .setPermType(each.write() ? writing : Wire.Permission.Type.READ)
+          .setPermType(each.write() ? typeIfWritable : Wire.Permission.Type.READ)
           .setKey(Responses.bytes(each.key()))
           .setRangeEnd(Responses.bytes(each.rangeEnd()));
     }
@@ -178,7 +178,7 @@ final class AuthCalls {
   }
 
   /// Defines an RPC that changes users or roles after an asynchronous preparation step.
-  <Q extends Message> Method prepared(Q type, Prepare<Q> prepare) {
+  <Q extends Message> Method prepared(Q type, ChangePreparer<Q> prepare) {
     return Method.of(Method.Kind.UNARY, type, Needs::root, call -> new Change<>(call, prepare));
   }
 
@@ -201,22 +201,25 @@ final class AuthCalls {
     String password = in.getPassword().isEmpty() ? UUID.randomUUID().toString() : in.getPassword();
     return identities
         .latest()
-        .thenCompose(copy -> changePassword(name, password, hashOf(copy.accounts(), name)));
+        .thenCompose(snapshot -> changePassword(name, password, hashOf(snapshot.accounts(), name)));
   }
 
-  /// Keeps the old hash if the password is unchanged. Tokens and watches then stay valid when a
-  /// configuration tool sets the same password on every run. If another change has replaced the old
-  /// hash meanwhile, a fresh hash is stored instead, so that the old tokens stay invalid.
+  /// Prepares a password change. Login tokens are tied to the password's hash, so the old hash is
+  /// kept if the password is unchanged. Tokens and watches then stay valid when a configuration
+  /// tool sets the same password on every run.
+  ///
+  /// If a concurrent change has already replaced the old hash, a new hash is stored. Restoring the
+  /// old hash would revive the tokens that the concurrent change invalidated.
   private CompletableFuture<AccountChange> changePassword(
-      String name, String password, byte[] known) {
+      String name, String password, byte[] oldHash) {
     return passwords
         .hash(password)
         .thenCombine(
-            passwords.matches(known, password),
-            (fresh, samePassword) ->
-                old -> {
-                  boolean keepOldHash = samePassword && Arrays.equals(known, hashOf(old, name));
-                  return AccountChange.changePassword(name, keepOldHash ? known : fresh).apply(old);
+            passwords.matches(oldHash, password),
+            (newHash, samePassword) ->
+                current -> {
+                  boolean keepOldHash = samePassword && Arrays.equals(oldHash, hashOf(current, name));
+                  return AccountChange.changePassword(name, keepOldHash ? oldHash : newHash).apply(current);
                 });
   }
 
@@ -246,17 +249,17 @@ final class AuthCalls {
             in.getPerm().getRangeEnd().toByteArray()));
   }
 
-  private final class Change<Q> extends Steps {
-    private final Prepare<Q> prepare;
+  private final class Change<Q> extends MultiStepHandler {
+    private final ChangePreparer<Q> prepare;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    Change(Call call, Prepare<Q> prepare) {
+    Change(Call call, ChangePreparer<Q> prepare) {
       super(call);
       this.prepare = prepare;
     }
 
     @Override
-    @SuppressWarnings("unchecked") // It was parsed as the method's request.
+    @SuppressWarnings("unchecked") // The method's requests are always parsed as Q.
     public void onRequest(Message request) throws Status.Refusal {
       then(prepare.of((Q) request), change -> enqueue(request, change));
     }
@@ -282,11 +285,11 @@ final class AuthCalls {
 
   /// Handles a unary call that takes several asynchronous steps. The step in flight is cancelled
   /// when the call ends.
-  private abstract class Steps implements Method.Handler {
+  private abstract class MultiStepHandler implements Method.Handler {
     final Call call;
     private CompletableFuture<?> step = CompletableFuture.completedFuture(true);
 
-    Steps(Call call) {
+    MultiStepHandler(Call call) {
       this.call = call;
     }
 
@@ -307,7 +310,7 @@ final class AuthCalls {
     }
 
     @Override
-    public boolean staysOpen() {
+    public boolean isLongLived() {
       return false; // Not a long-lived call, so revoking a permission does not end it.
     }
 

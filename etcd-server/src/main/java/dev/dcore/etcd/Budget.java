@@ -26,7 +26,7 @@ final class Budget {
   private final Deque<Runnable> waiting = new ArrayDeque<>();
 
   private long bytes;
-  private boolean ranShort;
+  private boolean wasExhausted;
   private boolean wakeScheduled;
 
   Budget(long bytesMax, Executor loop) {
@@ -58,8 +58,8 @@ final class Budget {
   /// the current usage would miss shortages: if stalled clients hold nearly the whole budget, each
   /// new request exhausts it only briefly before being rejected.
   boolean takeShortage() {
-    boolean shortage = ranShort;
-    ranShort = false;
+    boolean shortage = wasExhausted;
+    wasExhausted = false;
     add(0); // Wakes waiting tasks if other parts of the process have released memory.
     return shortage;
   }
@@ -75,7 +75,7 @@ final class Budget {
     bytes += deltaBytes;
     claim.add(COPIES * deltaBytes);
     boolean exhausted = isExhausted();
-    ranShort |= exhausted;
+    wasExhausted |= exhausted;
     if (!exhausted && !wakeScheduled && !waiting.isEmpty()) {
       wakeScheduled = true;
       loop.execute(this::wake);
@@ -83,7 +83,7 @@ final class Budget {
   }
 
   /// Queues a task until memory is available. Call it only while the budget is exhausted.
-  void whenRoom(Runnable task) {
+  void whenMemoryAvailable(Runnable task) {
     waiting.add(task);
   }
 

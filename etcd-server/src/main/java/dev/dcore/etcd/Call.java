@@ -33,10 +33,10 @@ final class Call {
   private final Encoding encoding;
   private final Method.Kind kind;
   private final boolean requiresLeader;
-  private final EtcdMetrics.@Nullable Tally tally;
+  private final EtcdMetrics.@Nullable MethodMeters methodMeters;
   private final CallAudit audit;
   private final Gate gate;
-  private final long begunNanos = System.nanoTime();
+  private final long startNanos = System.nanoTime();
   private Method.@Nullable Handler handler;
   private @Nullable Future<?> deadline;
 
@@ -44,7 +44,7 @@ final class Call {
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
 
   /// The bytes of requests that count against the budget.
-  private int held;
+  private int requestBytes;
 
   private Runnable whenClosed = () -> {};
   private boolean requestReceived;
@@ -57,10 +57,10 @@ final class Call {
 
   /// Whether [#deliver] stopped to wait for an authorization, and must be called again after the
   /// decision.
-  private boolean heldBack;
+  private boolean deliverySuspended;
 
   /// The number and size of the responses not yet written to the socket.
-  private int unsent;
+  private int unsentResponses;
 
   private long unsentBytes;
 
@@ -74,7 +74,7 @@ final class Call {
     this.exchange = exchange;
     this.encoding = encoding;
     this.kind = method.kind();
-    this.tally = port.metrics().tally(method);
+    this.methodMeters = port.metrics().methodMeters(method);
     this.audit = new CallAudit(port.audit(), exchange.connection().caller(), method.name());
     this.requiresLeader = options.requiresLeader();
     this.gate =
@@ -84,8 +84,8 @@ final class Call {
   static Call start(
       Port port, Exchange exchange, Encoding encoding, Method method, CallOptions options) {
     Call call = new Call(port, exchange, encoding, method, options);
-    if (call.tally != null) {
-      call.tally.onStart();
+    if (call.methodMeters != null) {
+      call.methodMeters.onStart();
     }
     if (options.timeoutNanos() != CallOptions.NO_TIMEOUT) {
       call.deadline =
@@ -101,6 +101,8 @@ final class Call {
 
   // ------------------------------------------------------------------------- from the connection
 
+  /// Receives a chunk of the request body.
+  ///
   /// @param last whether the request ends with these bytes
   void onData(ByteBuf data, boolean last) {
     if (finished || (requestReceived && kind != Method.Kind.BOTH_STREAM)) {
@@ -114,15 +116,15 @@ final class Call {
     if (size > 0) {
       input = input.isReadable() ? input.discardSomeReadBytes() : Unpooled.buffer(size);
       input.writeBytes(data, data.readerIndex(), size);
-      hold(held + size);
+      setRequestBytes(requestBytes + size);
     }
     inputEnded = last;
     deliver();
   }
 
-  /// The stream or its connection is closed.
+  /// Called when the stream or its connection has closed.
   void onClosed() {
-    release(new Status(Status.CANCELED, "the client has gone"));
+    release(new Status(Status.CANCELED, "the client disconnected"));
     port.forget(this);
     Runnable last = whenClosed;
     whenClosed = () -> {};
@@ -136,18 +138,18 @@ final class Call {
   private void deliver() {
     try {
       while (!finished && !paused && !authorizing) {
-        Method.Handler current = Objects.requireNonNull(handler);
+        Method.Handler currentHandler = Objects.requireNonNull(handler);
         Message request = encoding.read(input, inputEnded);
         if (request == null) {
-          onDrained(current);
+          onDrained(currentHandler);
           return;
         }
         requestReceived = true;
         audit.onRequest(request);
-        if (tally != null) {
-          tally.onRequest(request.getSerializedSize());
+        if (methodMeters != null) {
+          methodMeters.onRequest(request.getSerializedSize());
         }
-        admit(request, current);
+        admit(request, currentHandler);
         if (kind != Method.Kind.BOTH_STREAM) {
           // The request counts against the budget until it is answered.
           input = Unpooled.EMPTY_BUFFER;
@@ -159,27 +161,27 @@ final class Call {
     }
   }
 
-  private void admit(Message request, Method.Handler current) {
+  private void admit(Message request, Method.Handler currentHandler) {
     authorizing = true;
     gate.admit(
         request,
-        () -> onAdmitted(request, current),
-        why -> {
+        () -> onAdmitted(request, currentHandler),
+        denial -> {
           // An unauthenticated client may not keep a stream open.
-          if (!exchange.connection().isKnown() || current.onDenied(request, why)) {
-            finish(Status.of(why));
+          if (!exchange.connection().isAuthenticated() || currentHandler.onDenied(request, denial)) {
+            finish(Status.of(denial));
           }
           onDecided();
         });
     if (authorizing && kind == Method.Kind.BOTH_STREAM) {
-      heldBack = true;
+      deliverySuspended = true;
       exchange.setReading(false);
     }
   }
 
-  private void onAdmitted(Message request, Method.Handler current) {
+  private void onAdmitted(Message request, Method.Handler currentHandler) {
     try {
-      current.onRequest(request);
+      currentHandler.onRequest(request);
     } catch (Status.Refusal e) {
       finish(Status.of(e));
     }
@@ -188,29 +190,29 @@ final class Call {
 
   private void onDecided() {
     authorizing = false;
-    if (heldBack) {
-      heldBack = false;
+    if (deliverySuspended) {
+      deliverySuspended = false;
       deliver();
     }
   }
 
-  private void onDrained(Method.Handler current) throws Status.Refusal {
+  private void onDrained(Method.Handler currentHandler) throws Status.Refusal {
     if (!input.isReadable()) {
       input = Unpooled.EMPTY_BUFFER;
     }
-    hold(input.readableBytes());
+    setRequestBytes(input.readableBytes());
     exchange.setReading(true);
     if (inputEnded && kind != Method.Kind.BOTH_STREAM) {
       throw new Status.Refusal(Status.INTERNAL, "grpc: the call has no request");
     }
     if (inputEnded) {
-      current.onLastRequest();
+      currentHandler.onLastRequest();
     }
   }
 
-  private void hold(int bytes) {
-    port.budget().add(bytes - held);
-    held = bytes;
+  private void setRequestBytes(int bytes) {
+    port.budget().add(bytes - requestBytes);
+    requestBytes = bytes;
   }
 
   // ---------------------------------------------------------------------------- from the handler
@@ -229,8 +231,8 @@ final class Call {
     exchange.connection().onAuthenticated();
   }
 
-  /// Records for the audit log the keys of the lease that this call revokes. Null clears them. See
-  /// [CallAudit#onLeaseKeys].
+  /// Tells the audit log which keys are attached to the lease that this call revokes. Passing null
+  /// clears them.
   void onLeaseKeys(@Nullable List<byte[]> keys) {
     audit.onLeaseKeys(keys);
   }
@@ -243,9 +245,9 @@ final class Call {
     return kind;
   }
 
-  /// Returns the identity of the caller, once the request is authorized. See [Gate#who].
-  Identity who() {
-    return gate.who();
+  /// Returns the identity of the caller, once the request is authorized. See [Gate#identity].
+  Identity identity() {
+    return gate.identity();
   }
 
   /// Sends an authorized request to the store, which refuses it if the authorization has become
@@ -256,8 +258,8 @@ final class Call {
 
   /// Rechecks a long-lived call, and ends it if the caller's permissions were revoked.
   void review() {
-    if (!finished && handler != null && handler.staysOpen() && gate.review()) {
-      handler.onRights(gate.who());
+    if (!finished && handler != null && handler.isLongLived() && gate.review()) {
+      handler.onRightsChanged(gate.identity());
     }
   }
 
@@ -276,15 +278,15 @@ final class Call {
     }
   }
 
-  /// Passes the service's answer to `then`, on the port's event loop. If the answer is a failure,
-  /// ends the call instead. Does not block.
-  <A> void await(CompletableFuture<A> answer, Consumer<A> then) {
+  /// Passes the service's answer to `onSuccess`, on the port's event loop. If the answer is a
+  /// failure, ends the call instead. Does not block.
+  <A> void await(CompletableFuture<A> answer, Consumer<A> onSuccess) {
     var _ =
         answer.whenComplete(
             (value, failure) ->
                 later(
                     failure == null
-                        ? () -> then.accept(value)
+                        ? () -> onSuccess.accept(value)
                         : () -> finish(Status.of(EtcdService.failure(failure)))));
   }
 
@@ -314,7 +316,7 @@ final class Call {
   /// Runs `send` once the budget has room for a stream's next response, preserving order. Each
   /// stream makes its own copy of an event in order to send it. Without this wait, one event that
   /// goes to many streams could exceed the budget.
-  void whenRoom(long size, Runnable send) {
+  void whenMemoryAvailable(long size, Runnable send) {
     deferred.add(new Deferred(size, send));
     if (deferred.size() == 1) {
       sendDeferred();
@@ -324,7 +326,7 @@ final class Call {
   private void sendDeferred() {
     while (!deferred.isEmpty()) {
       if (!port.budget().admits(deferred.element().size())) {
-        port.budget().whenRoom(() -> unlessEnded(this::sendDeferred));
+        port.budget().whenMemoryAvailable(() -> unlessEnded(this::sendDeferred));
         return;
       }
       deferred.remove().send().run();
@@ -333,8 +335,8 @@ final class Call {
 
   /// Sends a response.
   ///
-  /// @param sent runs once the response is written to the socket, unless the call has ended
-  void send(Message response, @Nullable Runnable sent) {
+  /// @param onSent runs once the response is written to the socket, unless the call has ended
+  void send(Message response, @Nullable Runnable onSent) {
     review();
     if (finished) {
       return;
@@ -346,21 +348,21 @@ final class Call {
     int size = response.getSerializedSize();
     audit.onResponse(response);
     ChannelFuture written = encoding.write(response);
-    if (tally != null) {
-      tally.onResponse(size);
+    if (methodMeters != null) {
+      methodMeters.onResponse(size);
     }
     long cost = encoding.heldBytes(size);
     port.budget().add(cost);
-    unsent++;
+    unsentResponses++;
     unsentBytes += size;
     written.addListener(
         _ -> {
           port.budget().add(-cost);
-          unsent--;
+          unsentResponses--;
           unsentBytes -= size;
           stalledSweeps = 0;
-          if (sent != null) {
-            later(sent);
+          if (onSent != null) {
+            later(onSent);
           }
         });
   }
@@ -379,15 +381,15 @@ final class Call {
     if (!finished) {
       finished = true;
       audit.onEnd(status);
-      if (tally != null) {
-        tally.onEnd(status.code(), System.nanoTime() - begunNanos);
+      if (methodMeters != null) {
+        methodMeters.onEnd(status.code(), System.nanoTime() - startNanos);
       }
       if (deadline != null) {
         deadline.cancel(false);
       }
       deferred.clear();
       input = Unpooled.EMPTY_BUFFER;
-      hold(0);
+      setRequestBytes(0);
       if (handler != null) {
         handler.onClose();
       }
@@ -418,7 +420,7 @@ final class Call {
 
   /// Returns whether the call has ended, and all its responses are written to the socket.
   boolean isSettled() {
-    return finished && unsent == 0;
+    return finished && unsentResponses == 0;
   }
 
   /// Ends the call because the port is closing. A request in flight may still take effect, so it
@@ -428,16 +430,17 @@ final class Call {
     finish(inFlight ? Status.of(EtcdError.TIMEOUT) : Status.STOPPED);
   }
 
-  /// Runs the periodic checks, and returns for how many sweeps the client has stalled. A client
-  /// stalls if it does not read a response or does not finish sending a request, and either ties up
-  /// memory. The time needed to read the unsent bytes at the minimum rate is subtracted.
+  /// Runs the periodic checks, and returns the number of sweeps for which the client has stalled. A
+  /// client stalls if it does not read a response or does not finish sending a request. Both tie up
+  /// memory. A large response takes time to read, so the count excludes the sweeps that the client
+  /// would need to read the unsent bytes at the minimum rate.
   long sweep() {
     review(); // A grant may have expired.
     if (!finished) {
       Objects.requireNonNull(handler).onSweep();
     }
-    boolean waits = unsent > 0 || input.isReadable();
-    stalledSweeps = waits ? stalledSweeps + 1 : 0;
+    boolean waitingForClient = unsentResponses > 0 || input.isReadable();
+    stalledSweeps = waitingForClient ? stalledSweeps + 1 : 0;
     return stalledSweeps - unsentBytes / READ_BYTES_MIN;
   }
 

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Observes the messages of one [Call], and records it in the audit log when it ends. Confined to
 /// the event loop of the [Port].
 final class CallAudit {
-  /// The read-only methods, which are logged only if they are refused. All other methods, including
-  /// any that are added later, are logged by default.
+  /// The read-only methods, which are logged only if they are refused. The empty name stands for
+  /// HTTP endpoints that have no gRPC name. All other methods, including any that are added later,
+  /// are logged by default.
   private static final Set<String> READS =
       Set.of(
           "",
@@ -66,7 +67,9 @@ final class CallAudit {
   /// The audit entries of watch creation requests that have not been answered yet, oldest first.
   private final Deque<AuditEntry> pendingWatches = new ArrayDeque<>(0);
 
-  /// @param method the gRPC name; see [Method#name]
+  /// Creates the observer for one call.
+  ///
+  /// @param method the method's gRPC name; see [Method#name]
   CallAudit(AuditLog log, Caller caller, String method) {
     this.log = log;
     this.caller = caller;
@@ -97,7 +100,7 @@ final class CallAudit {
       request = message;
     } else if (watch.hasCreateRequest()) {
       AuditEntry entry = new AuditEntry("Watch", false);
-      fields(entry, watch.getCreateRequest());
+      addFields(entry, watch.getCreateRequest());
       pendingWatches.add(entry);
     }
   }
@@ -113,11 +116,11 @@ final class CallAudit {
   /// Logs a watch if it was denied. This cannot be left to `onEnd`, because the denial is an
   /// ordinary response and the stream stays open.
   private void onWatch(Wire.WatchResponse watch) {
-    AuditEntry asked = watch.getCreated() ? pendingWatches.poll() : null;
+    AuditEntry pending = watch.getCreated() ? pendingWatches.poll() : null;
     if (watch.getCanceled()) {
       for (EtcdError error : EtcdError.values()) {
         if (watch.getCancelReason().endsWith(error.text()) && isRefusal(error.code().number())) {
-          record(asked == null ? new AuditEntry("Watch", false) : asked, Status.of(error));
+          record(pending == null ? new AuditEntry("Watch", false) : pending, Status.of(error));
           return;
         }
       }
@@ -134,9 +137,9 @@ final class CallAudit {
     boolean readOnly = READS.contains(operation);
     if (!readOnly || isRefusal(code)) {
       // The call changed nothing if no request arrived, or if it was a failed login.
-      boolean changes =
+      boolean mayHaveChanged =
           !readOnly && request != null && (code == 0 || !operation.equals("Authenticate"));
-      AuditEntry entry = new AuditEntry(operation.isEmpty() ? "request" : operation, changes);
+      AuditEntry entry = new AuditEntry(operation.isEmpty() ? "request" : operation, mayHaveChanged);
       if (request != null) {
         describe(entry, request);
       }
@@ -190,11 +193,11 @@ final class CallAudit {
     };
   }
 
-  private void describe(AuditEntry entry, Message asked) {
-    switch (asked) {
+  private void describe(AuditEntry entry, Message message) {
+    switch (message) {
       case Wire.PutRequest put -> entry.name(put.getKey().toByteArray()).lease(put.getLease());
       case Wire.GrantPermissionRequest grant ->
-          fields(entry.detail("permission", grant.getPerm().getPermType()), grant);
+          addFields(entry.detail("permission", grant.getPerm().getPermType()), grant);
       case Wire.DeleteRequest delete -> addKeyRange(entry, delete.getKey(), delete.getRangeEnd());
       case Wire.TxnRequest txn when response instanceof Wire.TxnResponse txnResponse -> {
         if (!addWrittenKeys(entry, txn, txnResponse)) {
@@ -202,7 +205,7 @@ final class CallAudit {
         }
       }
       case Wire.TxnRequest txn -> addAllKeys(entry, txn);
-      default -> fields(entry, response == null ? asked : response);
+      default -> addFields(entry, response == null ? message : response);
     }
   }
 
@@ -211,45 +214,45 @@ final class CallAudit {
       AuditEntry entry, Wire.TxnRequest txn, Wire.TxnResponse txnResponse) {
     List<Wire.Operation> steps =
         txnResponse.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
-    boolean any = false;
+    boolean wroteKeys = false;
     for (int i = 0; i < steps.size(); i++) {
       Wire.Operation step = steps.get(i);
       if (step.hasRequestTxn()) {
-        any |=
+        wroteKeys |=
             addWrittenKeys(
                 entry, step.getRequestTxn(), txnResponse.getResponses(i).getResponseTxn());
       } else if (step.hasRequestPut() || step.hasRequestDeleteRange()) {
-        step(entry, step);
-        any = true;
+        addOperation(entry, step);
+        wroteKeys = true;
       }
     }
-    return any;
+    return wroteKeys;
   }
 
   private void addAllKeys(AuditEntry entry, Wire.TxnRequest txn) {
-    txn.getSuccessList().forEach(step -> step(entry, step));
-    txn.getFailureList().forEach(step -> step(entry, step));
+    txn.getSuccessList().forEach(step -> addOperation(entry, step));
+    txn.getFailureList().forEach(step -> addOperation(entry, step));
     txn.getCompareList()
         .forEach(compare -> addKeyRange(entry, compare.getKey(), compare.getRangeEnd()));
   }
 
-  private void step(AuditEntry entry, Wire.Operation step) {
+  private void addOperation(AuditEntry entry, Wire.Operation step) {
     switch (step.getKindCase()) {
       case REQUEST_PUT -> describe(entry, step.getRequestPut());
       case REQUEST_DELETE_RANGE -> describe(entry, step.getRequestDeleteRange());
-      case REQUEST_RANGE -> fields(entry, step.getRequestRange());
+      case REQUEST_RANGE -> addFields(entry, step.getRequestRange());
       case REQUEST_TXN -> addAllKeys(entry, step.getRequestTxn());
       case KIND_NOT_SET -> {}
     }
   }
 
-  private static void fields(AuditEntry entry, Message message) {
+  private static void addFields(AuditEntry entry, Message message) {
     for (String field : LOGGABLE_FIELDS) {
       switch (value(message, field)) {
         case String name -> entry.name(name);
         case ByteString name -> entry.name(name.toByteArray());
         case Long lease -> entry.name(lease.toString());
-        case Message nested -> fields(entry, nested);
+        case Message nested -> addFields(entry, nested);
         case null, default -> {}
       }
     }

@@ -3,9 +3,10 @@ package dev.dcore.etcd;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// The identity of a client, as far as its connection proves it. It applies to all calls on that
-/// connection. [Identities] combines it with the auth token of each call.
+/// What a client's connection proves about the client's identity. This holds for all calls on the
+/// connection. [Identities] combines it with each call's auth token to determine the permissions.
 ///
+/// @param proof how the connection was authenticated
 /// @param certificate the name in the client's valid certificate, or null if it presented none
 /// @param address the client's address
 record Caller(Proof proof, @Nullable String certificate, InetSocketAddress address) {

@@ -34,12 +34,12 @@ final class Connection extends ByteToMessageDecoder {
   private static final int HTTP2_START = 0x50524920;
 
   /// A placeholder address for a client that disconnected before it was accepted.
-  private static final InetSocketAddress GONE = new InetSocketAddress(0);
+  private static final InetSocketAddress UNKNOWN_ADDRESS = new InetSocketAddress(0);
 
   private static final long IDENTITY_CACHE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /// A cache entry that holds an auth token, its owner's identity, and the time of the lookup.
-  private record Remembered(byte[] token, Identity who, long nanos) {}
+  private record CachedIdentity(byte[] token, Identity identity, long nanos) {}
 
   private final Port port;
   private final Channel channel;
@@ -48,14 +48,14 @@ final class Connection extends ByteToMessageDecoder {
   private @Nullable SslHandler encryption;
 
   /// The certificates and revocations against which the client was last checked.
-  private @Nullable Tls checkedBy;
+  private @Nullable Tls lastCheckedTls;
 
   private Caller caller;
 
   /// Whether any call on this connection has authenticated.
   private boolean authenticated;
 
-  private @Nullable Remembered cachedIdentity;
+  private @Nullable CachedIdentity cachedIdentity;
   private Instant certificateExpiry = Instant.MAX;
 
   /// The error that calls receive while the client is not accepted; null once it is accepted.
@@ -65,7 +65,7 @@ final class Connection extends ByteToMessageDecoder {
   private boolean protocolKnown;
 
   /// Whether the HTTP/2 handshake is delayed until [#resume].
-  private boolean held;
+  private boolean handshakeDelayed;
 
   private boolean retired;
   private boolean flushScheduled;
@@ -78,7 +78,7 @@ final class Connection extends ByteToMessageDecoder {
         new Caller(
             local ? Caller.Proof.LOCAL : Caller.Proof.NONE,
             null,
-            Objects.requireNonNullElse((InetSocketAddress) channel.remoteAddress(), GONE));
+            Objects.requireNonNullElse((InetSocketAddress) channel.remoteAddress(), UNKNOWN_ADDRESS));
     this.memory = new ConnectionMemory(port.tls() != null, () -> port.later(this::close));
     var _ = channel.closeFuture().addListener(_ -> memory.close());
   }
@@ -94,10 +94,10 @@ final class Connection extends ByteToMessageDecoder {
   void open(@Nullable Tls tls) {
     if (tls != null) {
       refusal = new Status(Status.UNAUTHENTICATED, "dcore: the client presented no certificate");
-      encryption = Handshake.offer(tls, port.options());
+      encryption = Handshake.newHandler(tls, port.options());
       channel.pipeline().addLast(encryption);
     }
-    channel.pipeline().addLast(this, new Closing());
+    channel.pipeline().addLast(this, new CloseOnException());
   }
 
   @Override
@@ -121,14 +121,14 @@ final class Connection extends ByteToMessageDecoder {
     } else if (port.isCatchingUp() && refusal == null) {
       // This node's replica is still catching up. Withhold the SETTINGS frame, so that the
       // handshake does not complete and a gRPC client uses its other endpoints meanwhile.
-      held = true;
+      handshakeDelayed = true;
       channel.config().setAutoRead(false);
     } else {
-      speakHttp2(ctx);
+      startHttp2(ctx);
     }
   }
 
-  private void speakHttp2(ChannelHandlerContext ctx) {
+  private void startHttp2(ChannelHandlerContext ctx) {
     Http2Calls calls = new Http2Calls(this);
     http2 = calls;
     if (encryption == null) { // TLS gathers small writes into its records.
@@ -145,7 +145,7 @@ final class Connection extends ByteToMessageDecoder {
   /// Keeps the superclass from reading more bytes while the handshake is delayed.
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
-    if (!held) {
+    if (!handshakeDelayed) {
       super.channelReadComplete(ctx);
     }
   }
@@ -153,9 +153,9 @@ final class Connection extends ByteToMessageDecoder {
   /// Continues a delayed handshake, now that the node's replica has caught up.
   void resume() {
     ChannelHandlerContext ctx = channel.pipeline().context(this);
-    if (held && ctx != null) {
-      held = false;
-      speakHttp2(ctx);
+    if (handshakeDelayed && ctx != null) {
+      handshakeDelayed = false;
+      startHttp2(ctx);
       channel.config().setAutoRead(true);
       flushSoon();
     }
@@ -168,7 +168,7 @@ final class Connection extends ByteToMessageDecoder {
       retired = true;
       if (http2 != null) {
         http2.goAway();
-      } else if (held) {
+      } else if (handshakeDelayed) {
         close();
       }
     }
@@ -180,7 +180,7 @@ final class Connection extends ByteToMessageDecoder {
 
   /// Returns whether the client has yet to confirm that it has seen the GOAWAY.
   boolean awaitsConfirmation() {
-    return http2 != null && !http2.isSealed();
+    return http2 != null && !http2.isFinalGoAwaySent();
   }
 
   /// Runs a task on the port's event loop after a delay, unless the connection closes first.
@@ -192,12 +192,13 @@ final class Connection extends ByteToMessageDecoder {
   /// Checks the client's certificate. A rejected client stays connected briefly, so that its calls
   /// can return the reason.
   private void check(Tls tls) {
-    checkedBy = tls;
+    lastCheckedTls = tls;
     SSLSession session = Objects.requireNonNull(encryption).engine().getSession();
     try {
       String name = Tls.clientName(session).orElse(null);
       if (name != null || port.options().security() != EtcdOptions.Security.SERVER_TLS) {
         certificateExpiry = tls.admit(session);
+        // `distrust` returns the reason, if any, why the certificate is not valid for a member.
         boolean member = tls.distrust(session).isEmpty();
         caller =
             new Caller(member ? Caller.Proof.MEMBER : Caller.Proof.CLIENT, name, caller.address());
@@ -211,7 +212,7 @@ final class Connection extends ByteToMessageDecoder {
   /// Closes the connection if its certificate has been revoked or has expired.
   @SuppressWarnings("ReferenceEquality") // Tls is replaced when revocations change.
   void recheck(Tls tls, Instant now) {
-    if (isAdmitted() && (tls != checkedBy || now.isAfter(certificateExpiry))) {
+    if (isAdmitted() && (tls != lastCheckedTls || now.isAfter(certificateExpiry))) {
       check(tls);
       if (refusal != null) {
         close();
@@ -223,8 +224,9 @@ final class Connection extends ByteToMessageDecoder {
     return protocolKnown && refusal == null && memory.isOpen();
   }
 
-  /// Returns whether the client is *known*: it is authenticated, or needs no authentication.
-  boolean isKnown() {
+  /// Returns whether the client has been admitted, and has either authenticated or does not need
+  /// to.
+  boolean isAuthenticated() {
     return isAdmitted() && (authenticated || !caller.needsPassword());
   }
 
@@ -241,16 +243,16 @@ final class Connection extends ByteToMessageDecoder {
   /// Returns the cached identity for this token, or null. The cache entry expires after a minute,
   /// because only an uncached lookup resets the token's idle timeout.
   @Nullable Identity identity(String token) {
-    Remembered known = cachedIdentity;
-    return known != null
-            && System.nanoTime() - known.nanos < IDENTITY_CACHE_NANOS
-            && MessageDigest.isEqual(known.token, JsonEncoding.bytes(token))
-        ? known.who
+    CachedIdentity cached = cachedIdentity;
+    return cached != null
+            && System.nanoTime() - cached.nanos < IDENTITY_CACHE_NANOS
+            && MessageDigest.isEqual(cached.token, JsonEncoding.bytes(token))
+        ? cached.identity
         : null;
   }
 
-  void remember(String token, Identity who) {
-    cachedIdentity = new Remembered(JsonEncoding.bytes(token), who, System.nanoTime());
+  void remember(String token, Identity identity) {
+    cachedIdentity = new CachedIdentity(JsonEncoding.bytes(token), identity, System.nanoTime());
   }
 
   long openedNanos() {
@@ -273,7 +275,7 @@ final class Connection extends ByteToMessageDecoder {
       // healthy agent would fail them and be restarted. Only HTTP/1.1 is exempt, because it allows
       // one call at a time per connection, which bounds the extra memory.
       boolean exempt = http2 == null && HealthProbe.isLiveness(exchange.path());
-      return port.begin(exchange, exempt ? null : ConnectionMemory.SPENT);
+      return port.begin(exchange, exempt ? null : ConnectionMemory.EXHAUSTED);
     }
     Call call = port.begin(exchange, null);
     if (call == null) {
@@ -306,7 +308,7 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /// The last handler of the pipeline, which closes the connection on an exception.
-  private final class Closing extends ChannelInboundHandlerAdapter {
+  private final class CloseOnException extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
       LoopThread.escalate(cause);

@@ -7,7 +7,7 @@ import dev.dcore.io.platform.ClientMemory;
 /// of the [Port] may use this class.
 final class ConnectionMemory implements AutoCloseable {
   /// The error that a client receives when the memory is exhausted.
-  static final Status SPENT =
+  static final Status EXHAUSTED =
       new Status(
           Status.RESOURCE_EXHAUSTED,
           "dcore: there is no memory for another connection or call: " + ClientMemory.ADVICE);
@@ -27,6 +27,8 @@ final class ConnectionMemory implements AutoCloseable {
   private boolean open;
   private int calls;
 
+  /// Creates the accounting for one connection. No memory is reserved until [#tryOpen].
+  ///
   /// @param disconnect closes the connection; may be called on any thread
   ConnectionMemory(boolean tls, Runnable disconnect) {
     this.claim = ClientMemory.current().claim(ClientMemory.Use.SESSIONS, disconnect);

@@ -15,16 +15,16 @@ import java.util.Set;
 /// each lease's keys and checks them.
 final class Demands {
   private final Call call;
-  private final Identity who;
+  private final Identity identity;
   private final Set<Long> leases = new LinkedHashSet<>(0);
 
-  Demands(Call call, Identity who) {
+  Demands(Call call, Identity identity) {
     this.call = call;
-    this.who = who;
+    this.identity = identity;
   }
 
-  Identity who() {
-    return who;
+  Identity identity() {
+    return identity;
   }
 
   /// Returns the leases still to check: the caller needs write access to all their keys.
@@ -33,15 +33,15 @@ final class Demands {
   }
 
   /// Denies the request unless `allowed` is true.
-  void that(boolean allowed) throws EtcdFailed {
+  void require(boolean allowed) throws EtcdFailed {
     if (!allowed) {
-      throw new EtcdFailed(who.denial());
+      throw new EtcdFailed(identity.denial());
     }
   }
 
   /// Requires permission to perform the action on every key in the range.
   void keys(Action action, KeyRange keys) throws EtcdFailed {
-    that(who.may(action, keys));
+    require(identity.may(action, keys));
   }
 
   void keys(Action action, ByteString key, ByteString rangeEnd) throws EtcdFailed {
@@ -57,26 +57,26 @@ final class Demands {
   ///
   /// @param id the lease's id, or 0 if the request creates a new lease
   void lease(long id) throws EtcdFailed {
-    that(who.mayLease());
-    if (id != 0 && !who.mayAll(Action.WRITE)) {
+    require(identity.mayLease());
+    if (id != 0 && !identity.mayAll(Action.WRITE)) {
       leases.add(id);
     }
   }
 
-  /// Requires permission to take a snapshot. A snapshot contains the whole store, not just the keys
-  /// of etcd's API. So etcd's `root` role alone is not enough: a client may be able to give itself
-  /// that role.
+  /// Requires permission to take a snapshot. A snapshot contains the whole store, including data
+  /// that etcd's API cannot otherwise reach. etcd's `root` role alone is not enough for that,
+  /// because a client may be able to grant itself that role.
   void snapshot() throws EtcdFailed {
     // This caller's rights come from `dcore access grant`, not from etcd's roles.
-    if (who.source() == Identity.Source.GRANT) {
-      that(who.pass().rights().allowsAll(Action.READ));
+    if (identity.source() == Identity.Source.GRANT) {
+      require(identity.pass().rights().allowsAll(Action.READ));
       return;
     }
-    that(who.isRoot());
+    require(identity.isRoot());
     if (!call.options().allowsSnapshot(call.caller())) {
       throw new EtcdFailed(
-          who.denial(),
-          who.denial().code(),
+          identity.denial(),
+          identity.denial().code(),
           "dcore: a snapshot holds the whole store, so the agent must name this client in"
               + " --etcd-snapshot-client, or its password must be a token with a role");
     }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves a node's replicated store to etcd's clients: gRPC, the JSON gateway, probes and metrics,
-/// all on one port. Thread-safe.
+/// An etcd-compatible server for a node's replicated store. It serves gRPC, the JSON gateway,
+/// health probes and metrics, all on one port. Thread-safe.
 ///
 /// ```java
 /// try (EtcdDoor server = EtcdDoor.secure(node, new InetSocketAddress("10.0.0.1", 2379))) {
@@ -33,9 +33,11 @@ import org.slf4j.LoggerFactory;
 /// }
 /// ```
 ///
-/// When its node shuts down gracefully, the server sends its clients to other members, finishes
-/// their calls, and closes. So close the node before the server. While it is open, the node's tag
-/// `etcd` holds its [#endpoint], which clients find in the list of members.
+/// Close the node before the server. When the node shuts down gracefully, the server redirects its
+/// clients to other members, finishes their calls, and closes.
+///
+/// While the server is open, it publishes its [#endpoint] in the node's `etcd` tag, so that clients
+/// can discover it in the member list.
 @Api
 public final class EtcdDoor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdDoor.class);
@@ -148,40 +150,40 @@ public final class EtcdDoor implements AutoCloseable {
     return security::tls;
   }
 
-  private synchronized void serve(Node served, EtcdOptions options, @Nullable Supplier<Tls> tls) {
+  private synchronized void serve(Node servedNode, EtcdOptions options, @Nullable Supplier<Tls> tls) {
     if (closed || service != null) {
       throw new IllegalStateException("this etcd server was already used: open another");
     }
-    EtcdService newService = MemberNode.of(served).etcd(options.limits());
+    EtcdService newService = MemberNode.of(servedNode).etcd(options.limits());
     service = newService;
     InetSocketAddress bound = port.address();
-    String advertisedHost = bound.getAddress().isAnyLocalAddress() ? served.address().host() : host;
+    String advertisedHost = bound.getAddress().isAnyLocalAddress() ? servedNode.address().host() : host;
     URI uri =
         URI.create(
             (tls == null ? "http://" : "https://")
                 + (advertisedHost.contains(":") ? "[" + advertisedHost + "]" : advertisedHost)
                 + ":"
                 + bound.getPort());
-    var _ = served.changeTags(Map.of(EtcdMembers.URL_TAG, uri.toString()), List.of());
-    node = served;
+    var _ = servedNode.changeTags(Map.of(EtcdMembers.URL_TAG, uri.toString()), List.of());
+    node = servedNode;
     endpoint = uri;
     metrics = new EtcdMetrics(newService);
-    audit = AuditFeature.logOf(MemberNode.of(served).features());
+    audit = AuditFeature.logOf(MemberNode.of(servedNode).features());
     // Recheck the permissions of open calls whenever access rights change.
-    Passes passes = security(served).passes();
+    Passes passes = security(servedNode).passes();
     EtcdAccounts accounts = newService.accounts(port::review);
     Passwords passwords = new Passwords();
     closers = List.of(passes.onChange(port::review)::close, accounts::close, passwords::close);
     Identities identities = new Identities(newService, accounts, passes);
     port.serve(
-        new Routes(newService, new Readiness(served), metrics, audit, identities, passwords),
+        new Routes(newService, new Readiness(servedNode), metrics, audit, identities, passwords),
         options,
         tls);
-    var _ = served.whenDown().whenComplete((_, _) -> port.stop());
+    var _ = servedNode.whenDown().whenComplete((_, _) -> port.stop());
     try {
-      stopSubscription = served.onStop(port::stopGracefully);
+      stopSubscription = servedNode.onStop(port::stopGracefully);
     } catch (IllegalStateException _) {
-      port.stop(); // The node's stop has begun.
+      port.stop(); // The node is already stopping.
     }
   }
 

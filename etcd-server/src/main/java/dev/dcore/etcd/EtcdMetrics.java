@@ -26,11 +26,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// The metrics of the etcd-compatible server. Those that mean the same as in etcd have etcd's names
-/// and labels.
+/// The metrics of the etcd-compatible server. A metric that has an equivalent in etcd uses etcd's
+/// name and labels.
 ///
-/// A label is a name from [Methods] or a status code, never text from a client. The port's event
-/// loop updates the metrics, and any thread may read them.
+/// Label values are method names from [Methods] or status codes, never text from a client. The
+/// server's event loop updates the metrics, and any thread may read them.
 final class EtcdMetrics {
   /// gRPC's status codes by number, as Go spells them.
   private static final List<String> CODES =
@@ -75,10 +75,10 @@ final class EtcdMetrics {
   private final SharedTask<String> page;
 
   /// The meters of each method, by name. Confined to the port's loop.
-  private final Map<String, Tally> tallies = new HashMap<>();
+  private final Map<String, MethodMeters> metersByMethod = new HashMap<>();
 
-  // Guarded by this. Micrometer's `CompositeMeterRegistry` is not used, because it would log a
-  // warning for each registry that is added late.
+  // The registries that receive the meters. Guarded by this. Micrometer's `CompositeMeterRegistry`
+  // is not used, because it would log a warning for each registry that is added late.
   private final List<MeterRegistry> registries = new ArrayList<>();
   private final List<Function<MeterRegistry, Meter>> meters = new ArrayList<>();
   private final List<Runnable> removals = new ArrayList<>();
@@ -94,9 +94,10 @@ final class EtcdMetrics {
 
   private PrometheusMeterRegistry addPrometheus(EtcdService service) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    // These two gauges are registered as counters, because etcd's names for them end in `_total`
-    // and Prometheus's library allows that suffix only for counters. They are left out of other
-    // registries, whose exporters would mistake a decrease for a restart.
+    // These two values are really gauges. But etcd's names for them end in `_total`, and the
+    // Prometheus library allows that suffix only for counters, so they are registered as counters.
+    // They are left out of other registries, whose exporters would mistake a decrease for a
+    // restart.
     FunctionCounter.builder("etcd.debugging.mvcc.watch.stream", watchStreams, AtomicLong::get)
         .description("Open watch streams.")
         .register(registry);
@@ -116,23 +117,23 @@ final class EtcdMetrics {
         connectionsRefused);
     counter(
         "etcd.network.client.grpc.received.bytes",
-        "Bytes of requests.",
+        "Total size of the requests received.",
         Tags.empty(),
         bytesReceived);
-    counter("etcd.network.client.grpc.sent.bytes", "Bytes of responses.", Tags.empty(), bytesSent);
+    counter("etcd.network.client.grpc.sent.bytes", "Total size of the responses sent.", Tags.empty(), bytesSent);
     gauge("dcore.etcd.watch.streams", "Open watch streams.", watchStreams::get);
     gauge("dcore.etcd.watches", "Watches in all streams.", service::watchCount);
     add(
         Gauge.builder("etcd.server.version", () -> 1)
-                .description("The version of etcd that the port reports.")
+                .description("The version of etcd that the server reports.")
                 .tag("server_version", EtcdService.VERSION)
             ::register);
   }
 
   private void addReplica(EtcdService service) {
-    Reading<Integer> leases = new Reading<>(service::leaseCount);
-    Reading<Figures> figures = new Reading<>(service.members()::figures);
-    gauge("dcore.etcd.leases", "Leases of etcd's API in the store.", leases.of(count -> count));
+    CachedQuery<Integer> leases = new CachedQuery<>(service::leaseCount);
+    CachedQuery<Figures> figures = new CachedQuery<>(service.members()::figures);
+    gauge("dcore.etcd.leases", "Leases that were granted through etcd's API.", leases.of(count -> count));
     gauge(
         "etcd.server.has.leader",
         "1 if the member has a leader, else 0.",
@@ -161,7 +162,7 @@ final class EtcdMetrics {
     gauge("etcd.mvcc.db.total.size.in.bytes", "Size of the store.", size);
     gauge(
         "etcd.mvcc.db.total.size.in.use.in.bytes",
-        "Size of the store, which has no unused space.",
+        "Bytes in use. Always equal to the total size of the store.",
         size);
     gauge(
         "etcd.server.quota.backend.bytes",
@@ -169,21 +170,21 @@ final class EtcdMetrics {
         figures.of(Figures::capacityBytes));
   }
 
-  private void gauge(String name, String meaning, Supplier<Number> value) {
-    add(Gauge.builder(name, value).description(meaning)::register);
+  private void gauge(String name, String description, Supplier<Number> value) {
+    add(Gauge.builder(name, value).description(description)::register);
   }
 
-  private void counter(String name, String meaning, Supplier<Number> value) {
+  private void counter(String name, String description, Supplier<Number> value) {
     // A registry holds only a weak reference to a counter's state object. So capture `value` in the
     // lambda instead, where it cannot be garbage-collected.
     add(
-        FunctionCounter.builder(name, this, _ -> value.get().doubleValue()).description(meaning)
+        FunctionCounter.builder(name, this, _ -> value.get().doubleValue()).description(description)
             ::register);
   }
 
-  private void counter(String name, String meaning, Tags tags, AtomicLong value) {
+  private void counter(String name, String description, Tags tags, AtomicLong value) {
     add(
-        FunctionCounter.builder(name, value, AtomicLong::get).description(meaning).tags(tags)
+        FunctionCounter.builder(name, value, AtomicLong::get).description(description).tags(tags)
             ::register);
   }
 
@@ -217,14 +218,14 @@ final class EtcdMetrics {
   }
 
   /// Returns the meters of a method, or null if the method has no name.
-  @Nullable Tally tally(Method method) {
+  @Nullable MethodMeters methodMeters(Method method) {
     return method.name().isEmpty()
         ? null
-        : tallies.computeIfAbsent(method.name(), _ -> new Tally(method));
+        : metersByMethod.computeIfAbsent(method.name(), _ -> new MethodMeters(method));
   }
 
   /// The meters of one method, registered at its first call. Confined to the port's loop.
-  final class Tally {
+  final class MethodMeters {
     private final AtomicLong started = new AtomicLong();
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong responses = new AtomicLong();
@@ -233,7 +234,7 @@ final class EtcdMetrics {
     private final List<Timer> latencies = new CopyOnWriteArrayList<>();
     private final boolean isWatchMethod;
 
-    private Tally(Method method) {
+    private MethodMeters(Method method) {
       String[] name = method.name().split("/", 2);
       String type =
           switch (method.kind()) {
@@ -297,14 +298,14 @@ final class EtcdMetrics {
   }
 
   /// A cached query of the replica, which the scraping thread refreshes.
-  private static final class Reading<T> {
+  private static final class CachedQuery<T> {
     private final Supplier<CompletableFuture<T>> query;
 
-    // Guarded by this.
-    private @Nullable T answer;
+    // The result of the last successful query, or null if there is none. Guarded by this.
+    private @Nullable T cachedResult;
     private long lastQueryNanos = System.nanoTime() - CACHE_TIME.toNanos();
 
-    Reading(Supplier<CompletableFuture<T>> query) {
+    CachedQuery(Supplier<CompletableFuture<T>> query) {
       this.query = query;
     }
 
@@ -319,13 +320,13 @@ final class EtcdMetrics {
     private synchronized @Nullable T refreshAndGet() {
       if (System.nanoTime() - lastQueryNanos >= CACHE_TIME.toNanos()) {
         try {
-          answer = query.get().orTimeout(QUERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+          cachedResult = query.get().orTimeout(QUERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
         } catch (CompletionException _) {
           // Keep the cached result. The node is overloaded, has stopped, or is still catching up.
         }
         lastQueryNanos = System.nanoTime();
       }
-      return answer;
+      return cachedResult;
     }
   }
 }

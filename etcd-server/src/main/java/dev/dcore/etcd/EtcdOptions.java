@@ -79,10 +79,10 @@ public final class EtcdOptions {
   }
 
   /// Returns a copy that lets these clients take a snapshot, which is a backup of the whole store.
-  /// By default, only holders of a member certificate may.
+  /// By default, only a client with a member certificate may take one.
   ///
   /// @param names the names in the clients' certificates, or `*` for every client. If etcd's
-  ///   authentication is enabled, they also need the role `root`
+  ///   authentication is enabled, these clients also need the role `root`
   public EtcdOptions withSnapshotClients(Collection<String> names) {
     return new EtcdOptions(security, tls12, limits, Set.copyOf(names));
   }

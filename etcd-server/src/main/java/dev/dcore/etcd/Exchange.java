@@ -13,7 +13,7 @@ interface Exchange {
   /// Setting this header to `no` makes nginx forward each part of a response at once.
   String PROXY_BUFFERING = "x-accel-buffering";
 
-  /// Returns the connection over which the request came, which knows the [Caller].
+  /// Returns the connection on which the request arrived.
   Connection connection();
 
   /// Returns the request's method, such as `POST`.

@@ -43,15 +43,15 @@ final class Gate {
   private final String token;
 
   /// The caller's identity; null until a check has needed it.
-  private @Nullable Identity who;
+  private @Nullable Identity callerIdentity;
 
   /// The last authorized request, and the identity for which it was authorized.
-  private @Nullable Message admitted;
+  private @Nullable Message admittedRequest;
 
-  private @Nullable Identity admittedFor;
+  private @Nullable Identity admittedIdentity;
 
   /// The caller as of the last [#review].
-  private @Nullable Identity reviewed;
+  private @Nullable Identity reviewedIdentity;
 
   Gate(Call call, Connection connection, Routes routes, Need<Message> need, String token) {
     this.call = call;
@@ -64,65 +64,66 @@ final class Gate {
 
   /// Returns the caller of an authorized request. Use it only for RPC methods that require an
   /// identity.
-  Identity who() {
-    return Objects.requireNonNull(who);
+  Identity identity() {
+    return Objects.requireNonNull(callerIdentity);
   }
 
-  @SuppressWarnings("ReferenceEquality") // The two constants differ only in identity.
-  private boolean isOpen() {
+  @SuppressWarnings("ReferenceEquality") // These constants are sentinels.
+  private boolean needsNoCheck() {
     return need == Need.NOTHING || (need == Need.CONNECTION && !call.caller().needsPassword());
   }
 
-  /// Authorizes a request, and then runs either `allowed` or `refused`, usually before returning.
-  /// If the call ends first, neither callback runs.
-  void admit(Message request, Runnable allowed, Consumer<EtcdFailed> refused) {
-    if (isOpen()) {
-      allowed.run();
+  /// Authorizes a request, and then runs either `onAllowed` or `onRefused`, usually before
+  /// returning. If the call ends first, neither callback runs.
+  void admit(Message request, Runnable onAllowed, Consumer<EtcdFailed> onRefused) {
+    if (needsNoCheck()) {
+      onAllowed.run();
     } else {
-      decide(request, false, allowed, refused);
+      decide(request, false, onAllowed, onRefused);
     }
   }
 
-  /// Checks the caller's permissions for a request, and runs either `allowed` or `refused`.
+  /// Checks the caller's permissions for a request, and runs either `onAllowed` or `onRefused`.
   ///
-  /// @param fresh whether the cached users and roles have already been refreshed for this request
+  /// @param refreshed whether the cached users and roles have already been refreshed for this
+  ///   request
   private void decide(
-      Message request, boolean fresh, Runnable allowed, Consumer<EtcdFailed> refused) {
+      Message request, boolean refreshed, Runnable onAllowed, Consumer<EtcdFailed> onRefused) {
     Identity identity = identify();
     if (identity == null) {
-      call.await(identities.latest(), _ -> decide(request, true, allowed, refused));
+      call.await(identities.latest(), _ -> decide(request, true, onAllowed, onRefused));
       return;
     }
-    Consumer<EtcdFailed> denied =
+    Consumer<EtcdFailed> onDenied =
         why -> {
           // A GRANT identity gets its rights from `dcore access grant`, so refreshing etcd's users
           // and roles would not change the decision.
-          if (fresh || identity.source() == Identity.Source.GRANT) {
-            refused.accept(malformedOr(request, why));
+          if (refreshed || identity.source() == Identity.Source.GRANT) {
+            onRefused.accept(validationErrorOr(request, why));
           } else {
-            call.await(identities.latest(), _ -> decide(request, true, allowed, refused));
+            call.await(identities.latest(), _ -> decide(request, true, onAllowed, onRefused));
           }
         };
     Demands demands;
     try {
       demands = check(request, identity);
     } catch (EtcdFailed e) {
-      denied.accept(e);
+      onDenied.accept(e);
       return;
     }
     Runnable admit =
         () -> {
-          admitted = request;
-          admittedFor = identity;
-          allowed.run();
+          admittedRequest = request;
+          admittedIdentity = identity;
+          onAllowed.run();
         };
     call.onLeaseKeys(null); // The keys from an earlier attempt are outdated.
-    checkLeases(demands.leases().iterator(), identity, admit, denied);
+    checkLeases(demands.leases().iterator(), identity, admit, onDenied);
   }
 
   private Demands check(Message request, Identity caller) throws EtcdFailed {
     Demands demands = new Demands(call, caller);
-    demands.that(caller.refusal() == null);
+    demands.require(caller.refusal() == null);
     need.check(request, demands);
     return demands;
   }
@@ -131,9 +132,9 @@ final class Gate {
   /// streams, a possibly stale local read of the keys is enough, because renewals are frequent and
   /// delete nothing.
   private void checkLeases(
-      Iterator<Long> leases, Identity caller, Runnable allowed, Consumer<EtcdFailed> denied) {
+      Iterator<Long> leases, Identity caller, Runnable onAllowed, Consumer<EtcdFailed> onDenied) {
     if (!leases.hasNext()) {
-      allowed.run();
+      onAllowed.run();
       return;
     }
     ReadLevel level = call.kind() == Method.Kind.UNARY ? ReadLevel.FOLLOWER : ReadLevel.LOCAL;
@@ -142,18 +143,18 @@ final class Gate {
         found -> {
           if (caller.mayAll(Action.WRITE, found.keys())) {
             call.onLeaseKeys(found.keys());
-            checkLeases(leases, caller, allowed, denied);
+            checkLeases(leases, caller, onAllowed, onDenied);
           } else {
-            denied.accept(new EtcdFailed(EtcdError.PERMISSION_DENIED));
+            onDenied.accept(new EtcdFailed(EtcdError.PERMISSION_DENIED));
           }
         });
   }
 
   /// Returns the request's validation error if it has one, and otherwise `refusal`. etcd also
   /// validates before it authorizes.
-  private EtcdFailed malformedOr(Message request, EtcdFailed refusal) {
+  private EtcdFailed validationErrorOr(Message request, EtcdFailed refusal) {
     try {
-      EtcdRequest.Op operation = connection.isKnown() ? Requests.operation(request) : null;
+      EtcdRequest.Op operation = connection.isAuthenticated() ? Requests.operation(request) : null;
       if (operation != null) {
         service.check(operation);
       }
@@ -166,18 +167,18 @@ final class Gate {
   }
 
   private @Nullable Identity identify() {
-    Identity known = who == null ? connection.identity(token) : who;
-    if (known == null || !identities.isCurrent(known, call.caller())) {
-      known = identities.find(call.caller(), token, admitted != null);
-      if (known != null && known.refusal() == null && admitted == null) {
-        connection.remember(token, known);
+    Identity identity = callerIdentity == null ? connection.identity(token) : callerIdentity;
+    if (identity == null || !identities.isCurrent(identity, call.caller())) {
+      identity = identities.find(call.caller(), token, admittedRequest != null);
+      if (identity != null && identity.refusal() == null && admittedRequest == null) {
+        connection.remember(token, identity);
       }
     }
-    if (known != null && known.isNamed()) {
-      call.identify(known.pass().name());
+    if (identity != null && identity.isNamed()) {
+      call.identify(identity.pass().name());
     }
-    who = known;
-    return known;
+    callerIdentity = identity;
+    return identity;
   }
 
   /// Sends an admitted request with the caller's pass, so that the store refuses it if the pass is
@@ -189,11 +190,11 @@ final class Gate {
     return result;
   }
 
-  @SuppressWarnings("ReferenceEquality") // An equal request may concern a lease with other keys.
+  @SuppressWarnings("ReferenceEquality") // Authorization is per request instance.
   private <A> void attempt(
       Message request, Start<A> start, CompletableFuture<A> result, int retriesLeft) {
     Runnable send = () -> send(request, start, result, retriesLeft);
-    if (isOpen() || (request == admitted && identify() == admittedFor)) {
+    if (needsNoCheck() || (request == admittedRequest && identify() == admittedIdentity)) {
       send.run();
     } else {
       decide(request, false, send, result::completeExceptionally);
@@ -202,7 +203,7 @@ final class Gate {
 
   private <A> void send(
       Message request, Start<A> start, CompletableFuture<A> result, int retriesLeft) {
-    Identity sender = admittedFor;
+    Identity sender = admittedIdentity;
     CompletableFuture<A> answer;
     try {
       answer = sender == null ? start.start() : sender.pass().call(start::start);
@@ -218,7 +219,7 @@ final class Gate {
                 result.complete(value);
               } else if (sender != null && retriesLeft > 0 && isOutdated(failure)) {
                 call.later(
-                    () -> repeat(sender, () -> attempt(request, start, result, retriesLeft - 1)));
+                    () -> refreshAndRetry(sender, () -> attempt(request, start, result, retriesLeft - 1)));
               } else {
                 result.completeExceptionally(failure);
               }
@@ -234,7 +235,7 @@ final class Gate {
   ///
   /// If the caller's identity still looks current after the refresh, the rejection must be due to a
   /// `dcore access` change that has not reached this member yet. The call is then denied.
-  private void repeat(Identity outdated, Runnable retry) {
+  private void refreshAndRetry(Identity outdated, Runnable retry) {
     call.await(
         identities.accounts().refresh(),
         _ -> {
@@ -251,25 +252,25 @@ final class Gate {
   ///
   /// @return true if the caller's identity has changed since the last review but the call may
   ///   continue
-  @SuppressWarnings("ReferenceEquality") // A current identity is returned as it is.
+  @SuppressWarnings("ReferenceEquality") // An unchanged identity is the same instance.
   boolean review() {
-    Message request = admitted;
+    Message request = admittedRequest;
     Identity identity = request == null ? null : identify();
-    if (request == null || identity == null || identity == reviewed) {
+    if (request == null || identity == null || identity == reviewedIdentity) {
       return false;
     }
-    reviewed = identity;
+    reviewedIdentity = identity;
     try {
       if (call.kind() == Method.Kind.BOTH_STREAM) {
-        new Demands(call, identity).that(identity.refusal() == null);
+        new Demands(call, identity).require(identity.refusal() == null);
       } else {
         Demands _ = check(request, identity);
       }
       return true;
     } catch (EtcdFailed e) {
-      // Logging in again helps only if the identity was derived from etcd's users and roles.
-      // Otherwise `basis()` is null.
-      boolean resumable = request instanceof Wire.WatchRequest && identity.basis() != null;
+      // Ask a watch client to log in again, so that it can resume its watches. That helps only if
+      // its identity was derived from etcd's users and roles.
+      boolean resumable = request instanceof Wire.WatchRequest && identity.accountsVersion() != null;
       call.finish(resumable ? Status.LOG_IN_AGAIN : Status.of(e));
       return false;
     }

@@ -27,7 +27,8 @@ final class GracefulStop implements Runnable {
   private final long startNanos = System.nanoTime();
   private long lastBusyNanos = startNanos;
 
-  /// The collections are the port's live sets, not copies.
+  /// Prepares to drain the port. `connections` and `calls` must be the port's own sets, not copies,
+  /// so that each round sees the current state.
   GracefulStop(
       Port port, EtcdService service, Collection<Connection> connections, Collection<Call> calls) {
     this.port = port;

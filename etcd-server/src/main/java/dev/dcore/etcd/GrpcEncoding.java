@@ -45,16 +45,16 @@ final class GrpcEncoding implements Encoding {
   /// because the same message is often sent to many watchers in a row. Used only on the server's
   /// event loop.
   static final class Frames {
-    private final LastResult<Framed> last = new LastResult<>(new Framed(null, new byte[0]));
+    private final LastResult<CachedFrame> last = new LastResult<>(new CachedFrame(null, new byte[0]));
 
-    private record Framed(@Nullable Message message, byte[] frame) {}
+    private record CachedFrame(@Nullable Message message, byte[] frame) {}
 
     @SuppressWarnings("ReferenceEquality") // Comparing messages would cost as much as framing.
     private byte[] of(Message response) {
-      Framed previous = last.get();
+      CachedFrame previous = last.get();
       return response == previous.message
           ? previous.frame
-          : last.offer(new Framed(response, frame(response)), response.getSerializedSize()).frame;
+          : last.offer(new CachedFrame(response, frame(response)), response.getSerializedSize()).frame;
     }
   }
 
@@ -125,7 +125,7 @@ final class GrpcEncoding implements Encoding {
     try {
       response.writeTo(CodedOutputStream.newInstance(frame, FRAME_HEADER_BYTES, length));
     } catch (IOException e) {
-      throw new UncheckedIOException("a message is larger than its own size", e);
+      throw new UncheckedIOException("a message exceeded its computed serialized size", e);
     }
     return frame;
   }

@@ -12,7 +12,7 @@ final class Handshake {
   private Handshake() {}
 
   /// Creates the TLS handler for a new client connection.
-  static SslHandler offer(Tls tls, EtcdOptions options) {
+  static SslHandler newHandler(Tls tls, EtcdOptions options) {
     SSLEngine engine = tls.serverOfClients();
     engine.setHandshakeApplicationProtocolSelector(
         (_, offered) -> offered.contains("h2") ? "h2" : "");

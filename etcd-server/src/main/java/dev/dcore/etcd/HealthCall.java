@@ -55,16 +55,18 @@ final class HealthCall implements Method.Handler {
 
   /// Tells the client that the node is stopping, and returns true to end the stream at once.
   @Override
-  public boolean onStopping(boolean late) {
+  public boolean onStopping(boolean gracePeriodOver) {
     report(HealthResponse.Status.NOT_SERVING);
     return true;
   }
 
-  private void report(HealthResponse.Status now) {
-    mayReport = now == lastReported;
+  private void report(HealthResponse.Status status) {
+    // If the status is unchanged, the next check may run. Otherwise it has to wait until the new
+    // status has been sent.
+    mayReport = status == lastReported;
     if (!mayReport) {
-      lastReported = now;
-      call.send(response(now), () -> mayReport = true);
+      lastReported = status;
+      call.send(response(status), () -> mayReport = true);
     }
   }
 

@@ -61,7 +61,7 @@ final class HealthProbe implements Encoding {
     }
     String root = path.startsWith("/livez") ? "/livez" : "/readyz";
     List<Check> checks =
-        new ArrayList<>(root.equals("/livez") ? live(service) : ready(service, readiness));
+        new ArrayList<>(root.equals("/livez") ? livenessChecks(service) : readinessChecks(service, readiness));
     if (path.equals(root)) {
       checks.removeIf(each -> parameters.contains("exclude=" + each.name));
       return new HealthProbe(exchange, service, readiness, parameters, checks);
@@ -80,13 +80,13 @@ final class HealthProbe implements Encoding {
         || (target.startsWith("/health?") && target.contains("serializable=true"));
   }
 
-  private static List<Check> live(EtcdService service) {
+  private static List<Check> livenessChecks(EtcdService service) {
     return List.of(new Check("serializable_read", service::live));
   }
 
   /// Returns the checks of `/readyz`. `data_corruption` always passes: a replica that detects
   /// corruption stops, so the read checks fail instead.
-  private static List<Check> ready(EtcdService service, Readiness readiness) {
+  private static List<Check> readinessChecks(EtcdService service, Readiness readiness) {
     return List.of(
         new Check("data_corruption", () -> CompletableFuture.completedFuture(true)),
         new Check("serializable_read", () -> readKey(service, true)),
@@ -152,17 +152,17 @@ final class HealthProbe implements Encoding {
 
   /// Runs the checks concurrently. The result's `reason` has one line per check.
   private static CompletableFuture<Wire.Health> report(List<Check> checks) {
-    CompletableFuture<Wire.Health> all = CompletableFuture.completedFuture(health(true, ""));
+    CompletableFuture<Wire.Health> result = CompletableFuture.completedFuture(health(true, ""));
     for (Check check : checks) {
-      all =
-          all.thenCombine(
+      result =
+          result.thenCombine(
               check.run.get().handle((_, failure) -> line(check, failure)),
               (combined, next) ->
                   health(
                       isHealthy(combined) && isHealthy(next),
                       combined.getReason() + next.getReason()));
     }
-    return all;
+    return result;
   }
 
   private static Wire.Health line(Check check, @Nullable Throwable failure) {

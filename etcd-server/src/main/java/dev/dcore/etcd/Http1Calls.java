@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Http1Calls extends ChannelInboundHandlerAdapter {
   private final Connection connection;
   private final Channel channel;
-  private @Nullable Current current;
+  private @Nullable Http1Exchange current;
   private boolean closing;
 
   Http1Calls(Connection connection) {
@@ -60,7 +60,7 @@ final class Http1Calls extends ChannelInboundHandlerAdapter {
         && (current == null || current.ended)) {
       closing = true;
       var _ =
-          new Current(request)
+          new Http1Exchange(request)
               .respondLine(
                   HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
                   "dcore: the headers can have at most " + Exchange.HEADER_BYTES_MAX + " bytes");
@@ -81,7 +81,7 @@ final class Http1Calls extends ChannelInboundHandlerAdapter {
       return;
     }
     release();
-    Current next = new Current(request);
+    Http1Exchange next = new Http1Exchange(request);
     current = next;
     next.call = connection.begin(next);
     request.headers().clear();
@@ -99,13 +99,13 @@ final class Http1Calls extends ChannelInboundHandlerAdapter {
   }
 
   /// The request that is being served, and the state of its response.
-  private final class Current implements Exchange {
+  private final class Http1Exchange implements Exchange {
     private final HttpRequest request;
     private @Nullable Call call;
     private boolean keepsAlive;
     private boolean ended;
 
-    Current(HttpRequest request) {
+    Http1Exchange(HttpRequest request) {
       this.request = request;
       this.keepsAlive = HttpUtil.isKeepAlive(request);
     }
@@ -136,7 +136,7 @@ final class Http1Calls extends ChannelInboundHandlerAdapter {
           new DefaultFullHttpResponse(
               request.protocolVersion(), status, Unpooled.wrappedBuffer(body));
       HttpUtil.setContentLength(response, body.length);
-      return last(withHeaders(response, contentType));
+      return sendLast(withHeaders(response, contentType));
     }
 
     @Override
@@ -164,10 +164,10 @@ final class Http1Calls extends ChannelInboundHandlerAdapter {
 
     @Override
     public void end() {
-      var _ = last(LastHttpContent.EMPTY_LAST_CONTENT);
+      var _ = sendLast(LastHttpContent.EMPTY_LAST_CONTENT);
     }
 
-    private ChannelFuture last(Object part) {
+    private ChannelFuture sendLast(Object part) {
       ended = true;
       ChannelFuture sent = send(part);
       return keepsAlive && !closing ? sent : sent.addListener(ChannelFutureListener.CLOSE);

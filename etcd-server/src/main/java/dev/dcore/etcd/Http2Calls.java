@@ -46,7 +46,7 @@ final class Http2Calls extends Http2FrameAdapter {
   private boolean windowEnlarged;
 
   /// Whether the last GOAWAY has been sent, so that no further call begins.
-  private boolean sealed;
+  private boolean finalGoAwaySent;
 
   Http2Calls(Connection connection) {
     this.connection = connection;
@@ -94,11 +94,11 @@ final class Http2Calls extends Http2FrameAdapter {
     ChannelHandlerContext ctx = goAway(Integer.MAX_VALUE);
     if (ctx != null) {
       var _ = handler.encoder().writePing(ctx, false, GO_AWAY_PING, ctx.newPromise());
-      connection.after(GO_AWAY_NANOS, this::seal);
+      connection.after(GO_AWAY_NANOS, this::sendFinalGoAway);
     }
   }
 
-  /// @return null if the connection is closed
+  /// Sends a GOAWAY frame. Returns the handler's context, or null if the connection is closed.
   private @Nullable ChannelHandlerContext goAway(int lastStreamId) {
     ChannelHandlerContext ctx = connection.channel().pipeline().context(handler);
     if (ctx != null) {
@@ -112,27 +112,27 @@ final class Http2Calls extends Http2FrameAdapter {
   @Override
   public void onPingAckRead(ChannelHandlerContext ctx, long data) {
     if (data == GO_AWAY_PING && streams.goAwaySent()) {
-      seal();
+      sendFinalGoAway();
     }
   }
 
-  private void seal() {
-    if (!sealed) {
-      sealed = true;
+  private void sendFinalGoAway() {
+    if (!finalGoAwaySent) {
+      finalGoAwaySent = true;
       var _ = goAway(streams.remote().lastStreamCreated());
       closeIfUnused();
     }
   }
 
-  boolean isSealed() {
-    return sealed;
+  boolean isFinalGoAwaySent() {
+    return finalGoAwaySent;
   }
 
   /// Schedules the connection to be closed if the final GOAWAY has been sent and all calls have
   /// ended. The delay lets the client close first. Closing while the client is still sending would
   /// reset the connection, and could discard responses that it has not read.
   private void closeIfUnused() {
-    if (sealed && streams.numActiveStreams() == 0) {
+    if (finalGoAwaySent && streams.numActiveStreams() == 0) {
       connection.after(GO_AWAY_NANOS, connection::close);
     }
   }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Confined to the event loop of the [Port], except for [#latest].
 final class Identities {
-  /// A client that logs in with a grant receives an auth token with this prefix. After the grant is
-  /// revoked, the prefix still identifies the token as a grant's, so the token is rejected instead
-  /// of ignored.
+  /// The prefix of the auth token that a client receives when it logs in with a grant. An unknown
+  /// token is ignored while etcd's authentication is disabled. This prefix ensures that the token
+  /// of a revoked grant is rejected instead.
   static final String GRANT = "grant.";
 
   private static final Identity MEMBER =
@@ -64,39 +64,39 @@ final class Identities {
 
   /// Returns whether authentication is known to be enabled.
   boolean isEnabled() {
-    Stored copy = accounts.copy();
-    return copy != null && copy.accounts().enabled();
+    Stored stored = accounts.copy();
+    return stored != null && stored.accounts().enabled();
   }
 
   /// Returns the latest accounts, or this member's cached copy if there is no quorum.
   CompletableFuture<Stored> latest() {
-    Stored copy = accounts.copy();
-    if (copy == null) {
+    Stored stored = accounts.copy();
+    if (stored == null) {
       return passes.ready().thenCompose(_ -> accounts.refresh());
     }
     return service.hasLeader()
-        ? accounts.refresh().exceptionally(_ -> copy)
-        : CompletableFuture.completedFuture(copy);
+        ? accounts.refresh().exceptionally(_ -> stored)
+        : CompletableFuture.completedFuture(stored);
   }
 
-  /// Returns whether a cached identity is still valid, as far as this member knows. An identity's
-  /// `basis` is the version of the accounts that it was derived from, or null if it does not depend
-  /// on them.
-  @SuppressWarnings("ReferenceEquality") // A change replaces the copy.
+  /// Returns whether a cached identity is still valid, as far as this member knows. An identity
+  /// that was derived from the accounts becomes invalid whenever they change.
+  @SuppressWarnings("ReferenceEquality") // Each change creates a new instance.
   boolean isCurrent(Identity identity, Caller caller) {
-    if (identity.basis() == null) {
+    if (identity.accountsVersion() == null) {
       return identity.refusal() == null
           && identity.pass().isValid(Scheduler.SYSTEM)
           && !isUncacheable(identity);
     }
-    return identity.basis() == accounts.copy()
+    return identity.accountsVersion() == accounts.copy()
         && identity.refusal() == null
-        && (!identity.byCertificate() || granted(caller).isEmpty());
+        && (!identity.byCertificate() || certificateGrant(caller).isEmpty());
   }
 
   /// Returns whether the identity must be looked up again for every request. This is the case for a
-  /// certificate whose grant was revoked. If its name received a new grant, nothing would
-  /// invalidate the cached [Pass].
+  /// certificate whose grant was revoked. Its pass is not *guarded*, which means that no change of
+  /// the grants invalidates it. If it were cached, a new grant for the same name would go
+  /// unnoticed.
   private static boolean isUncacheable(Identity identity) {
     return identity.source() == Identity.Source.GRANT && !identity.pass().isGuarded();
   }
@@ -113,69 +113,71 @@ final class Identities {
       Pass pass =
           passes.ofToken(hasGrantPrefix ? token.substring(GRANT.length()) : token).orElse(null);
       if (pass != null || hasGrantPrefix) {
-        return valid(pass, EtcdError.INVALID_AUTH_TOKEN);
+        return ofGrant(pass, EtcdError.INVALID_AUTH_TOKEN);
       }
     }
-    Stored copy = accounts.copy();
-    if (!token.isEmpty() && (copy == null || copy.accounts().enabled())) {
-      return copy == null ? null : ofToken(token, copy, alreadyAdmitted);
+    Stored stored = accounts.copy();
+    if (!token.isEmpty() && (stored == null || stored.accounts().enabled())) {
+      return stored == null ? null : ofToken(token, stored, alreadyAdmitted);
     }
     if (caller.proof() == Caller.Proof.MEMBER) {
       return MEMBER;
     }
-    if (copy == null) {
+    if (stored == null) {
       return null;
     }
-    Pass granted = granted(caller).orElse(null);
-    return granted == null
-        ? ofConnection(caller, copy)
-        : valid(granted, EtcdError.PERMISSION_DENIED);
+    Pass grant = certificateGrant(caller).orElse(null);
+    return grant == null
+        ? ofConnection(caller, stored)
+        : ofGrant(grant, EtcdError.PERMISSION_DENIED);
   }
 
-  private Optional<Pass> granted(Caller caller) {
+  private Optional<Pass> certificateGrant(Caller caller) {
     String name = caller.certificate();
     return name == null ? Optional.empty() : passes.ofCertificate(name);
   }
 
-  private static Identity valid(@Nullable Pass pass, EtcdError otherwise) {
+  private static Identity ofGrant(@Nullable Pass pass, EtcdError errorIfInvalid) {
     return pass != null && pass.isValid(Scheduler.SYSTEM)
         ? Identity.granted(pass)
-        : Identity.nobody(otherwise, null);
+        : Identity.unauthenticated(errorIfInvalid, null);
   }
 
-  private Identity ofToken(String token, Stored copy, boolean alreadyAdmitted) {
+  private Identity ofToken(String token, Stored stored, boolean alreadyAdmitted) {
     Accounts.User user =
-        tokens.user(token, copy.accounts(), System.currentTimeMillis(), alreadyAdmitted);
+        tokens.user(token, stored.accounts(), System.currentTimeMillis(), alreadyAdmitted);
     return user == null
-        ? Identity.nobody(EtcdError.INVALID_AUTH_TOKEN, copy)
-        : of(user, copy, List.of(EtcdAccounts.premise(copy)), false);
+        ? Identity.unauthenticated(EtcdError.INVALID_AUTH_TOKEN, stored)
+        : of(user, stored, List.of(EtcdAccounts.premise(stored)), false);
   }
 
-  private static Identity ofConnection(Caller caller, Stored copy) {
+  private static Identity ofConnection(Caller caller, Stored stored) {
     if (caller.needsPassword()) {
-      return Identity.nobody(EtcdError.INVALID_AUTH_TOKEN, copy);
+      return Identity.unauthenticated(EtcdError.INVALID_AUTH_TOKEN, stored);
     }
     String name = caller.certificate();
+    // The store checks these preconditions with each request: the accounts are unchanged, and the
+    // certificate's name still has no grant.
     List<Premise> premises =
         name == null
-            ? List.of(EtcdAccounts.premise(copy))
-            : List.of(EtcdAccounts.premise(copy), Passes.unnamed(name));
-    if (!copy.accounts().enabled()) {
+            ? List.of(EtcdAccounts.premise(stored))
+            : List.of(EtcdAccounts.premise(stored), Passes.unnamed(name));
+    if (!stored.accounts().enabled()) {
       Pass pass = new Pass("anyone", null, Rights.ALL, premises, null);
-      return new Identity(Identity.Source.TRUSTED, pass, List.of(), copy, name != null, null);
+      return new Identity(Identity.Source.TRUSTED, pass, List.of(), stored, name != null, null);
     }
     if (name == null) {
-      return Identity.nobody(EtcdError.USER_EMPTY, copy);
+      return Identity.unauthenticated(EtcdError.USER_EMPTY, stored);
     }
-    return copy.accounts()
+    return stored.accounts()
         .user(name)
-        .map(user -> of(user, copy, premises, true))
-        .orElseGet(() -> Identity.nobody(EtcdError.PERMISSION_DENIED, copy));
+        .map(user -> of(user, stored, premises, true))
+        .orElseGet(() -> Identity.unauthenticated(EtcdError.PERMISSION_DENIED, stored));
   }
 
   private static Identity of(
-      Accounts.User user, Stored copy, List<Premise> premises, boolean byCertificate) {
-    Pass pass = new Pass(user.name(), null, copy.accounts().rightsOf(user), premises, null);
-    return new Identity(Identity.Source.ACCOUNT, pass, user.roles(), copy, byCertificate, null);
+      Accounts.User user, Stored stored, List<Premise> premises, boolean byCertificate) {
+    Pass pass = new Pass(user.name(), null, stored.accounts().rightsOf(user), premises, null);
+    return new Identity(Identity.Source.ACCOUNT, pass, user.roles(), stored, byCertificate, null);
   }
 }

@@ -13,18 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /// A caller and its permissions, as determined by [Identities]. Immutable.
 ///
+/// @param source how the caller was authenticated
 /// @param pass the caller's name and rights, which are sent to the store with each request
 /// @param roles the caller's etcd roles
-/// @param basis the version of etcd's users and roles from which this identity was derived, or null
-///   if it does not depend on them
-/// @param byCertificate whether this identity comes from a client certificate, and so becomes
-///   invalid if `dcore access grant` gives rights to the certificate's name
+/// @param accountsVersion the version of etcd's users and roles from which this identity was
+///   derived, or null if it does not depend on them
+/// @param byCertificate whether this identity comes from a client certificate. A later `dcore
+///   access grant` for the certificate's name takes precedence over such an identity
 /// @param refusal why authentication failed, or null if it succeeded
 record Identity(
     Source source,
     Pass pass,
     List<String> roles,
-    @Nullable Stored basis,
+    @Nullable Stored accountsVersion,
     boolean byCertificate,
     @Nullable EtcdError refusal) {
   enum Source {
@@ -45,8 +46,8 @@ record Identity(
 
   private static final Pass NO_RIGHTS = new Pass("", null, Rights.NONE, List.of(), null);
 
-  static Identity nobody(EtcdError why, @Nullable Stored basis) {
-    return new Identity(Source.NOBODY, NO_RIGHTS, List.of(), basis, false, why);
+  static Identity unauthenticated(EtcdError why, @Nullable Stored accountsVersion) {
+    return new Identity(Source.NOBODY, NO_RIGHTS, List.of(), accountsVersion, false, why);
   }
 
   static Identity granted(Pass pass) {

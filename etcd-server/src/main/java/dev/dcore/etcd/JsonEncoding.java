@@ -161,7 +161,7 @@ final class JsonEncoding implements Encoding {
     try {
       return PRINTER.print(message);
     } catch (InvalidProtocolBufferException e) {
-      throw new UncheckedIOException("only messages with an Any can fail to print", e);
+      throw new UncheckedIOException("cannot print a response as JSON", e);
     }
   }
 

@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 /// Parses a JSON request in the same way as etcd's gateway, which differs from protobuf's
 /// [JsonFormat] in three ways:
 ///
-/// - Unknown fields are ignored, but unknown enum names are rejected. [JsonFormat] cannot ignore
-///   the first without ignoring the second, so a misspelled comparison would silently become a
-///   different comparison.
+/// - Unknown fields are ignored, but unknown enum names are rejected. [JsonFormat] can only ignore
+///   both or reject both. Ignoring a misspelled enum name would silently turn one kind of
+///   comparison into another.
 /// - A value must have the type of its field. [JsonFormat] would read the number 8080 or the word
 ///   `my-key` as Base64, and accept a revision that the client has rounded to `1.8e15`.
 /// - Base64 may contain line breaks, because the `base64` tool and many libraries insert them.
@@ -38,14 +38,16 @@ final class JsonRequests {
 
   private JsonRequests() {}
 
-  /// @param type any message of the request's type
-  static Message parse(String text, Message type) throws Status.Refusal {
-    Message.Builder request = type.newBuilderForType();
+  /// Parses JSON text into a request message.
+  ///
+  /// @param prototype any instance of the request's message type
+  static Message parse(String text, Message prototype) throws Status.Refusal {
+    Message.Builder request = prototype.newBuilderForType();
     JsonReader reader = new JsonReader(new StringReader(text));
     reader.setStrictness(Strictness.STRICT);
     try {
-      JsonObject given = JsonParser.parseReader(reader).getAsJsonObject();
-      PARSER.merge(knownFields(given, type.getDescriptorForType()).toString(), request);
+      JsonObject json = JsonParser.parseReader(reader).getAsJsonObject();
+      PARSER.merge(knownFields(json, prototype.getDescriptorForType()).toString(), request);
     } catch (InvalidProtocolBufferException | JsonParseException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new Status.Refusal(
@@ -55,11 +57,11 @@ final class JsonRequests {
     return request.build();
   }
 
-  private static JsonObject knownFields(JsonObject given, Descriptor type) {
+  private static JsonObject knownFields(JsonObject json, Descriptor type) {
     JsonObject known = new JsonObject();
     for (FieldDescriptor field : type.getFields()) {
       JsonElement value =
-          given.get(given.has(field.getName()) ? field.getName() : field.getJsonName());
+          json.get(json.has(field.getName()) ? field.getName() : field.getJsonName());
       if (value != null && !value.isJsonNull()) {
         known.add(
             field.getName(),
@@ -71,32 +73,33 @@ final class JsonRequests {
 
   private static JsonArray normalizeArray(JsonElement value, FieldDescriptor field) {
     require(value.isJsonArray(), field, "an array");
-    JsonArray all = new JsonArray();
-    value.getAsJsonArray().forEach(each -> all.add(normalizeValue(each, field)));
-    return all;
+    JsonArray normalized = new JsonArray();
+    value.getAsJsonArray().forEach(each -> normalized.add(normalizeValue(each, field)));
+    return normalized;
   }
 
   private static JsonElement normalizeValue(JsonElement value, FieldDescriptor field) {
-    JsonPrimitive plain = value instanceof JsonPrimitive primitive ? primitive : null;
+    JsonPrimitive scalar = value instanceof JsonPrimitive primitive ? primitive : null;
     switch (field.getJavaType()) {
       case MESSAGE -> {
         require(value.isJsonObject(), field, "an object");
         return knownFields(value.getAsJsonObject(), field.getMessageType());
       }
       case BYTE_STRING -> {
-        require(plain != null && plain.isString(), field, "a string in Base64");
+        require(scalar != null && scalar.isString(), field, "a string in Base64");
         String text = value.getAsString().replace("\n", "").replace("\r", "");
         require(
             text.length() % 4 == 0 && BASE64.matcher(text).matches(), field, "in padded Base64");
         return new JsonPrimitive(text);
       }
-      case BOOLEAN -> require(plain != null && plain.isBoolean(), field, "true or false");
-      case INT, LONG -> require(plain != null && isInteger(plain), field, "an integer in digits");
+      case BOOLEAN -> require(scalar != null && scalar.isBoolean(), field, "true or false");
+      case INT, LONG -> require(scalar != null && isInteger(scalar), field, "an integer in digits");
+      // Accept a non-numeric string or an unquoted integer, but not a quoted integer.
       case ENUM ->
           require(
-              plain != null && plain.isString() != isInteger(plain), field, "a name or an integer");
-      case STRING -> require(plain != null && plain.isString(), field, "a string");
-      case FLOAT, DOUBLE -> require(plain != null, field, "a number");
+              scalar != null && scalar.isString() != isInteger(scalar), field, "a name or an integer");
+      case STRING -> require(scalar != null && scalar.isString(), field, "a string");
+      case FLOAT, DOUBLE -> require(scalar != null, field, "a number");
     }
     return value;
   }
@@ -105,8 +108,8 @@ final class JsonRequests {
     return INTEGER.matcher(value.getAsString()).matches();
   }
 
-  private static void require(boolean holds, FieldDescriptor field, String expected) {
-    if (!holds) {
+  private static void require(boolean condition, FieldDescriptor field, String expected) {
+    if (!condition) {
       throw new JsonParseException("dcore: \"" + field.getName() + "\" must be " + expected);
     }
   }

@@ -44,11 +44,11 @@ public final class LocalEtcd implements AutoCloseable {
     return start(members, _ -> {});
   }
 
-  /// Like [#start(int)], but lets `more` configure each node, as in [LocalCluster#start(int,
+  /// Like [#start(int)], but lets `configure` customize each node, as in [LocalCluster#start(int,
   /// Consumer)].
-  public static LocalEtcd start(int members, Consumer<NodeBuilder> more)
+  public static LocalEtcd start(int members, Consumer<NodeBuilder> configure)
       throws NodeFailed, InterruptedException {
-    LocalEtcd etcd = new LocalEtcd(LocalCluster.start(members, more));
+    LocalEtcd etcd = new LocalEtcd(LocalCluster.start(members, configure));
     try {
       for (Node node : etcd.cluster.nodes()) {
         etcd.servers.add(open(node, 0));

@@ -13,7 +13,7 @@ import java.util.function.Function;
 /// @param handler a factory that creates a handler for each call
 record Method(
     String name, Kind kind, Message request, Need<Message> need, Function<Call, Handler> handler) {
-  @SuppressWarnings("unchecked") // Its requests are parsed as that type.
+  @SuppressWarnings("unchecked") // The method's requests are always parsed as Q.
   static <Q extends Message> Method of(
       Kind kind, Q request, Need<? super Q> need, Function<Call, Handler> handler) {
     return new Method("", kind, request, (Need<Message>) need, handler);
@@ -39,12 +39,12 @@ record Method(
     /// Returns whether the call is long-lived, and must therefore end if its permission is revoked.
     /// A plain write returns false: it may already have taken effect, so it must not be reported as
     /// denied.
-    default boolean staysOpen() {
+    default boolean isLongLived() {
       return true;
     }
 
     /// Called when the caller's rights may have changed, if the call is allowed to continue.
-    default void onRights(Identity caller) {}
+    default void onRightsChanged(Identity caller) {}
 
     /// Called when the client has finished sending requests. It still reads responses.
     default void onLastRequest() {}
@@ -61,12 +61,12 @@ record Method(
       return true;
     }
 
-    /// The call has ended, for whatever reason. This is the last method called.
+    /// Called when the call has ended, for whatever reason. No other method is called afterwards.
     default void onClose() {}
   }
 
-  @SuppressWarnings("ReferenceEquality") // It is a constant.
-  boolean isForAnyone() {
+  @SuppressWarnings("ReferenceEquality") // Need.NOTHING is a sentinel.
+  boolean allowsAnonymous() {
     return need == Need.NOTHING;
   }
 

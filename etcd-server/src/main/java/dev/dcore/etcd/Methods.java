@@ -177,7 +177,7 @@ final class Methods {
         UnaryCall.ofCall(
             Wire.TimeToLiveRequest.getDefaultInstance(),
             Needs::user,
-            call -> in -> AllowedLeases.timeToLive(service, call.who(), in.getID(), in.getKeys()),
+            call -> in -> AllowedLeases.timeToLive(service, call.identity(), in.getID(), in.getKeys()),
             responses::timeToLive));
     add(
         "etcdserverpb.Lease/LeaseLeases",
@@ -185,7 +185,7 @@ final class Methods {
         UnaryCall.ofCall(
             EMPTY,
             Needs::user,
-            call -> _ -> AllowedLeases.list(service, call.who()),
+            call -> _ -> AllowedLeases.list(service, call.identity()),
             responses::leases));
     add(
         "etcdserverpb.Lease/LeaseKeepAlive",

@@ -22,19 +22,19 @@ final class Needs {
   static void user(Message in, Demands demands) {}
 
   static void root(Message in, Demands demands) throws EtcdFailed {
-    demands.that(demands.who().isRoot());
+    demands.require(demands.identity().isRoot());
   }
 
   static void rootOrSelf(Wire.NameRequest in, Demands demands) throws EtcdFailed {
-    Identity who = demands.who();
+    Identity identity = demands.identity();
     boolean self =
-        who.source() == Identity.Source.ACCOUNT && who.pass().name().equals(in.getName());
-    demands.that(self || who.isRoot());
+        identity.source() == Identity.Source.ACCOUNT && identity.pass().name().equals(in.getName());
+    demands.require(self || identity.isRoot());
   }
 
   /// Allows root, and any user who has the requested role.
   static void rootOrHolder(Wire.RoleRequest in, Demands demands) throws EtcdFailed {
-    demands.that(demands.who().roles().contains(in.getRole()) || demands.who().isRoot());
+    demands.require(demands.identity().roles().contains(in.getRole()) || demands.identity().isRoot());
   }
 
   static void range(Wire.RangeRequest in, Demands demands) throws EtcdFailed {
@@ -64,18 +64,18 @@ final class Needs {
     for (Wire.Compare each : in.getCompareList()) {
       demands.keys(READ, each.getKey(), each.getRangeEnd());
     }
-    steps(in.getSuccessList(), demands);
-    steps(in.getFailureList(), demands);
+    operations(in.getSuccessList(), demands);
+    operations(in.getFailureList(), demands);
   }
 
-  private static void steps(List<Wire.Operation> steps, Demands demands) throws EtcdFailed {
-    for (Wire.Operation step : steps) {
-      switch (step.getKindCase()) {
-        case REQUEST_RANGE -> range(step.getRequestRange(), demands);
-        case REQUEST_PUT -> put(step.getRequestPut(), demands);
-        case REQUEST_DELETE_RANGE -> delete(step.getRequestDeleteRange(), demands);
-        case REQUEST_TXN -> txn(step.getRequestTxn(), demands);
-        case KIND_NOT_SET -> {} // It makes the request malformed.
+  private static void operations(List<Wire.Operation> operations, Demands demands) throws EtcdFailed {
+    for (Wire.Operation operation : operations) {
+      switch (operation.getKindCase()) {
+        case REQUEST_RANGE -> range(operation.getRequestRange(), demands);
+        case REQUEST_PUT -> put(operation.getRequestPut(), demands);
+        case REQUEST_DELETE_RANGE -> delete(operation.getRequestDeleteRange(), demands);
+        case REQUEST_TXN -> txn(operation.getRequestTxn(), demands);
+        case KIND_NOT_SET -> {} // Rejected later as malformed.
       }
     }
   }
@@ -101,7 +101,7 @@ final class Needs {
   }
 
   static void lock(Wire.LockRequest in, Demands demands) throws EtcdFailed {
-    contend(in.getName(), in.getLease(), demands);
+    requireQueueAccess(in.getName(), in.getLease(), demands);
   }
 
   static void unlock(Wire.UnlockRequest in, Demands demands) throws EtcdFailed {
@@ -109,19 +109,19 @@ final class Needs {
   }
 
   static void campaign(Wire.CampaignRequest in, Demands demands) throws EtcdFailed {
-    contend(in.getName(), in.getLease(), demands);
+    requireQueueAccess(in.getName(), in.getLease(), demands);
   }
 
   static void proclaim(Wire.ProclaimRequest in, Demands demands) throws EtcdFailed {
     if (in.hasLeader()) {
-      lead(in.getLeader(), demands);
+      requireLeaderKeyAccess(in.getLeader(), demands);
       demands.lease(in.getLeader().getLease());
     }
   }
 
   static void resign(Wire.ResignRequest in, Demands demands) throws EtcdFailed {
     if (in.hasLeader()) {
-      lead(in.getLeader(), demands);
+      requireLeaderKeyAccess(in.getLeader(), demands);
     }
   }
 
@@ -133,13 +133,13 @@ final class Needs {
     demands.snapshot();
   }
 
-  private static void contend(ByteString name, long lease, Demands demands) throws EtcdFailed {
+  private static void requireQueueAccess(ByteString name, long lease, Demands demands) throws EtcdFailed {
     demands.keys(READ, queue(name));
     demands.keys(WRITE, queue(name));
     demands.lease(lease);
   }
 
-  private static void lead(Wire.LeaderKey leader, Demands demands) throws EtcdFailed {
+  private static void requireLeaderKeyAccess(Wire.LeaderKey leader, Demands demands) throws EtcdFailed {
     demands.key(READ, leader.getKey());
     demands.key(WRITE, leader.getKey());
   }

@@ -41,7 +41,7 @@ final class ObserveCall implements Method.Handler {
     call.await(
         next,
         leader ->
-            call.whenRoom(
+            call.whenMemoryAvailable(
                 leader.kv().value().length,
                 () -> call.send(responses.leader(leader), this::onSent)));
   }

@@ -49,20 +49,21 @@ final class Passwords implements AutoCloseable {
   /// Checks a password, and returns an auth token. An unknown user and a wrong password cause the
   /// same error and take the same time, so that user names cannot be probed.
   CompletableFuture<String> logIn(
-      Accounts accounts, String name, String password, InetAddress from) {
-    if (!attempts.allows(from, name, System.nanoTime())) {
+      Accounts accounts, String name, String password, InetAddress clientAddress) {
+    if (!attempts.allows(clientAddress, name, System.nanoTime())) {
       return CompletableFuture.failedFuture(tooManyFailures());
     }
     return run(
         () -> {
           // Check again, because logins queued ahead of this one may have failed meanwhile.
-          if (!attempts.allows(from, name, System.nanoTime())) {
+          if (!attempts.allows(clientAddress, name, System.nanoTime())) {
             throw tooManyFailures();
           }
           byte[] hash = accounts.user(name).map(Accounts.User::passwordHash).orElse(new byte[0]);
+          // `open` returns the user's signing key only if the password matches the hash.
           PasswordKey key = PasswordKey.open(hash, password).orElse(null);
           if (key == null) {
-            attempts.onFailure(from, name, System.nanoTime());
+            attempts.onFailure(clientAddress, name, System.nanoTime());
             throw new EtcdFailed(EtcdError.AUTH_FAILED);
           }
           return Tokens.issue(name, key, accounts, System.currentTimeMillis());

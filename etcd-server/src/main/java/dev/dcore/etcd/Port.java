@@ -43,7 +43,8 @@ final class Port {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   /// Streams that require a leader are ended after this many sweeps without a leader. The store
-  /// reports a lost leader only after a second, so an ordinary election ends no stream.
+  /// itself waits a second before it reports a lost leader, so streams survive an ordinary
+  /// election.
   private static final int LEADERLESS_SWEEPS_MAX = 2;
 
   /// A call is aborted if its client has stalled for more than this many sweeps, but only when
@@ -103,11 +104,11 @@ final class Port {
   /// Begins to accept clients. Thread-safe.
   ///
   /// @param tls a supplier of the node's current certificates, or null to serve without TLS
-  void serve(Routes newRoutes, EtcdOptions chosen, @Nullable Supplier<Tls> tls) {
+  void serve(Routes newRoutes, EtcdOptions newOptions, @Nullable Supplier<Tls> tls) {
     later(
         () -> {
           routes = newRoutes;
-          options = chosen;
+          options = newOptions;
           certificates = tls;
           server.config().setAutoRead(true);
           thread.after(limits.sweepPeriod(), this::sweep);
@@ -166,7 +167,7 @@ final class Port {
       metrics().connectionsRefused.incrementAndGet();
       // Evict the oldest unauthenticated connection, so that such clients cannot lock others out.
       Connection oldest =
-          connections.stream().filter(each -> !each.isKnown()).findFirst().orElse(null);
+          connections.stream().filter(each -> !each.isAuthenticated()).findFirst().orElse(null);
       if (oldest == null) {
         var _ = channel.close();
         return;
@@ -186,7 +187,7 @@ final class Port {
   }
 
   private long countUnauthenticated() {
-    return connections.stream().filter(each -> !each.isKnown()).count();
+    return connections.stream().filter(each -> !each.isAuthenticated()).count();
   }
 
   /// Begins to serve a request on behalf of [Connection#begin]. Returns the new call, or null if
@@ -218,14 +219,14 @@ final class Port {
     Tls tls = tls();
     Instant now = Instant.now();
     for (Connection each : List.copyOf(connections)) {
-      if (!each.isKnown()) {
-        dismissIfLate(each);
+      if (!each.isAuthenticated()) {
+        enforceHandshakeTimeout(each);
       }
       if (tls != null) {
         each.recheck(tls, now);
       }
     }
-    followDrain();
+    checkDraining();
     leaderlessSweeps = routes().service().hasLeader() ? 0 : leaderlessSweeps + 1;
     boolean memoryRanShort = budget.takeShortage();
     for (Call each : List.copyOf(calls)) {
@@ -237,10 +238,10 @@ final class Port {
     }
   }
 
-  /// Disconnects a client that has not authenticated in time. An admitted client may already have
-  /// its first call in flight, so it is first asked to reconnect, and is disconnected only after a
-  /// second timeout.
-  private static void dismissIfLate(Connection connection) {
+  /// Disconnects a client that has not authenticated in time. A client that has completed its
+  /// handshake may already have its first call in flight. It is therefore first asked to reconnect,
+  /// and is disconnected only after a second timeout.
+  private static void enforceHandshakeTimeout(Connection connection) {
     long elapsedTimeouts =
         (System.nanoTime() - connection.openedNanos()) / HANDSHAKE_TIMEOUT.toNanos();
     if (elapsedTimeouts > (connection.isAdmitted() ? 1 : 0)) {
@@ -253,10 +254,10 @@ final class Port {
   /// When the node starts draining, asks each client once to reconnect, so that a load balancer can
   /// move the client. The port keeps serving, because it may be a client's only endpoint and the
   /// drain may be cancelled.
-  private void followDrain() {
-    boolean before = draining;
+  private void checkDraining() {
+    boolean wasDraining = draining;
     draining = routes().readiness().isDraining();
-    if (draining && !before) {
+    if (draining && !wasDraining) {
       connections.stream().filter(Connection::isAdmitted).toList().forEach(Connection::retire);
     }
   }

@@ -19,7 +19,7 @@ import java.util.List;
 final class Responses {
   private final EtcdService service;
 
-  private final LastResult<Converted> last =
+  private final LastResult<Converted> lastWatchResponse =
       new LastResult<>(
           new Converted(
               WatchResponse.events(0, 0, false, List.of()),
@@ -220,7 +220,7 @@ final class Responses {
     if (in.events().isEmpty()) {
       return convert(in, List.of());
     }
-    Converted previous = last.get();
+    Converted previous = lastWatchResponse.get();
     boolean sameEvents = in.events() == previous.response.events();
     if (sameEvents
         && in.equals(previous.response)
@@ -233,7 +233,7 @@ final class Responses {
             sameEvents
                 ? previous.message.getEventsList()
                 : in.events().stream().map(Responses::event).toList());
-    return last.offer(new Converted(in, message), message.getSerializedSize()).message;
+    return lastWatchResponse.offer(new Converted(in, message), message.getSerializedSize()).message;
   }
 
   private Wire.WatchResponse convert(WatchResponse in, List<Wire.Event> events) {

@@ -24,7 +24,7 @@ final class SnapshotCall implements Method.Handler {
 
   private final Call call;
   private final EtcdService service;
-  private final Semaphore room = new Semaphore(UNSENT_MAX);
+  private final Semaphore sendPermits = new Semaphore(UNSENT_MAX);
   private volatile boolean closed;
   private int idleSweeps;
 
@@ -40,9 +40,9 @@ final class SnapshotCall implements Method.Handler {
 
   private void write() {
     try {
-      service.writeSnapshot(new Parts());
+      service.writeSnapshot(new ChunkStream());
       // Wait until every queued chunk has been sent.
-      room.acquireUninterruptibly(UNSENT_MAX);
+      sendPermits.acquireUninterruptibly(UNSENT_MAX);
       finish(Status.OK);
     } catch (IOException e) {
       finish(new Status(Status.UNAVAILABLE, "dcore: " + e.getMessage()));
@@ -57,17 +57,17 @@ final class SnapshotCall implements Method.Handler {
 
   private void send(ByteString chunk) {
     Message response = Wire.SnapshotResponse.newBuilder().setBlob(chunk).build();
-    call.whenRoom(chunk.size(), () -> call.send(response, this::onSent));
+    call.whenMemoryAvailable(chunk.size(), () -> call.send(response, this::onSent));
   }
 
   private void onSent() {
     idleSweeps = 0;
-    room.release();
+    sendPermits.release();
   }
 
   @Override
   public void onSweep() {
-    if (room.hasQueuedThreads() && ++idleSweeps > IDLE_SWEEPS_MAX) {
+    if (sendPermits.hasQueuedThreads() && ++idleSweeps > IDLE_SWEEPS_MAX) {
       call.finish(new Status(Status.UNAVAILABLE, "dcore: the client has stopped reading"));
     }
   }
@@ -81,11 +81,11 @@ final class SnapshotCall implements Method.Handler {
   @Override
   public void onClose() {
     closed = true;
-    room.release(UNSENT_MAX);
+    sendPermits.release(UNSENT_MAX);
   }
 
   /// Splits the backup into chunks, and sends each chunk as one response.
-  private final class Parts extends OutputStream {
+  private final class ChunkStream extends OutputStream {
     @Override
     public void write(int value) throws IOException {
       write(new byte[] {(byte) value}, 0, 1);
@@ -94,7 +94,7 @@ final class SnapshotCall implements Method.Handler {
     @Override
     public void write(byte[] bytes, int offset, int count) throws IOException {
       for (int done = 0; done < count; done += CHUNK_BYTES) {
-        room.acquireUninterruptibly();
+        sendPermits.acquireUninterruptibly();
         if (closed) {
           throw new IOException("the call has ended");
         }

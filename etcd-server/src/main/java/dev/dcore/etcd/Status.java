@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /// The outcome of a call: a gRPC status code and its message.
 ///
-/// @param error the error of etcd's API that it reports, if any
+/// @param error the etcd error that this status represents, or null if there is none
 record Status(int code, String text, @Nullable EtcdError error) {
   static final int CANCELED = 1;
   static final int UNKNOWN = 2;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// token    claim "." signature, each in URL-safe Base64
-/// claim    auth revision:8, time of the login in milliseconds:8, the user's name
+/// claim    auth revision (8 bytes), login time in milliseconds (8 bytes), user name (UTF-8)
 /// ```
 ///
 /// Confined to the event loop of the [Port], except for [#issue].

@@ -50,7 +50,7 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // It was parsed as the method's request.
+  @SuppressWarnings("unchecked") // The method's requests are always parsed as Q.
   public void onRequest(Message request) {
     longLived = request instanceof Wire.LockRequest || request instanceof Wire.CampaignRequest;
     answer = call.attempt(request, () -> start.start((Q) request));
@@ -96,7 +96,7 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   }
 
   @Override
-  public boolean staysOpen() {
+  public boolean isLongLived() {
     return longLived;
   }
 

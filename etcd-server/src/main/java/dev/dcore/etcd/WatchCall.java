@@ -43,7 +43,7 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
   private final Deque<WatchRequest> pendingCreates = new ArrayDeque<>(1);
 
   /// The watches that may get events, by id.
-  private final Map<Long, WatchRequest.Create> open = new HashMap<>();
+  private final Map<Long, WatchRequest.Create> openWatches = new HashMap<>();
 
   /// The watches that are being canceled because their permission was revoked.
   private final Set<Long> revokedWatches = new HashSet<>();
@@ -80,7 +80,8 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
   }
 
   /// Handles a request for which the caller lacks permission, and returns whether to end the call.
-  /// As in etcd, denying one watch does not end the whole stream.
+  /// As in etcd, denying one watch does not end the whole stream. Only a denied progress request
+  /// does.
   @Override
   public boolean onDenied(Message message, EtcdFailed why) {
     Wire.WatchRequest request = (Wire.WatchRequest) message;
@@ -94,10 +95,10 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
     if (request instanceof WatchRequest.Create || request instanceof WatchRequest.Denied) {
       pendingCreates.add(request);
     }
-    CompletableFuture<Void> taken = stream().request(request);
-    if (!taken.isDone()) {
+    CompletableFuture<Void> accepted = stream().request(request);
+    if (!accepted.isDone()) {
       call.pause();
-      var _ = taken.thenRun(() -> call.later(call::resume));
+      var _ = accepted.thenRun(() -> call.later(call::resume));
     }
   }
 
@@ -114,15 +115,15 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
 
   /// Cancels the watches that the caller may no longer read after a change of permissions.
   @Override
-  public void onRights(Identity who) {
-    if (!who.mayAll(Action.READ)) {
-      List.copyOf(open.keySet()).forEach(this::cancelUnlessAllowed);
+  public void onRightsChanged(Identity identity) {
+    if (!identity.mayAll(Action.READ)) {
+      List.copyOf(openWatches.keySet()).forEach(this::cancelUnlessAllowed);
     }
   }
 
   private void cancelUnlessAllowed(long id) {
-    if (!call.who().may(Action.READ, Objects.requireNonNull(open.get(id)).keys())) {
-      open.remove(id);
+    if (!call.identity().may(Action.READ, Objects.requireNonNull(openWatches.get(id)).keys())) {
+      openWatches.remove(id);
       revokedWatches.add(id);
       var _ = stream().request(new WatchRequest.Cancel(id));
     }
@@ -134,21 +135,21 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
     long id = response.watchId();
     if (response.created()) {
       if (pendingCreates.remove() instanceof WatchRequest.Create create && !response.canceled()) {
-        open.put(id, create);
+        openWatches.put(id, create);
         cancelUnlessAllowed(id);
       }
     } else if (revokedWatches.contains(id)) {
-      onWithdrawn(response, size);
+      onRevokedWatchResponse(response, size);
       return;
     } else if (response.canceled()) {
-      open.remove(id);
+      openWatches.remove(id);
     }
     call.send(responses.watch(response), () -> onSent(size));
   }
 
   /// Handles a response for a watch whose permission was revoked. Remaining events are dropped. The
   /// final cancellation is sent with "permission denied" as its reason.
-  private void onWithdrawn(WatchResponse response, long size) {
+  private void onRevokedWatchResponse(WatchResponse response, long size) {
     if (response.canceled()) {
       revokedWatches.remove(response.watchId());
       String why = reason(EtcdError.PERMISSION_DENIED);
@@ -177,7 +178,7 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
   public void send(WatchResponse response) {
     long size = size(response);
     unsentBytes.addAndGet(size);
-    call.later(() -> call.whenRoom(size, () -> deliver(response, size)));
+    call.later(() -> call.whenMemoryAvailable(size, () -> deliver(response, size)));
   }
 
   @Override

@@ -54,9 +54,9 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     if (parts.isEmpty()) {
       return;
     }
-    ByteBuf all = ctx.alloc().ioBuffer(bytes);
+    ByteBuf combined = ctx.alloc().ioBuffer(bytes);
     for (ByteBuf part : parts) {
-      all.writeBytes(part, part.readerIndex(), part.readableBytes());
+      combined.writeBytes(part, part.readerIndex(), part.readableBytes());
       part.release();
     }
     List<ChannelPromise> included = List.copyOf(promises);
@@ -64,7 +64,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     promises.clear();
     bytes = 0;
     var _ =
-        ctx.write(all)
+        ctx.write(combined)
             .addListener(
                 result -> {
                   for (ChannelPromise each : included) {

@@ -1,8 +1,9 @@
 /// An etcd-compatible server for a node's store: gRPC and the JSON gateway on one port. Start with
-/// `EtcdDoor`. The client of an external etcd is in the module `adapters`.
+/// `EtcdDoor`, the server class. The code that connects to an external etcd is in the module
+/// `adapters` instead.
 ///
-/// Invariant: this package never decides what a request means. It converts messages, and the node's
-/// `EtcdService` executes them.
+/// Invariant: this package never implements the semantics of a request. It only converts messages,
+/// and the node's `EtcdService` executes them.
 @NullMarked
 package dev.dcore.etcd;
 

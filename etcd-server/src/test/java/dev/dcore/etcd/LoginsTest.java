@@ -37,7 +37,7 @@ class LoginsTest {
   void failuresHoldBackOnlyTheirAddressAndAreForgiven() {
     InetAddress one = InetAddress.ofLiteral("127.0.0.1");
     Attempts attempts = new Attempts();
-    for (int i = 0; i < Attempts.FOR_NAME; i++) {
+    for (int i = 0; i < Attempts.FAILURES_PER_NAME; i++) {
       assertTrue(attempts.allows(one, "app", 0));
       attempts.onFailure(one, "app", 0);
     }

@@ -23,52 +23,52 @@ final class BoundOptions {
   @Option(
       names = "--crashes",
       paramLabel = "N",
-      description = "Crashes in a run" + FAULT_DEFAULT_HELP)
+      description = "Maximum number of crashes per run" + FAULT_DEFAULT_HELP)
   private @Nullable Integer crashes;
 
   @Option(
       names = "--losses",
       paramLabel = "N",
-      description = "Lost messages in a run" + FAULT_DEFAULT_HELP)
+      description = "Maximum number of lost messages per run" + FAULT_DEFAULT_HELP)
   private @Nullable Integer losses;
 
   @Option(
       names = "--duplicates",
       paramLabel = "N",
-      description = "Duplicated datagrams in a run" + FAULT_DEFAULT_HELP)
+      description = "Maximum number of duplicated datagrams per run" + FAULT_DEFAULT_HELP)
   private @Nullable Integer duplicates;
 
   @Option(
       names = "--suspicions",
       paramLabel = "N",
-      description = "Times in a run that one node declares another dead (default: 0).")
+      description = "How many times per run a node may declare another dead (default: 0).")
   private @Nullable Integer suspicions;
 
   @Option(
       names = "--pauses",
       paramLabel = "N",
-      description = "Times in a run that an hour passes in which no timer fires (default: 1).")
+      description = "Maximum number of pauses per run. In a pause, an hour passes and no timer fires " + "(default: 1).")
   private @Nullable Integer pauses;
 
   @Option(
       names = "--timers",
       paramLabel = "N",
-      description = "Timers that fire on each node (default: 2).")
+      description = "Maximum number of timers that fire on each node (default: 2).")
   private @Nullable Integer timers;
 
   @Option(
       names = "--operations",
       paramLabel = "N",
-      description = "Operations of all clients together (default: 3).")
+      description = "Total number of client operations per run (default: 3).")
   private @Nullable Integer operations;
 
   @Option(
       names = "--draws",
       paramLabel = "N",
-      description = "Values tried for each random draw (default: 4).")
+      description = "Number of values to try for each random choice (default: 4).")
   private @Nullable Integer draws;
 
-  @Option(names = "--depth", paramLabel = "N", description = "Steps in a run (default: no limit).")
+  @Option(names = "--depth", paramLabel = "N", description = "Maximum number of steps per run (default: no limit).")
   private @Nullable Integer depth;
 
   @Option(
@@ -83,7 +83,7 @@ final class BoundOptions {
   /// corresponding bound.
   ///
   /// @param fileBounds the bounds of the file that is being checked
-  Bounds over(Bounds fileBounds) throws CommandFailed {
+  Bounds applyTo(Bounds fileBounds) throws CommandFailed {
     for (Map.Entry<String, Object> option : explicitOptions().entrySet()) {
       PlanOptions.require(
           !(option.getValue() instanceof Integer number) || number >= 0,
@@ -108,10 +108,10 @@ final class BoundOptions {
   }
 
   /// Converts the options that the user gave back into command-line arguments.
-  List<String> words() {
-    List<String> words = new ArrayList<>();
-    explicitOptions().forEach((option, value) -> words.addAll(List.of(option, value.toString())));
-    return words;
+  List<String> arguments() {
+    List<String> arguments = new ArrayList<>();
+    explicitOptions().forEach((option, value) -> arguments.addAll(List.of(option, value.toString())));
+    return arguments;
   }
 
   private Map<String, Object> explicitOptions() {

@@ -51,12 +51,14 @@ public final class BranchProbes implements CodeTransform {
     }
   }
 
-  /// Returns the coverage listener for a new class loader.
+  /// Returns the listener to which the classes of a new class loader report their basic blocks.
   ///
-  /// A simulated program gets a new loader for each run. It starts its own threads, which cannot
-  /// see the thread-local listener, so its loader is given the current run's listener directly. A
-  /// simulated protocol has one loader for all runs. That loader is given a listener that forwards
-  /// to the calling thread's listener.
+  /// If the loader is created during a run, it serves only that run, and gets the run's listener
+  /// directly. This is necessary for code that starts threads, because the new threads cannot see
+  /// the thread-local listener.
+  ///
+  /// If the loader is created outside a run, all runs share it. It then gets a listener that looks
+  /// up the thread-local listener on every call.
   static IntConsumer listener() {
     IntConsumer runListener = LISTENER.get();
     return runListener != null ? runListener : BranchProbes::enteredOnThisThread;
@@ -72,7 +74,7 @@ public final class BranchProbes implements CodeTransform {
   /// Called by instrumented code in `type` whenever it enters a basic block.
   public static void entered(Class<?> type, int blockId) {
     if (type.getClassLoader() instanceof LoopGuard.Loader loader) {
-      loader.blocks.accept(blockId);
+      loader.blockListener.accept(blockId);
     }
   }
 

@@ -16,7 +16,7 @@ final class CampaignOptions {
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      description = "Starts new seeds for this long, such as 30m. Runs in progress then finish.")
+      description = "Keeps starting new runs for this long, such as 30m. Runs in progress then finish.")
   private @Nullable Duration time;
 
   @Option(
@@ -26,7 +26,7 @@ final class CampaignOptions {
           "Number of concurrent runs (default: one per processor; for a program, at most one per GB of memory).")
   private @Nullable Integer jobs;
 
-  @Option(names = "--fail-fast", description = "Starts no new seed after the first failure.")
+  @Option(names = "--fail-fast", description = "Stops starting new runs after the first failure.")
   private boolean failFast;
 
   void check() throws CommandFailed {
@@ -34,7 +34,7 @@ final class CampaignOptions {
   }
 
   /// Returns whether the user passed any of these options.
-  boolean given() {
+  boolean isSet() {
     return time != null || jobs != null || failFast;
   }
 
@@ -44,16 +44,16 @@ final class CampaignOptions {
 
   /// Returns the number of concurrent runs.
   ///
-  /// @param program whether each run loads a user's program. If so, the available memory also
+  /// @param isProgram whether each run loads a user's program. If so, the available memory also
   ///   limits the default
-  int jobs(boolean program) {
+  int jobs(boolean isProgram) {
     if (jobs != null) {
       return jobs;
     }
-    return program ? Workers.fitting() : Runtime.getRuntime().availableProcessors();
+    return isProgram ? Workers.fitting() : Runtime.getRuntime().availableProcessors();
   }
 
-  SeedRunner.Scope scope(long first, long seeds, Shard shard, boolean program) {
-    return new SeedRunner.Scope(first, seeds, shard, time, jobs(program), failFast);
+  SeedRunner.Scope scope(long firstSeed, long seeds, Shard shard, boolean isProgram) {
+    return new SeedRunner.Scope(firstSeed, seeds, shard, time, jobs(isProgram), failFast);
   }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `dcore sim check`.
+/// Implements `dcore sim check`, which model-checks the protocol in a user's source file.
 @Command(
     name = "check",
     description = {
@@ -49,7 +49,7 @@ final class CheckCommand implements Callable<Integer> {
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      description = "Cuts the search short after this time (default: no limit).")
+      description = "Stops the search after this time (default: no limit).")
   private Duration time = Effort.DEFAULT.time();
 
   @Option(
@@ -57,11 +57,11 @@ final class CheckCommand implements Callable<Integer> {
       paramLabel = "SIZE",
       converter = MemorySize.BytesConverter.class,
       description =
-          "Cuts the search short when its states take this much, such as 512m (default and "
+          "Stops the search when it uses this much memory, such as 512m (default and "
               + "maximum: two thirds of the heap).")
   private long memoryBytes = Effort.DEFAULT.memoryBytes();
 
-  @Option(names = "--threads", paramLabel = "N", description = "Threads (default: all cores).")
+  @Option(names = "--threads", paramLabel = "N", description = "Number of search threads (default: one per core).")
   private int threads = Effort.DEFAULT.threads();
 
   @Option(
@@ -95,9 +95,9 @@ final class CheckCommand implements Callable<Integer> {
       // Bounds from the command line override those in the protocol's file.
       result =
           protocol.check(
-              bounds.over(protocol.bounds()), effort, now -> progress.at(CheckReport.words(now)));
+              bounds.applyTo(protocol.bounds()), effort, now -> progress.show(CheckReport.progressLine(now)));
     } finally {
-      progress.over();
+      progress.clear();
     }
     CheckReport checkReport = new CheckReport(protocol.source(), result, replayCommand(source));
     int _ = output.lines(checkReport.json(), _ -> ShownText.lines(checkReport.text()));
@@ -108,9 +108,9 @@ final class CheckCommand implements Callable<Integer> {
   }
 
   private String replayCommand(Path source) {
-    List<String> words = new ArrayList<>(List.of(Launcher.word(), "sim", "check"));
+    List<String> words = new ArrayList<>(List.of(Launcher.name(), "sim", "check"));
     words.add(Output.quoted(source.toString()));
-    words.addAll(bounds.words());
+    words.addAll(bounds.arguments());
     return String.join(" ", words);
   }
 

@@ -21,14 +21,14 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
   private static final int CUT_SHORT = 3;
 
   /// Returns the progress line of a running search.
-  static String words(SearchProgress now) {
+  static String progressLine(SearchProgress progress) {
     return String.format(
         Locale.ROOT,
         "%,d states, %,d to explore, depth %d, %,d MiB",
-        now.states(),
-        now.waiting(),
-        now.depth(),
-        now.memoryBytes() >> 20);
+        progress.states(),
+        progress.waiting(),
+        progress.depth(),
+        progress.memoryBytes() >> 20);
   }
 
   int exitCode() {
@@ -46,7 +46,7 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
               "no violation in "
                   + states
                   + elapsedText
-                  + within()
+                  + boundsText()
                   + list("reached: ", result.reached())
                   + list("never reached, so the check fails: ", result.unreached());
           case Verdict.CutShort(String why) ->
@@ -55,10 +55,10 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
                   + elapsedText
                   + ("  the search was cut short, because " + why + "\n")
                   + ("  it tried only the runs of up to " + result.progress().depth() + " steps\n")
-                  + within()
+                  + boundsText()
                   + "  lower a bound, or raise --for or --memory\n";
           case Verdict.Violated violated ->
-              "a violation after " + states + elapsedText + within() + "\n" + run(violated);
+              "a violation after " + states + elapsedText + boundsText() + "\n" + counterexample(violated);
         };
   }
 
@@ -70,7 +70,7 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
     return result.progress().elapsed().toNanos() / 1e9;
   }
 
-  private String within() {
+  private String boundsText() {
     return "  within these bounds:\n"
         + list("  ", result.within())
         + list("interchangeable: ", interchangeable());
@@ -92,8 +92,8 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
     return lines.stream().map(line -> "  " + label + line + "\n").collect(Collectors.joining());
   }
 
-  private String run(Verdict.Violated violated) {
-    StringBuilder text = new StringBuilder(why(violated)).append("\n  a shortest run:\n");
+  private String counterexample(Verdict.Violated violated) {
+    StringBuilder text = new StringBuilder(violationMessage(violated)).append("\n  a shortest run:\n");
     int number = 0;
     for (Step step : violated.run()) {
       text.append(String.format(Locale.ROOT, "%6d. %s\n", ++number, step.cause()));
@@ -105,7 +105,7 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
         .toString();
   }
 
-  private String why(Verdict.Violated violated) {
+  private String violationMessage(Verdict.Violated violated) {
     Throwable thrown = violated.thrown();
     String line = thrown == null ? "" : source.line(thrown.getStackTrace());
     return (line.isEmpty() ? "" : line + ": ") + violated.why();
@@ -114,13 +114,13 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
   /// Returns the HTML report of the failing run, or null if no run failed.
   @Nullable String page() {
     return result.verdict() instanceof Verdict.Violated violated
-        ? RunPage.ofSteps(result.bounds().nodes(), violated.run(), why(violated))
+        ? RunPage.ofSteps(result.bounds().nodes(), violated.run(), violationMessage(violated))
             .html(subject() + ", a shortest run", command)
         : null;
   }
 
   JsonObject json() {
-    SearchProgress end = result.progress();
+    SearchProgress progress = result.progress();
     boolean cutShort = result.verdict() instanceof Verdict.CutShort;
     JsonObject json =
         new JsonObject()
@@ -128,9 +128,9 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
             .with("verdict", cutShort ? "unknown" : SimReport.verdict(result.passed()))
             .with("bounds", json(result.bounds()))
             .with("within", result.within())
-            .with("states", end.states())
-            .with("transitions", end.transitions())
-            .with("depth", end.depth())
+            .with("states", progress.states())
+            .with("transitions", progress.transitions())
+            .with("depth", progress.depth())
             .with("wallSeconds", SimReport.rounded(seconds()))
             .with("interchangeable", interchangeable())
             .with("reached", result.reached())
@@ -139,7 +139,7 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
       case Verdict.Exhausted _ -> json;
       case Verdict.CutShort(String why) -> json.with("why", why);
       case Verdict.Violated violated ->
-          json.with("why", why(violated))
+          json.with("why", violationMessage(violated))
               .with("run", violated.run().stream().map(CheckReport::json).toList());
     };
   }

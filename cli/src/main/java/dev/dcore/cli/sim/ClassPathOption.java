@@ -18,24 +18,24 @@ final class ClassPathOption {
       paramLabel = "PATH",
       description =
           "Classes and jars that the file uses, as for java: 'target/classes:lib/*'. "
-              + "Processes then see only these and the file.")
-  private String typed = "";
+              + "Simulated processes can then load only these classes and the file's own.")
+  private String classPath = "";
 
   @Option(
       names = "--origin",
       paramLabel = "JDK:HASH",
       description =
-          "Warns if the JDK or the class path differs from this one, which a replay command names.")
+          "The JDK and class path hash of the original run, as printed in its replay command. " + "Warns if the current JDK or class path differs.")
   private @Nullable String origin;
 
   /// Returns the class path as typed, or an empty string if none was given.
-  String typed() {
-    return typed.strip();
+  String argument() {
+    return classPath.strip();
   }
 
   List<Path> entries() throws CommandFailed {
     try {
-      return ClassPath.parse(typed);
+      return ClassPath.parse(classPath);
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     }

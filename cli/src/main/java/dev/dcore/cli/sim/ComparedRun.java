@@ -16,24 +16,24 @@ import org.jspecify.annotations.Nullable;
 
 /// A run recorded for `--verify`, which runs each seed twice and compares the results.
 ///
-/// @param contents a hash of everything that the program sent, wrote and printed
+/// @param outputHash a hash of everything that the program sent, wrote and printed
 /// @param steps the run's outputs and preemptions, up to [#STEPS_MAX]. They show where two runs
 ///   diverged, even if the divergence cannot be reproduced
-record ComparedRun(FileRun run, String contents, List<Step> steps) {
+record ComparedRun(FileRun run, String outputHash, List<Step> steps) {
   private static final int STEPS_MAX = 100_000;
 
   /// One output or thread preemption in a run.
   ///
   /// @param hash the hash of the output's content, or 0 for a preemption
-  record Step(long nanos, String machine, String what, int hash) {
+  record Step(long nanos, String machine, String action, int hash) {
     @Override
     public String toString() {
-      return String.format(Locale.ROOT, "%s %s at %.6f s", machine, what, nanos / 1e9);
+      return String.format(Locale.ROOT, "%s %s at %.6f s", machine, action, nanos / 1e9);
     }
   }
 
   /// Observes a simulation, records its steps, and hashes its output.
-  private record Reader(Simulation simulation, TraceHash hash, List<Step> steps)
+  private record StepRecorder(Simulation simulation, TraceHash hash, List<Step> steps)
       implements Observer {
     @Override
     public void noted(TraceEvent event) {
@@ -58,9 +58,9 @@ record ComparedRun(FileRun run, String contents, List<Step> steps) {
           0);
     }
 
-    private void add(String machine, String what, int content) {
+    private void add(String machine, String action, int content) {
       if (steps.size() < STEPS_MAX) {
-        steps.add(new Step(simulation.queue().nowNanos(), machine, what, content));
+        steps.add(new Step(simulation.queue().nowNanos(), machine, action, content));
       }
     }
 
@@ -80,13 +80,13 @@ record ComparedRun(FileRun run, String contents, List<Step> steps) {
                 newSimulation ->
                     newSimulation.observe(
                         Observer.both(
-                            newSimulation.observer(), new Reader(newSimulation, hash, steps)))));
+                            newSimulation.observer(), new StepRecorder(newSimulation, hash, steps)))));
     return new ComparedRun(run, hash.toString(), steps);
   }
 
   /// Returns whether two runs are identical. Call it only for runs that [RunLimit] did not stop.
   boolean equalTo(ComparedRun secondRun) {
-    return run.equalTo(secondRun.run) && contents.equals(secondRun.contents);
+    return run.equalTo(secondRun.run) && outputHash.equals(secondRun.outputHash);
   }
 
   /// Describes the first step at which the two runs differ. Returns empty if all recorded steps are

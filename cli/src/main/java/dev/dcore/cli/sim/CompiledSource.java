@@ -38,30 +38,30 @@ final class CompiledSource {
   private final String text;
   private final Map<String, byte[]> classes;
   private final Libraries libraries;
-  private final Map<String, Resettable.Code> guarded = new TreeMap<>();
-  private final Map<Preemption, Map<String, Resettable.Code>> preemptible =
+  private final Map<String, Resettable.Code> guardedClasses = new TreeMap<>();
+  private final Map<Preemption, Map<String, Resettable.Code>> preemptibleClasses =
       new ConcurrentSkipListMap<>();
 
   /// Instruments the given classes.
   ///
-  /// @param change a function that takes a class name and returns an additional transformation for
-  ///   the methods of that class
+  /// @param extraTransform a function that takes a class name and returns an additional
+  ///   transformation for the methods of that class
   private CompiledSource(
       String name,
       String text,
       Map<String, byte[]> classes,
       Libraries libraries,
-      Function<String, CodeTransform> change) {
+      Function<String, CodeTransform> extraTransform) {
     this.libraries = libraries;
     this.name = name;
     this.text = text;
     this.classes = classes;
     ClassLoader libraryLoader = libraries.newLoader();
     for (String each : classes.keySet()) {
-      guarded.put(
+      guardedClasses.put(
           each,
           Resettable.Code.unchanged(
-              LoopGuard.guarded(classes, libraryLoader, each, change.apply(each))));
+              LoopGuard.guarded(classes, libraryLoader, each, extraTransform.apply(each))));
     }
   }
 
@@ -90,14 +90,14 @@ final class CompiledSource {
   }
 
   private static Map<String, byte[]> read(Path classes) throws IOException {
-    Map<String, byte[]> all = new TreeMap<>();
+    Map<String, byte[]> bytecodeByName = new TreeMap<>();
     try (Stream<Path> files = Files.walk(classes)) {
       for (Path file : (Iterable<Path>) files.filter(Files::isRegularFile)::iterator) {
         String path = classes.relativize(file).toString().replaceFirst("\\.class$", "");
-        all.put(path.replace('/', '.').replace('\\', '.'), Files.readAllBytes(file));
+        bytecodeByName.put(path.replace('/', '.').replace('\\', '.'), Files.readAllBytes(file));
       }
     }
-    return all;
+    return bytecodeByName;
   }
 
   /// Returns a copy whose classes also report their code coverage through [BranchProbes].
@@ -118,7 +118,7 @@ final class CompiledSource {
   ///
   /// @param check a callback that runs on each method entry and loop iteration; see [LoopGuard]
   ClassLoader loader(Runnable check) {
-    return new LoopGuard.Loader(guarded, libraries, libraries.newLoader(), null)
+    return new LoopGuard.Loader(guardedClasses, libraries, libraries.newLoader(), null)
         .reportingTo(check, BranchProbes.listener());
   }
 
@@ -127,7 +127,7 @@ final class CompiledSource {
   /// run.
   Supplier<ClassLoader> forMain(Preemption preemption, Runnable check) {
     Map<String, Resettable.Code> instrumentedClasses =
-        preemptible.computeIfAbsent(preemption, this::addPreemptionPoints);
+        preemptibleClasses.computeIfAbsent(preemption, this::addPreemptionPoints);
     IntConsumer coverageListener = BranchProbes.listener();
     return () -> {
       ClassLoader parent = libraries.forMain(preemption);
@@ -142,7 +142,7 @@ final class CompiledSource {
 
   private Map<String, Resettable.Code> addPreemptionPoints(Preemption preemption) {
     Outlines outlines = Outlines.of(loader(() -> {}));
-    Map<String, Resettable.Code> instrumentedClasses = new TreeMap<>(guarded);
+    Map<String, Resettable.Code> instrumentedClasses = new TreeMap<>(guardedClasses);
     instrumentedClasses.replaceAll(
         (type, code) -> Preemptible.of(type, code.bytes(), preemption, outlines));
     return instrumentedClasses;
@@ -178,7 +178,8 @@ final class CompiledSource {
         .orElse(Integer.MAX_VALUE);
   }
 
-  /// Whether the type is in a compact source file, whose implicit class no other source can name.
+  /// Returns whether the type was declared in a compact source file (JEP 512). Such a file has an
+  /// implicit top-level class, which other source files cannot refer to.
   boolean isCompact(Class<?> type) {
     String declaration =
         "(?m)^[^/*\n]*\\b(class|interface|enum|record)\\s+"

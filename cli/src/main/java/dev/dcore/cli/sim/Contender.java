@@ -39,13 +39,13 @@ final class Contender {
   ///
   /// @param figures the measurements, or null if the run failed
   /// @param why the reason for the failure, or an empty string if the run passed
-  /// @param endless whether [RunLimit] had to stop the run
-  record Run(long seed, @Nullable LoadResult figures, String why, boolean endless) {}
+  /// @param timedOut whether [RunLimit] had to stop the run
+  record Run(long seed, @Nullable LoadResult figures, String why, boolean timedOut) {}
 
   private Contender(String name, @Nullable CompiledSource source) throws CommandFailed {
     this.name = name;
     this.source = source;
-    this.measure = source == null ? Experiment::store : find(source);
+    this.measure = source == null ? Experiment::store : findMeasureMethod(source);
   }
 
   /// Loads the protocol that the user named on the command line.
@@ -58,8 +58,8 @@ final class Contender {
     }
     String stem = argument.replaceFirst("\\.java$", "");
     for (Starter starter : Starter.ALL) {
-      boolean named = stem.equalsIgnoreCase(starter.type()) || stem.equals(starter.word());
-      if (named && !Files.exists(Path.of(argument)) && !Files.exists(Path.of(stem + ".java"))) {
+      boolean matchesTemplate = stem.equalsIgnoreCase(starter.type()) || stem.equals(starter.word());
+      if (matchesTemplate && !Files.exists(Path.of(argument)) && !Files.exists(Path.of(stem + ".java"))) {
         System.err.println(
             "dcore: there is no file "
                 + argument
@@ -74,7 +74,7 @@ final class Contender {
         argument, CompiledSource.of(SourceFile.find(Path.of(argument)), libraries));
   }
 
-  private Consumer<Experiment> find(CompiledSource compiled) throws CommandFailed {
+  private Consumer<Experiment> findMeasureMethod(CompiledSource compiled) throws CommandFailed {
     List<Method> found;
     try {
       found =
@@ -90,7 +90,7 @@ final class Contender {
     }
     if (found.size() != 1) {
       throw new CommandFailed(
-          name + " needs one method `" + SIGNATURE + "`; `dcore sim new --from chain` shows one");
+          name + " needs one method `" + SIGNATURE + "`; `dcore sim new --from chain` writes an example");
     }
     found.getFirst().setAccessible(true);
     return experiment -> call(found.getFirst(), experiment);
@@ -100,7 +100,7 @@ final class Contender {
     try {
       method.invoke(null, experiment);
     } catch (InvocationTargetException | IllegalAccessException | ExceptionInInitializerError e) {
-      throw new IllegalArgumentException(why(e), e);
+      throw new IllegalArgumentException(describeFailure(e), e);
     }
   }
 
@@ -135,7 +135,7 @@ final class Contender {
     FileRun outcome =
         source == null ? attempt.run() : RunLimit.once(source, attempt, timeout, STALL_TIMEOUT);
     return new Run(
-        seed, outcome.passed() ? attempt.figures : null, outcome.violation(), outcome.endless());
+        seed, outcome.passed() ? attempt.figures : null, outcome.violation(), outcome.timedOut());
   }
 
   private final class Attempt implements SourceFile.Running {
@@ -156,23 +156,23 @@ final class Contender {
         figures = LoadResult.take(declare(variant), variant.setup(), seed, this::begin);
         return FileRun.of(seed, null);
       } catch (RuntimeException | AssertionError | LoopGuard.Stopped | StackOverflowError e) {
-        return FileRun.of(seed, why(e));
+        return FileRun.of(seed, describeFailure(e));
       }
     }
 
-    private void begin(Simulation begun) {
+    private void begin(Simulation startedSimulation) {
       worker = Thread.currentThread();
-      simulation = begun;
+      simulation = startedSimulation;
     }
 
     @Override
     public long virtualNanos() {
-      Simulation begun = simulation;
-      return begun == null ? 0 : begun.queue().nowNanos();
+      Simulation startedSimulation = simulation;
+      return startedSimulation == null ? 0 : startedSimulation.queue().nowNanos();
     }
 
     @Override
-    public boolean isExcused() {
+    public boolean isSimulatorBusy() {
       return false; // A stall of virtual time is never attributed to the simulator.
     }
 
@@ -182,14 +182,14 @@ final class Contender {
     }
   }
 
-  /// Describes a failure. If the exception came from the user's code, the description includes the
-  /// source line. It then also names the exception's class, unless that is
-  /// `IllegalArgumentException`.
-  private String why(Throwable thrown) {
-    for (Throwable each = thrown; each != null; each = each.getCause()) {
-      String line = source == null ? "" : source.line(each.getStackTrace());
+  /// Describes a failure. If the exception came from the user's code, the description starts with
+  /// the source line and the exception's class. The class is omitted for an
+  /// `IllegalArgumentException`, whose message is already written for the user.
+  private String describeFailure(Throwable thrown) {
+    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+      String line = source == null ? "" : source.line(cause.getStackTrace());
       if (!line.isEmpty()) {
-        return line + ": " + (each instanceof IllegalArgumentException ? message(each) : each);
+        return line + ": " + (cause instanceof IllegalArgumentException ? message(cause) : cause);
       }
     }
     return message(thrown);

@@ -20,7 +20,7 @@ final class Difference {
     while (prefixLength < shorter && expected.get(prefixLength).equals(actual.get(prefixLength))) {
       prefixLength++;
     }
-    int suffixLength = 0; // the length of the common suffix
+    int suffixLength = 0;
     while (suffixLength < shorter - prefixLength
         && expected.reversed().get(suffixLength).equals(actual.reversed().get(suffixLength))) {
       suffixLength++;
@@ -39,6 +39,8 @@ final class Difference {
 
   /// Diffs by dynamic programming, with memory proportional to the product of the two lengths.
   private static List<String> diffMiddle(List<String> expected, List<String> actual) {
+    // common[i][j] is the length of the longest common subsequence of expected[i..] and
+    // actual[j..].
     int[][] common = new int[expected.size() + 1][actual.size() + 1];
     for (int i = expected.size() - 1; i >= 0; i--) {
       for (int j = actual.size() - 1; j >= 0; j--) {

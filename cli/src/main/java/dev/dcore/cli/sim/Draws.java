@@ -16,7 +16,7 @@ record Draws(@Nullable List<String> only, Forks forks) {
   static final Draws ALL = new Draws(null, Forks.NONE);
 
   /// Returns a new [RunChoices] that applies these overrides to one run.
-  RunChoices log() {
+  RunChoices newChoices() {
     return (only == null ? RunChoices.plain() : RunChoices.only(only)).forked(forks);
   }
 }

@@ -20,22 +20,22 @@ record Estimate(double mean, double margin) {
   private static final MathContext EXPORT_PRECISION = new MathContext(6);
 
   static Estimate of(DoubleStream figures) {
-    double[] all = figures.filter(Double::isFinite).toArray();
-    double mean = DoubleStream.of(all).average().orElse(Double.NaN);
-    if (all.length < 2) {
+    double[] samples = figures.filter(Double::isFinite).toArray();
+    double mean = DoubleStream.of(samples).average().orElse(Double.NaN);
+    if (samples.length < 2) {
       return new Estimate(mean, Double.NaN);
     }
-    double squares = DoubleStream.of(all).map(each -> (each - mean) * (each - mean)).sum();
-    int freedom = all.length - 1;
-    return new Estimate(mean, quantile(freedom) * Math.sqrt(squares / freedom / all.length));
+    double sumOfSquares = DoubleStream.of(samples).map(each -> (each - mean) * (each - mean)).sum();
+    int degreesOfFreedom = samples.length - 1;
+    return new Estimate(mean, quantile(degreesOfFreedom) * Math.sqrt(sumOfSquares / degreesOfFreedom / samples.length));
   }
 
   /// Returns the 0.975 quantile of Student's t. Beyond the table, uses Fisher's expansion in 1 /
-  /// `freedom`, which is accurate to 0.1 %.
-  private static double quantile(int freedom) {
-    return freedom <= QUANTILES.length
-        ? QUANTILES[freedom - 1]
-        : 1.96 + (2.3723 + (2.8225 + 2.5558 / freedom) / freedom) / freedom;
+  /// `degreesOfFreedom`, which is accurate to 0.1 %.
+  private static double quantile(int degreesOfFreedom) {
+    return degreesOfFreedom <= QUANTILES.length
+        ? QUANTILES[degreesOfFreedom - 1]
+        : 1.96 + (2.3723 + (2.8225 + 2.5558 / degreesOfFreedom) / degreesOfFreedom) / degreesOfFreedom;
   }
 
   /// Formats the mean with three significant digits. A mean of 100 or more is rounded to an

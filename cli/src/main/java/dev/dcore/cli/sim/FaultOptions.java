@@ -39,22 +39,22 @@ final class FaultOptions {
               + "finds data races; slower), or none.")
   private @Nullable Preemption preemption;
 
-  /// Disables all faults if `quiet` is set, and returns these options.
-  FaultOptions unless(boolean quiet) throws CommandFailed {
+  /// Applies `--quiet`, which disables all faults, and returns these options.
+  FaultOptions disabledIf(boolean quiet) throws CommandFailed {
     if (quiet) {
-      require(!given(), "use --quiet or --faults and --strength, not both");
+      require(!isSet(), "use --quiet or --faults and --strength, not both");
       faults = "none";
     }
     return this;
   }
 
   /// Returns whether `--faults` or `--strength` was given.
-  boolean given() {
+  boolean isSet() {
     return faults != null || strength != null;
   }
 
   /// Returns whether `--preempt` was given.
-  boolean namesPreemption() {
+  boolean isPreemptionSet() {
     return preemption != null;
   }
 
@@ -66,11 +66,11 @@ final class FaultOptions {
     Strength chosen = strength == null ? Strength.MIXED : strength;
     List<FaultKind> kinds = new ArrayList<>();
     List<String> words = faults == null ? List.of() : List.of(faults.split(",", -1));
-    for (String typed : words) {
-      String word = typed.strip().toLowerCase(Locale.ROOT).replace('_', '-').replace(' ', '-');
+    for (String argument : words) {
+      String word = argument.strip().toLowerCase(Locale.ROOT).replace('_', '-').replace(' ', '-');
       switch (word) {
         case "none" -> {
-          require(words.size() == 1, "--faults takes kinds, or none alone");
+          require(words.size() == 1, "--faults cannot combine none with other kinds");
           return new FaultChoice(List.of(), Strength.NONE);
         }
         case "all" -> kinds.addAll(List.of(FaultKind.values()));
@@ -78,17 +78,17 @@ final class FaultOptions {
         default -> kinds.add(kind(word));
       }
     }
-    require(faults == null || !kinds.isEmpty(), "--faults is empty: name kinds, or all, or none");
+    require(faults == null || !kinds.isEmpty(), "--faults is empty: pass a list of fault kinds, all, or none");
     return new FaultChoice(kinds, chosen);
   }
 
   private static FaultKind kind(String word) throws CommandFailed {
     List<String> known = new ArrayList<>();
     for (FaultKind each : FaultKind.values()) {
-      if (FilePlan.word(each).equals(word)) {
+      if (FilePlan.faultName(each).equals(word)) {
         return each;
       }
-      known.add(FilePlan.word(each));
+      known.add(FilePlan.faultName(each));
     }
     throw CommandFailed.unknown("fault", word, known);
   }

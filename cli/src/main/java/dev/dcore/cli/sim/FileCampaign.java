@@ -23,8 +23,8 @@ final class FileCampaign {
   /// same root cause.
   static final int REASONS_SHOWN = 3;
 
-  /// How often a run is repeated if its file uses a source of nondeterminism, such as a real clock.
-  /// Two runs alone may agree by chance.
+  /// How many extra times a run is repeated if the user's file uses a source of nondeterminism,
+  /// such as a real clock. A single repetition might give the same result by chance.
   private static final int REPETITIONS = 5;
 
   private final FilePlan plan;
@@ -37,7 +37,7 @@ final class FileCampaign {
   // The results so far. Guarded by `this`. Workers stop updating them once the JVM is shutting
   // down.
   private final Findings findings;
-  private @Nullable FileRun first;
+  private @Nullable FileRun firstRun;
 
   /// Describes where two runs of the same seed diverged under `--verify`. If that happened for
   /// several seeds, it describes the lowest one.
@@ -88,112 +88,113 @@ final class FileCampaign {
   private FileRun runTwice(long seed, RunLimit runLimit) {
     Supplier<ComparedRun> work = () -> ComparedRun.of(seed, plan, runLimit);
     ComparedRun fresh = Reuse.onFreshClasses(work);
-    if (fresh.run().endless()) {
+    if (fresh.run().timedOut()) {
       return fresh.run();
     }
-    Predicate<ComparedRun> differs = each -> !each.run().endless() && !fresh.equalTo(each);
-    ComparedRun again = guard.run(seed, work, each -> verdict(each.run()), differs).result();
-    if (again.run().endless()) {
-      return again.run(); // It cannot be compared, so the seed must not pass.
+    Predicate<ComparedRun> differs = each -> !each.run().timedOut() && !fresh.equalTo(each);
+    ComparedRun rerun = guard.run(seed, work, each -> verdict(each.run()), differs).result();
+    if (rerun.run().timedOut()) {
+      return rerun.run(); // It cannot be compared, so the seed must not pass.
     }
-    onCompared(seed, fresh, again);
+    onCompared(seed, fresh, rerun);
     return fresh.run();
   }
 
-  private synchronized void onCompared(long seed, ComparedRun fresh, ComparedRun again) {
+  private synchronized void onCompared(long seed, ComparedRun fresh, ComparedRun rerun) {
     if (FinalReport.isInterrupted()) {
       return;
     }
-    if (fresh.equalTo(again)) {
+    if (fresh.equalTo(rerun)) {
       findings.verified++;
     } else {
       nondeterministicSeeds.add(seed);
       if (nondeterministicSeeds.first() == seed) {
-        seenDifference = fresh.difference(again).orElse(null);
+        seenDifference = fresh.difference(rerun).orElse(null);
       }
     }
   }
 
   private static ReuseGuard.Verdict verdict(FileRun run) {
-    return new ReuseGuard.Verdict(run.why(), run.endless() || FinalReport.isInterrupted());
+    return new ReuseGuard.Verdict(run.why(), run.timedOut() || FinalReport.isInterrupted());
   }
 
   private synchronized void warn(String warning) {
     if (!FinalReport.isInterrupted()) {
-      findings.warningsOfRuns.add(warning);
+      findings.runWarnings.add(warning);
     }
   }
 
-  private boolean checkSameResult(FileRun run, FileRun again) {
-    boolean same = run.equalTo(again);
+  private boolean checkSameResult(FileRun run, FileRun rerun) {
+    boolean same = run.equalTo(rerun);
     if (!same && !FinalReport.isInterrupted()) {
       nondeterministicSeeds.add(run.seed());
     }
     return same;
   }
 
-  /// @return whether the campaign can continue
+  /// Adds a finished run to the findings. Returns whether the campaign should continue.
   private synchronized boolean record(FileRun run) {
     if (FinalReport.isInterrupted()) {
       return false;
     }
     findings.add(run);
-    first = run.seed() == findings.firstSeed ? run : first;
+    firstRun = run.seed() == findings.firstSeed ? run : firstRun;
     if (!run.passed()) {
-      // Omit `--origin` from the first example's replay command, to keep the JSON output compatible
-      // with earlier releases.
-      String plain = plan.replay(run.seed());
-      String replay = origin == null ? plain : plain + " --origin " + origin;
+      // A failure has two examples. The first appears in the JSON output, and its replay command
+      // omits `--origin` to stay compatible with earlier releases.
+      String replayWithoutOrigin = plan.replay(run.seed());
+      String replay = origin == null ? replayWithoutOrigin : replayWithoutOrigin + " --origin " + origin;
       findings.add(
           new Findings.Failure(
-              new Findings.Example(run, plain),
+              new Findings.Example(run, replayWithoutOrigin),
               new Findings.Example(run, replay),
               new TreeSet<>(List.of(run.seed()))));
       runner.onFailure(run.seed(), run.failure(), replay);
     }
-    return !run.endless() && !(scope.failFast() && !nondeterministicSeeds.isEmpty());
+    return !run.timedOut() && !(scope.failFast() && !nondeterministicSeeds.isEmpty());
   }
 
-  private synchronized void recordDifference(String how) {
-    if (findings.differs == null) {
-      findings.differs =
-          "Seed " + nondeterministicSeeds.first() + " gave two different runs. " + how;
+  private synchronized void recordDifference(String description) {
+    if (findings.nondeterminism == null) {
+      findings.nondeterminism =
+          "Seed " + nondeterministicSeeds.first() + " gave two different runs. " + description;
     }
   }
 
   /// Replays the shortest run of each of the most common failures. If no run failed, checks that
   /// the first run is reproducible.
   private List<ShownRun> replayForReport(RunLimit runLimit) {
-    List<FileRun> runs = shortest().stream().limit(REASONS_SHOWN).toList();
+    List<FileRun> runs = shortestFailingRuns().stream().limit(REASONS_SHOWN).toList();
     List<ShownRun> shown = new ArrayList<>();
-    int repetitions = plan.file().isSuspect() ? REPETITIONS : 0;
-    for (FileRun run : runs.isEmpty() && first != null ? List.of(first) : runs) {
-      ShownRun again = show(run, runLimit);
-      boolean same = checkSameResult(run, again.run());
+    int repetitions = plan.file().mayBeNondeterministic() ? REPETITIONS : 0;
+    for (FileRun run : runs.isEmpty() && firstRun != null ? List.of(firstRun) : runs) {
+      ShownRun rerun = show(run, runLimit);
+      boolean same = checkSameResult(run, rerun.run());
       for (int i = 0; same && i < repetitions; i++) {
         same = checkSameResult(run, runLimit.run(plan.trial(run.seed())));
       }
-      if (!again.run().passed() || scope.seeds() == 1) {
-        shown.add(again);
+      if (!rerun.run().passed() || scope.seeds() == 1) {
+        shown.add(rerun);
       }
     }
     return shown;
   }
 
-  /// Replays a run and records its events. If several runs failed, this one may have run only on
-  /// reused classes so far, so it is also confirmed on fresh classes.
+  /// Replays a run and records its events for the report. When a campaign has several failures,
+  /// some may have been seen only on reused classes. In that case the failure is also confirmed on
+  /// freshly loaded classes.
   private ShownRun show(FileRun run, RunLimit runLimit) {
-    boolean unchecked = !run.passed() && findings.failed() > 1;
+    boolean needsConfirmation = !run.passed() && findings.failed() > 1;
     return freshResult(
         run.seed(),
         guard.run(
             run.seed(),
-            () -> ShownRun.again(run, plan, runLimit),
-            again -> verdict(again.run()),
-            again -> unchecked || !run.equalTo(again.run())));
+            () -> ShownRun.replay(run, plan, runLimit),
+            rerun -> verdict(rerun.run()),
+            rerun -> needsConfirmation || !run.equalTo(rerun.run())));
   }
 
-  private List<FileRun> shortest() {
+  private List<FileRun> shortestFailingRuns() {
     return findings.failures().stream().map(each -> each.shortest().run()).toList();
   }
 
@@ -201,10 +202,10 @@ final class FileCampaign {
   synchronized FileSummary interrupted() {
     findings.incomplete = true;
     if (!nondeterministicSeeds.isEmpty()) {
-      recordDifference("Run it with --verify to see how.");
+      recordDifference("Run it with --verify to see where they differ.");
     }
     List<ShownRun> shown =
-        shortest().stream().limit(REASONS_SHOWN).map(run -> new ShownRun(run, null)).toList();
+        shortestFailingRuns().stream().limit(REASONS_SHOWN).map(run -> new ShownRun(run, null)).toList();
     return new FileSummary(plan, scope, findings, runner.wallSeconds(), shown, 0);
   }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param source the file's path, as the user typed it
 /// @param classPath the class path, as the user typed it; may be empty
-/// @param nodes the number of nodes of a protocol, or [#NODES_OWN] for a program
+/// @param nodes the number of nodes of a protocol, or [#NODES_SET_BY_PROGRAM] for a program
 /// @param draws the changes that `--only` and `--forks` make to the run's random choices
 record FilePlan(
     SourceFile file,
@@ -33,10 +33,10 @@ record FilePlan(
     Preemption preemption,
     Draws draws)
     implements Plan<FilePlan> {
-  static final int NODES_USUAL = 5;
+  static final int DEFAULT_NODES = 5;
 
   /// The value of `nodes` for a program, which starts its own nodes.
-  static final int NODES_OWN = 0;
+  static final int NODES_SET_BY_PROGRAM = 0;
 
   /// Creates a plan with the defaults of `dcore sim run`.
   FilePlan(SourceFile file) {
@@ -44,7 +44,7 @@ record FilePlan(
         file,
         file.source().name(),
         "",
-        NODES_USUAL,
+        DEFAULT_NODES,
         FaultChoice.DRAWN,
         Preemption.SYNCHRONIZATION,
         Draws.ALL);
@@ -56,7 +56,7 @@ record FilePlan(
 
   @Override
   public String subject() {
-    return nodes == NODES_OWN ? name() : name() + ", " + Output.count(nodes, "node");
+    return nodes == NODES_SET_BY_PROGRAM ? name() : name() + ", " + Output.count(nodes, "node");
   }
 
   Trial trial(long seed) {
@@ -67,7 +67,7 @@ record FilePlan(
   ///
   /// @param watch a callback that receives the simulation before it starts
   Trial trial(long seed, Consumer<Simulation> watch) {
-    return trial(seed, draws.log(), watch);
+    return trial(seed, draws.newChoices(), watch);
   }
 
   private Trial trial(long seed, RunChoices choices, Consumer<Simulation> watch) {
@@ -75,8 +75,8 @@ record FilePlan(
   }
 
   @Override
-  public FilePlan with(Draws next) {
-    return new FilePlan(file, source, classPath, nodes, faults, preemption, next);
+  public FilePlan with(Draws newDraws) {
+    return new FilePlan(file, source, classPath, nodes, faults, preemption, newDraws);
   }
 
   /// Returns an empty list. The run cannot be shortened from outside, because the user's code
@@ -96,29 +96,29 @@ record FilePlan(
     SourceFile freshFile = file.withoutReuse();
     try (RunLimit reused = new RunLimit(file, preemption, limit);
         RunLimit fresh = new RunLimit(freshFile, preemption, limit)) {
-      Shrunk<FilePlan> shrunk = Shrunk.of(this, seed, jobs, plan -> plan.runs(seed, reused));
+      Shrunk<FilePlan> shrunk = Shrunk.of(this, seed, jobs, plan -> plan.runner(seed, reused));
       boolean replays =
           freshFile.equals(file)
-              || (shrunk != null && shrunk.smallest().again(runs(seed, fresh)) != null);
+              || (shrunk != null && shrunk.smallest().again(runner(seed, fresh)) != null);
       if (replays) {
         return shrunk;
       }
       System.err.println(
           "dcore: warning: the shrunk run does not replay, so shrinking starts over on fresh classes");
-      return Shrunk.of(this, seed, jobs, plan -> plan.runs(seed, fresh));
+      return Shrunk.of(this, seed, jobs, plan -> plan.runner(seed, fresh));
     }
   }
 
-  private Attempt.Run runs(long seed, RunLimit limited) {
-    return (choices, watch) -> limited.run(trial(seed, choices, watch)).violation();
+  private Attempt.Run runner(long seed, RunLimit runLimit) {
+    return (choices, watch) -> runLimit.run(trial(seed, choices, watch)).violation();
   }
 
   /// Returns the HTML report of a shrunk run, or null if it could not be recorded.
   ///
   /// @param limit the real time that the run may take
   @Nullable String shrunkPage(long seed, Duration limit) {
-    try (RunLimit limited = new RunLimit(file.withoutReuse(), preemption, limit)) {
-      return ShownRun.of(seed, this, limited).page(this, title(seed) + ", shrunk");
+    try (RunLimit runLimit = new RunLimit(file.withoutReuse(), preemption, limit)) {
+      return ShownRun.of(seed, this, runLimit).page(this, title(seed) + ", shrunk");
     }
   }
 
@@ -153,15 +153,15 @@ record FilePlan(
   @Override
   public List<String> command(long seed) {
     List<String> words =
-        new ArrayList<>(List.of(Launcher.word(), "sim", "run", Output.quoted(source)));
+        new ArrayList<>(List.of(Launcher.name(), "sim", "run", Output.quoted(source)));
     if (!classPath.isEmpty()) {
       words.addAll(List.of("--class-path", Output.quoted(classPath)));
     }
-    if (nodes != NODES_USUAL && nodes != NODES_OWN) {
+    if (nodes != DEFAULT_NODES && nodes != NODES_SET_BY_PROGRAM) {
       words.addAll(List.of("--nodes", String.valueOf(nodes)));
     }
     if (!faults.kinds().isEmpty()) {
-      String kinds = faults.kinds().stream().map(FilePlan::word).collect(Collectors.joining(","));
+      String kinds = faults.kinds().stream().map(FilePlan::faultName).collect(Collectors.joining(","));
       words.addAll(List.of("--faults", kinds));
     }
     switch (faults.strength()) {
@@ -177,7 +177,7 @@ record FilePlan(
   }
 
   /// Returns a fault's name on the command line, such as `power-loss`.
-  static String word(FaultKind kind) {
+  static String faultName(FaultKind kind) {
     return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -11,26 +11,26 @@ import org.jspecify.annotations.Nullable;
 /// @param why the reason for the failure, in one sentence; null if the run passed
 /// @param details further lines, such as the stacks of a deadlock or why the run was skipped; may
 ///   be empty
-/// @param endless whether [RunLimit] had to stop the run
+/// @param timedOut whether [RunLimit] had to stop the run
 /// @param nanos the elapsed virtual time
 /// @param faults how many faults of each kind had an effect; empty if fault injection never started
 /// @param applicationFailures describes each exception that ended an application, process or thread
 /// @param warnings conditions that may have hidden a bug
-/// @param lately the last events, one per line
+/// @param recentEvents the last events, one per line
 /// @param reached for each `sometimes` property, whether it ever held in this run
 record FileRun(
     long seed,
     @Nullable String why,
     String details,
-    boolean endless,
+    boolean timedOut,
     String traceHash,
     long nanos,
     Map<FaultKind, Integer> faults,
     List<String> applicationFailures,
     List<String> warnings,
-    List<String> lately,
+    List<String> recentEvents,
     Map<String, Boolean> reached) {
-  /// A run of which only the verdict is known.
+  /// Creates a result that has only a verdict, with no trace or statistics.
   static FileRun of(long seed, @Nullable String why) {
     return new FileRun(
         seed, why, "", false, "", 0, Map.of(), List.of(), List.of(), List.of(), Map.of());
@@ -40,7 +40,8 @@ record FileRun(
     return why == null;
   }
 
-  /// Whether the run was aborted by a failed JUnit assumption.
+  /// Returns whether a failed JUnit assumption aborted the run. Such a run counts as passed, and it
+  /// is the only kind of passed run that has details.
   boolean skipped() {
     return passed() && !details.isEmpty();
   }
@@ -72,15 +73,15 @@ record FileRun(
         faults,
         applicationFailures,
         warnings,
-        lately,
+        recentEvents,
         reached);
   }
 
   /// Whether another run of the same seed had the same result and trace. A run that was stopped
   /// cannot be compared, and counts as equal.
-  boolean equalTo(FileRun again) {
-    return endless
-        || again.endless
-        || (Objects.equals(why, again.why) && traceHash.equals(again.traceHash));
+  boolean equalTo(FileRun other) {
+    return timedOut
+        || other.timedOut
+        || (Objects.equals(why, other.why) && traceHash.equals(other.traceHash));
   }
 }

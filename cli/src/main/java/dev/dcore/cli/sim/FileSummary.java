@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 /// The report that `dcore sim run` prints after it has run a user's source file once per seed
 /// ([FileCampaign]).
 ///
-/// @param shown the runs to show in detail: one example of each of the most frequent failures or,
-///   if there was only one run, that run
-/// @param messages how many messages to print from the end of each of these runs
+/// @param detailedRuns the runs to show in detail: one example of each of the most frequent
+///   failures or, if there was only one run, that run
+/// @param messageCount how many messages to print from the end of each of these runs
 record FileSummary(
     FilePlan plan,
     SeedRunner.Scope scope,
     Findings findings,
     double wallSeconds,
-    List<ShownRun> shown,
-    int messages) {
+    List<ShownRun> detailedRuns,
+    int messageCount) {
   private static final int REASONS_LISTED = 20;
 
   boolean passed() {
@@ -32,16 +32,15 @@ record FileSummary(
   /// @return null if there is no reproducible failure, or if the failing runs timed out
   @Nullable Shrunk<FilePlan> shrink(Duration limit, int jobs) {
     FileRun first = chosen().map(ShownRun::run).filter(run -> !run.passed()).orElse(null);
-    // `differs` is set if two runs of the same seed behaved differently.
-    return first == null || findings.differs != null
+    return first == null || findings.nondeterminism != null
         ? null
         : plan.shrink(first.seed(), limit, jobs);
   }
 
-  /// Returns the run that `--report` and `--shrink` use. This is the first run in `shown` that
-  /// ended by itself, without having to be stopped.
+  /// Returns the run that `--report` and `--shrink` use. This is the first run in `detailedRuns`
+  /// that ended by itself, without having to be stopped.
   Optional<ShownRun> chosen() {
-    return shown.stream().filter(each -> !each.run().endless()).findFirst();
+    return detailedRuns.stream().filter(each -> !each.run().timedOut()).findFirst();
   }
 
   /// Returns the HTML report of the [#chosen] run, or null if there is none.
@@ -49,22 +48,24 @@ record FileSummary(
     return chosen().map(each -> each.page(plan, plan.title(each.run().seed()))).orElse(null);
   }
 
-  /// @param hasReport whether the user has asked for the HTML report
+  /// Builds the report in both text and JSON form.
+  ///
+  /// @param hasReport whether the user also asked for an HTML report with `--report`
   SimReport report(boolean hasReport) {
     return findings
         .report(wallSeconds, text(hasReport))
-        .with("events", shown.stream().flatMap(each -> each.lines(messages).stream()).toList());
+        .with("events", detailedRuns.stream().flatMap(each -> each.lines(messageCount).stream()).toList());
   }
 
   private String text(boolean hasReport) {
     String shard = scope.shard().count() == 1 ? "" : ", shard " + scope.shard();
     StringBuilder text = new StringBuilder(findings.head(plan.subject() + shard, wallSeconds));
-    for (ShownRun each : shown) {
-      text.append(Findings.story(each.run(), each.lines(messages)))
+    for (ShownRun each : detailedRuns) {
+      text.append(Findings.describeRun(each.run(), each.lines(messageCount)))
           .append(replay(each.run(), hasReport));
     }
     text.append(otherReasons());
-    return text + findings.objections() + (findings.incomplete ? FinalReport.INTERRUPTED : "");
+    return text + findings.inconclusiveReasons() + (findings.incomplete ? FinalReport.INTERRUPTED : "");
   }
 
   /// Briefly lists the failures that are not shown in detail, since a rare one may be the most
@@ -93,7 +94,7 @@ record FileSummary(
     }
     return "  faults: "
         + Findings.counts(run.faults())
-        + (plan.nodes() == FilePlan.NODES_OWN ? "\n  again: " : "\n  again, with messages: ")
+        + (plan.nodes() == FilePlan.NODES_SET_BY_PROGRAM ? "\n  again: " : "\n  again, with messages: ")
         + findings.failures().stream()
             .filter(each -> each.seeds().contains(run.seed()))
             .map(each -> each.shortest().replay() + "\n" + each.otherSeeds())

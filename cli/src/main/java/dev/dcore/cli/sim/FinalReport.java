@@ -20,7 +20,9 @@ final class FinalReport implements AutoCloseable {
   private final Thread hook;
   private boolean printed;
 
-  /// @param summary prints the partial results on a signal; it must not wait for running seeds
+  /// Registers the shutdown hook.
+  ///
+  /// @param summary prints the partial results on a signal. It must not wait for runs in progress.
   FinalReport(Runnable summary) {
     hook = Thread.ofPlatform().name("dcore-summary").unstarted(() -> onSignal(summary));
     Runtime.getRuntime().addShutdownHook(hook);
@@ -51,7 +53,7 @@ final class FinalReport implements AutoCloseable {
     boolean _ = remove(hook);
   }
 
-  /// @return false if the JVM is already running its shutdown hooks
+  /// Removes a shutdown hook. Returns false if the JVM is already shutting down.
   private static boolean remove(Thread hook) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);

@@ -37,7 +37,7 @@ final class Findings {
 
   /// The file and the settings that the campaign ran.
   ///
-  /// @param nodes the number of nodes, or [FilePlan#NODES_OWN] for a program
+  /// @param nodes the number of nodes, or [FilePlan#NODES_SET_BY_PROGRAM] for a program
   /// @param faultsWanted whether random fault injection was enabled
   /// @param faultsNamed whether the user chose kinds of faults with `--faults`
   record Subject(
@@ -58,19 +58,20 @@ final class Findings {
   /// A failed run, and the command that replays it.
   record Example(FileRun run, String replay) {}
 
-  /// The runs that failed for the same reason, ignoring the numbers in their messages.
+  /// A group of runs that failed for the same reason. Two failure messages count as the same reason
+  /// if they differ only in their numbers.
   ///
   /// @param first the run with the lowest seed
   /// @param shortest the run that failed earliest in virtual time
   record Failure(Example first, Example shortest, SortedSet<Long> seeds) {
-    private static final Comparator<FileRun> LENGTH =
+    private static final Comparator<FileRun> BY_LENGTH =
         Comparator.comparingLong(FileRun::nanos).thenComparingLong(FileRun::seed);
 
-    private Failure absorb(Failure other) {
+    private Failure merge(Failure other) {
       seeds.addAll(other.seeds);
       return new Failure(
           first.run.seed() < other.first.run.seed() ? first : other.first,
-          LENGTH.compare(shortest.run, other.shortest.run) < 0 ? shortest : other.shortest,
+          BY_LENGTH.compare(shortest.run, other.shortest.run) < 0 ? shortest : other.shortest,
           seeds);
     }
 
@@ -109,7 +110,7 @@ final class Findings {
   /// situation that at least one run is expected to reach.
   final Map<String, Boolean> reached = new LinkedHashMap<>();
 
-  final SortedSet<String> warningsOfRuns = new TreeSet<>();
+  final SortedSet<String> runWarnings = new TreeSet<>();
   private final Map<String, Failure> failures = new TreeMap<>();
   private final Map<String, Restarts> restarts = new LinkedHashMap<>();
 
@@ -127,7 +128,7 @@ final class Findings {
   @Nullable String traceHash;
 
   /// Describes how two runs with the same seed differed, or is null if no difference was found.
-  @Nullable String differs;
+  @Nullable String nondeterminism;
 
   /// Whether some runs are missing, because a signal interrupted the campaign or a shard's results
   /// are absent.
@@ -142,17 +143,17 @@ final class Findings {
     addSeeds(1, run.seed(), run.seed(), run.traceHash());
     skipped += run.skipped() ? 1 : 0;
     addEvents(run.faults(), run.reached());
-    warningsOfRuns.addAll(run.warnings());
+    runWarnings.addAll(run.warnings());
     run.applicationFailures()
         .forEach(why -> add(new Restarts(why, 1, new TreeSet<>(List.of(run.seed())))));
   }
 
   void add(Failure failure) {
-    failures.merge(Attempt.reason(failure.first.run.failure()), failure, Failure::absorb);
+    failures.merge(Attempt.reason(failure.first.run.failure()), failure, Failure::merge);
   }
 
   void add(Restarts more) {
-    restarts.merge(Attempt.reason(more.why()), more, Restarts::absorb);
+    restarts.merge(Attempt.reason(more.why()), more, Restarts::merge);
   }
 
   /// Adds the runs of another shard, whose findings must not be used afterwards.
@@ -163,10 +164,10 @@ final class Findings {
     skipped += other.skipped;
     verified += other.verified;
     addEvents(other.faults, other.reached);
-    warningsOfRuns.addAll(other.warningsOfRuns);
+    runWarnings.addAll(other.runWarnings);
     other.failures.values().forEach(this::add);
     other.restarts.values().forEach(this::add);
-    differs = differs == null ? other.differs : differs;
+    nondeterminism = nondeterminism == null ? other.nondeterminism : nondeterminism;
     incomplete |= other.incomplete;
   }
 
@@ -181,7 +182,7 @@ final class Findings {
 
   private void addEvents(Map<FaultKind, Integer> faultCounts, Map<String, Boolean> situations) {
     faultCounts.forEach((kind, times) -> faults.merge(kind, times, Integer::sum));
-    situations.forEach((name, was) -> reached.merge(name, was, Boolean::logicalOr));
+    situations.forEach((name, wasReached) -> reached.merge(name, wasReached, Boolean::logicalOr));
   }
 
   /// Returns the failures, most frequent first.
@@ -210,18 +211,19 @@ final class Findings {
   boolean passed() {
     return failed() == 0
         && !incomplete
-        && differs == null
+        && nondeterminism == null
         && warnings().stream().noneMatch(Warning::fatal);
   }
 
   private List<Warning> warnings() {
     return Stream.concat(
             noFaultsWarning().stream(),
-            warningsOfRuns.stream().map(text -> new Warning(text, false)))
+            runWarnings.stream().map(text -> new Warning(text, false)))
         .toList();
   }
 
-  /// Prints the non-fatal warnings. The fatal ones are part of the report: see [#objections].
+  /// Prints the non-fatal warnings. The fatal ones are part of the report: see
+  /// [#inconclusiveReasons].
   void warn() {
     warnings().stream()
         .filter(warning -> !warning.fatal)
@@ -244,14 +246,13 @@ final class Findings {
     }
     if (faults.isEmpty()) {
       String advice =
-          subject.nodes == FilePlan.NODES_OWN
+          subject.nodes == FilePlan.NODES_SET_BY_PROGRAM
               ? "start processes with Simulated.machine or nodes with LocalCluster.start, and let time pass before the faults are healed"
               : "call runWithFaults";
       return Optional.of(new Warning("no fault could be injected: " + advice, subject.faultsNamed));
     }
     String text =
-        "no fault had an effect, perhaps because the work ends before they strike: keep it going"
-            + " for as long as the faults last, run more seeds, or choose other faults";
+        "no fault had an effect, perhaps because the workload ends before the faults begin." + " Keep it running while the faults last, run more seeds, or choose other faults";
     return runs == 1
         ? Optional.empty()
         : Optional.of(new Warning(text, subject.faultsNamed && runs >= MIN_RUNS_TO_REQUIRE_FAULT));
@@ -266,20 +267,20 @@ final class Findings {
   }
 
   private JsonObject json(double wallSeconds) {
-    Map<String, Integer> words = new LinkedHashMap<>();
-    faults.forEach((kind, times) -> words.put(FilePlan.word(kind), times));
+    Map<String, Integer> faultCounts = new LinkedHashMap<>();
+    faults.forEach((kind, times) -> faultCounts.put(FilePlan.faultName(kind), times));
     JsonObject json =
         new JsonObject().with("file", subject.file).with("seed", firstSeed).with("runs", runs);
     if (incomplete) {
       json.put("incomplete", true);
     }
-    return (subject.nodes == FilePlan.NODES_OWN ? json : json.with("nodes", subject.nodes))
+    return (subject.nodes == FilePlan.NODES_SET_BY_PROGRAM ? json : json.with("nodes", subject.nodes))
         .with("verdict", SimReport.verdict(passed()))
         .with("traceHash", traceHash)
         .with("wallSeconds", SimReport.rounded(wallSeconds))
-        .with("faults", words)
+        .with("faults", faultCounts)
         .with("restarts", restarts().stream().map(Restarts::json).toList())
-        .with("differs", differs == null ? "" : differs)
+        .with("differs", nondeterminism == null ? "" : nondeterminism)
         .with("warnings", warnings().stream().map(Warning::text).toList())
         .with("skipped", skipped)
         .with("verified", verified)
@@ -306,15 +307,15 @@ final class Findings {
     text.append(String.format(Locale.ROOT, ", in %.1f s\n", wallSeconds));
     text.append("  faults: ").append(counts(faults)).append('\n');
     text.append(Restarts.text(restarts(), runs));
-    if (verified > 0 && differs == null) {
-      String same = subject.nodes == FilePlan.NODES_OWN ? "events, contents and output" : "events";
+    if (verified > 0 && nondeterminism == null) {
+      String compared = subject.nodes == FilePlan.NODES_SET_BY_PROGRAM ? "events, contents and output" : "events";
       text.append("  verified: ").append(Output.count(verified, "seed"));
-      text.append(" ran twice, with the same ").append(same).append('\n');
+      text.append(" ran twice, with the same ").append(compared).append('\n');
     }
     return text + (failed() == 0 ? gaps() : ""); // Failed runs end early, so gaps are expected.
   }
 
-  /// The lines that say what the runs have not covered.
+  /// Returns the report lines that list what the runs did not cover.
   String gaps() {
     StringBuilder text = new StringBuilder();
     unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
@@ -325,27 +326,27 @@ final class Findings {
   }
 
   private String tally() {
-    String rest =
+    String skippedSuffix =
         skipped == 0 ? "" : String.format(Locale.ROOT, ", %,d skipped by assumptions", skipped);
     if (failed() > 0) {
-      return String.format(Locale.ROOT, "%,d of %,d runs fail%s", failed(), runs, rest);
+      return String.format(Locale.ROOT, "%,d of %,d runs fail%s", failed(), runs, skippedSuffix);
     }
     return skipped == 0
         ? String.format(Locale.ROOT, "all %,d runs pass", runs)
-        : String.format(Locale.ROOT, "%,d of %,d runs pass%s", runs - skipped, runs, rest);
+        : String.format(Locale.ROOT, "%,d of %,d runs pass%s", runs - skipped, runs, skippedSuffix);
   }
 
   /// Lists what the runs did not test, since a passing program may still have bugs there. The list
   /// is empty if the file holds a protocol.
   List<String> unexplored() {
     List<String> gaps = new ArrayList<>();
-    if (subject.nodes != FilePlan.NODES_OWN) {
+    if (subject.nodes != FilePlan.NODES_SET_BY_PROGRAM) {
       return gaps;
     }
     List<String> absent =
         faults.entrySet().stream()
             .filter(each -> each.getValue() == 0)
-            .map(each -> FilePlan.word(each.getKey()))
+            .map(each -> FilePlan.faultName(each.getKey()))
             .toList();
     if (absent.size() == faults.size()) {
       gaps.add("faults");
@@ -363,14 +364,14 @@ final class Findings {
     if (skipped > 0) {
       gaps.add(Output.count(skipped, "skipped run"));
     }
-    if (!warningsOfRuns.isEmpty()) {
-      gaps.add("the gaps named in " + Output.count(warningsOfRuns.size(), "warning"));
+    if (!runWarnings.isEmpty()) {
+      gaps.add("the gaps named in " + Output.count(runWarnings.size(), "warning"));
     }
     return gaps;
   }
 
   /// Returns the reasons why the result cannot be trusted, or an empty string.
-  String objections() {
+  String inconclusiveReasons() {
     StringBuilder text = new StringBuilder();
     for (Warning warning : warnings()) {
       if (warning.fatal) {
@@ -379,16 +380,16 @@ final class Findings {
             .append('\n');
       }
     }
-    if (differs != null) {
+    if (nondeterminism != null) {
       text.append("\nInconclusive, because the runs are not deterministic. ")
-          .append(differs)
+          .append(nondeterminism)
           .append('\n');
     }
     return text.toString();
   }
 
   /// Formats a run's outcome and the events that led to it.
-  static String story(FileRun run, List<String> events) {
+  static String describeRun(FileRun run, List<String> events) {
     StringBuilder text = new StringBuilder("\n");
     text.append(run.passed() ? "" : run.failure() + "\n").append(run.details().indent(2));
     String eventsIntro = events.isEmpty() ? "" : ", and before that:";
@@ -403,7 +404,7 @@ final class Findings {
     String counts =
         faults.entrySet().stream()
             .filter(each -> each.getValue() > 0)
-            .map(each -> FilePlan.word(each.getKey()) + " " + each.getValue())
+            .map(each -> FilePlan.faultName(each.getKey()) + " " + each.getValue())
             .collect(Collectors.joining(", "));
     return counts.isEmpty() ? "none" : counts;
   }

@@ -19,7 +19,8 @@ final class GuidedFile implements GuidedSearch.Run {
 
   @Override
   public boolean passes(Variant variant, Coverage coverage) {
-    // The forks are the times at which the run's random generators are reseeded.
+    // A variant consists of a seed and its forks. A fork is a virtual time at which the random
+    // generators are reseeded, so that the run diverges from an earlier run.
     FilePlan forked = plan.withForks(variant.forks());
     FileRun run =
         BranchProbes.listen(

@@ -16,11 +16,10 @@ final class GuidedOptions {
   @Option(
       names = "--guided",
       description =
-          "Forks new runs from rare states until one fails, by default for 1m. Plain seeds "
-              + "find bugs sooner: prefer --for with --fail-fast.")
+          "Searches for a failure by branching new runs from rarely reached states (for 1m " + "by default). Running ordinary seeds with --for and --fail-fast finds bugs sooner.")
   private boolean guided;
 
-  boolean wanted() {
+  boolean isEnabled() {
     return guided;
   }
 
@@ -40,21 +39,20 @@ final class GuidedOptions {
       GuidedSearch.Run run) {
     Duration limit = time == null && runs == null ? TIME_DEFAULT : time;
     Progress progress = new Progress();
-    long began = System.nanoTime();
-    GuidedSearch.Status end =
+    long startNanos = System.nanoTime();
+    GuidedSearch.Status finalStatus =
         GuidedSearch.run(
             firstSeed,
             runs == null ? Long.MAX_VALUE : runs,
             jobs,
             run,
             status -> {
-              progress.at(
-                  String.format(
+              progress.show(String.format(
                       Locale.ROOT, "%,d runs, %,d states", status.runs(), status.states()));
               return limit == null
-                  || Duration.ofNanos(System.nanoTime() - began).compareTo(limit) < 0;
+                  || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) < 0;
             });
-    progress.over();
-    return new GuidedReport(firstSeed, end, (System.nanoTime() - began) / 1e9);
+    progress.clear();
+    return new GuidedReport(firstSeed, finalStatus, (System.nanoTime() - startNanos) / 1e9);
   }
 }

@@ -10,9 +10,10 @@ record GuidedReport(long firstSeed, GuidedSearch.Status status, double wallSecon
     return status.failure().isEmpty();
   }
 
-  /// Builds a report of the search, including the failing run if one was found.
+  /// Builds a report of the search.
   ///
   /// @param subject a description of what was simulated, such as `raft, 5 nodes`
+  /// @param run the JSON result to which the verdict and the search statistics are added
   SimReport report(String subject, JsonObject run) {
     JsonObject search =
         new JsonObject()

@@ -9,7 +9,7 @@ final class Launcher {
   /// Returns the launcher's name, such as `./dcore`, for use in commands that the user can copy and
   /// paste. An installed launcher sets the property `dcore.launcher` to the name by which it was
   /// invoked.
-  static String word() {
+  static String name() {
     return Output.quoted(System.getProperty("dcore.launcher", "./dcore"));
   }
 }

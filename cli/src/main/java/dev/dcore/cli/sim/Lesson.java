@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 /// @param name the name of the class and its file
 /// @param source the source with the bug
 /// @param answer the explanation, including the diff
-/// @param mended the source with the diff applied
+/// @param fixedSource the source with the diff applied
 record Lesson(
     String name,
     String title,
@@ -41,7 +41,7 @@ record Lesson(
     String source,
     List<String> hints,
     String answer,
-    String mended) {
+    String fixedSource) {
   private static final Pattern TEXT =
       Pattern.compile("\\s*# (\\w+): ([^\n]+)\n(.*?)\n```java\n(.*?)```\n(.*)", Pattern.DOTALL);
   private static final Pattern DIFF = Pattern.compile("```diff\n(.*?)```", Pattern.DOTALL);
@@ -80,28 +80,28 @@ record Lesson(
         source,
         hints,
         answer,
-        mended(file, source, answer));
+        fixedSource(file, source, answer));
   }
 
   /// Applies the diff in the answer to the source, and returns the fixed source.
-  private static String mended(String file, String source, String answer) throws CommandFailed {
+  private static String fixedSource(String file, String source, String answer) throws CommandFailed {
     Matcher diff = DIFF.matcher(answer);
     if (!diff.find()) {
       throw new CommandFailed(file + ": the answer needs a ```diff block with the fix");
     }
-    String mended = source;
+    String fixedSource = source;
     for (String hunk : diff.group(1).split("(?m)^@@.*\n", -1)) {
       String oldLines = side(hunk, '-');
-      int at = mended.indexOf(oldLines);
-      if (oldLines.isEmpty() || at < 0 || mended.indexOf(oldLines, at + 1) >= 0) {
+      int at = fixedSource.indexOf(oldLines);
+      if (oldLines.isEmpty() || at < 0 || fixedSource.indexOf(oldLines, at + 1) >= 0) {
         throw new CommandFailed(
             file
                 + ": these lines of the answer must occur exactly once in the source:\n"
                 + oldLines.stripTrailing());
       }
-      mended = mended.substring(0, at) + side(hunk, '+') + mended.substring(at + oldLines.length());
+      fixedSource = fixedSource.substring(0, at) + side(hunk, '+') + fixedSource.substring(at + oldLines.length());
     }
-    return mended;
+    return fixedSource;
   }
 
   /// Returns the old (`-`) or new (`+`) side of a hunk, including its context lines.

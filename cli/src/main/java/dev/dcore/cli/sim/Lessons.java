@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Loads and runs the exercises of `dcore sim lessons`, either built in or from a directory.
 final class Lessons {
-  private static final List<String> SHIPPED =
+  private static final List<String> BUILT_IN =
       List.of(
           "Bank",
           "Cart",
@@ -33,26 +33,26 @@ final class Lessons {
   /// The number of seeds that run between checks for a failure.
   private static final int BATCH = 2 * Runtime.getRuntime().availableProcessors();
 
-  private static final Duration RUN_MAX = Duration.ofMinutes(1);
+  private static final Duration RUN_TIMEOUT = Duration.ofMinutes(1);
 
   private Lessons() {}
 
   /// Loads the built-in lessons.
-  static List<Lesson> shipped() throws CommandFailed {
-    List<Lesson> all = new ArrayList<>();
-    for (String name : SHIPPED) {
+  static List<Lesson> builtIn() throws CommandFailed {
+    List<Lesson> lessons = new ArrayList<>();
+    for (String name : BUILT_IN) {
       try (InputStream in = Lessons.class.getResourceAsStream("lessons/" + name + ".md")) {
-        all.add(Lesson.parse(name, TypedText.decode(Objects.requireNonNull(in).readAllBytes())));
+        lessons.add(Lesson.parse(name, TypedText.decode(Objects.requireNonNull(in).readAllBytes())));
       } catch (IOException e) {
         throw new CommandFailed("the lesson " + name + " cannot be read: " + e, e);
       }
     }
-    return all;
+    return lessons;
   }
 
   /// Reads the lessons in a directory, sorted by name. Markdown files without Java are skipped.
   static List<Lesson> from(Path directory) throws CommandFailed {
-    List<Lesson> all = new ArrayList<>();
+    List<Lesson> lessons = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file :
           files
@@ -61,16 +61,16 @@ final class Lessons {
               .toList()) {
         String text = TypedText.decode(Files.readAllBytes(file));
         if (text.contains("```java")) {
-          all.add(Lesson.parse(file.toString(), text));
+          lessons.add(Lesson.parse(file.toString(), text));
         }
       }
     } catch (IOException e) {
       throw new CommandFailed(directory + " cannot be read: " + e, e);
     }
-    if (all.isEmpty()) {
+    if (lessons.isEmpty()) {
       throw new CommandFailed(directory + " has no lessons: add a Markdown file like Bank.md");
     }
-    return all;
+    return lessons;
   }
 
   private static String name(Path file) {
@@ -80,10 +80,10 @@ final class Lessons {
   /// Runs seeds 1 to `runsMax`, and returns the first failing run, or null if all pass.
   static @Nullable FileRun failure(SourceFile file, int runsMax) {
     FilePlan plan = new FilePlan(file);
-    try (RunLimit limited = new RunLimit(file, plan.preemption(), RUN_MAX)) {
+    try (RunLimit runLimit = new RunLimit(file, plan.preemption(), RUN_TIMEOUT)) {
       for (int first = 1; first <= runsMax; first += BATCH) {
         List<Long> seeds = ParallelSeeds.range(first, Math.min(BATCH, runsMax - first + 1));
-        for (FileRun run : ParallelSeeds.run(seeds, seed -> limited.run(plan.trial(seed)))) {
+        for (FileRun run : ParallelSeeds.run(seeds, seed -> runLimit.run(plan.trial(seed)))) {
           if (!run.passed()) {
             return run;
           }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `dcore sim lessons`.
+/// Implements `dcore sim lessons`. Each lesson is a protocol with one bug for the user to find.
 @Command(
     name = "lessons",
     description = {
@@ -41,7 +41,7 @@ final class LessonsCommand implements Callable<Integer> {
       paramLabel = "LESSON",
       hideParamSyntax = true,
       description = "The lesson's number or name, such as Bank.")
-  private @Nullable String wanted;
+  private @Nullable String lessonName;
 
   @Option(
       names = "--hint",
@@ -58,7 +58,7 @@ final class LessonsCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "DIR",
       description = "Uses the lessons in this directory instead of the built-in ones.")
-  private @Nullable Path from;
+  private @Nullable Path lessonDirectory;
 
   @Option(
       names = "--check",
@@ -68,15 +68,15 @@ final class LessonsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed {
-    List<Lesson> all = from == null ? Lessons.shipped() : Lessons.from(from);
+    List<Lesson> lessons = lessonDirectory == null ? Lessons.builtIn() : Lessons.from(lessonDirectory);
     if (check) {
-      return check(wanted == null ? all : List.of(chosen(all, wanted)));
+      return check(lessonName == null ? lessons : List.of(findLesson(lessons, lessonName)));
     }
-    if (wanted == null) {
+    if (lessonName == null) {
       require(hint == null && !answer, "name a lesson, such as 1");
-      return list(all);
+      return list(lessons);
     }
-    Lesson lesson = chosen(all, wanted);
+    Lesson lesson = findLesson(lessons, lessonName);
     require(hint == null || !answer, "use --hint or --answer, not both");
     if (answer) {
       return print(lesson, "answer", lesson.answer());
@@ -87,30 +87,30 @@ final class LessonsCommand implements Callable<Integer> {
     return begin(lesson);
   }
 
-  private static Lesson chosen(List<Lesson> all, String wanted) throws CommandFailed {
-    if (wanted.matches("\\d{1,4}")) {
-      int number = Integer.parseInt(wanted);
-      require(number >= 1 && number <= all.size(), "choose a lesson from 1 to " + all.size());
-      return all.get(number - 1);
+  private static Lesson findLesson(List<Lesson> lessons, String lessonName) throws CommandFailed {
+    if (lessonName.matches("\\d{1,4}")) {
+      int number = Integer.parseInt(lessonName);
+      require(number >= 1 && number <= lessons.size(), "choose a lesson from 1 to " + lessons.size());
+      return lessons.get(number - 1);
     }
-    String name = wanted.replaceFirst("(?i)\\.java$", "").toLowerCase(Locale.ROOT);
-    for (Lesson each : all) {
+    String name = lessonName.replaceFirst("(?i)\\.java$", "").toLowerCase(Locale.ROOT);
+    for (Lesson each : lessons) {
       if (each.name().toLowerCase(Locale.ROOT).equals(name)) {
         return each;
       }
     }
-    throw CommandFailed.unknown("lesson", wanted, all.stream().map(Lesson::name).toList());
+    throw CommandFailed.unknown("lesson", lessonName, lessons.stream().map(Lesson::name).toList());
   }
 
-  private int list(List<Lesson> all) throws CommandFailed {
+  private int list(List<Lesson> lessons) throws CommandFailed {
     List<JsonObject> rows = new ArrayList<>();
-    for (Lesson lesson : all) {
+    for (Lesson lesson : lessons) {
       rows.add(
           new JsonObject()
               .with("number", rows.size() + 1)
               .with("name", lesson.name())
               .with("title", lesson.title())
-              .with("here", here(lesson)));
+              .with("here", fileStatus(lesson)));
     }
     if (output.json()) {
       System.out.println(Output.prettyJson(rows));
@@ -127,7 +127,7 @@ final class LessonsCommand implements Callable<Integer> {
 
   /// Returns the state of the lesson's file in the current directory: `begun` if it is unmodified,
   /// `changed` if it has been edited, or an empty string if it does not exist.
-  private static String here(Lesson lesson) throws CommandFailed {
+  private static String fileStatus(Lesson lesson) throws CommandFailed {
     Path file = Path.of(lesson.file());
     try {
       return !Files.exists(file)
@@ -142,7 +142,7 @@ final class LessonsCommand implements Callable<Integer> {
 
   private int begin(Lesson lesson) throws CommandFailed {
     Path file = Path.of(lesson.file());
-    boolean changed = here(lesson).equals("changed");
+    boolean changed = fileStatus(lesson).equals("changed");
     try {
       if (!changed) {
         Files.writeString(file, lesson.source());
@@ -150,7 +150,7 @@ final class LessonsCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailed(file + " cannot be written: " + e, e);
     }
-    String run = Launcher.word() + " sim run " + file + " --runs " + RUNS;
+    String run = Launcher.name() + " sim run " + file + " --runs " + RUNS;
     return output.lines(
         new JsonObject()
             .with("file", file.toString())
@@ -162,13 +162,13 @@ final class LessonsCommand implements Callable<Integer> {
                 + "\n\nA bug breaks this guarantee. Find it and fix it:\n\n  "
                 + run
                 + "\n  "
-                + Launcher.word()
+                + Launcher.name()
                 + " sim check "
                 + file
                 + "\n  "
-                + command(wanted + " --hint")
+                + command(lessonName + " --hint")
                 + "\n  "
-                + command(wanted + " --answer")
+                + command(lessonName + " --answer")
                 + "\n\n"
                 + (changed
                     ? file + " already exists and has changes, so it was not overwritten.\n"
@@ -184,20 +184,20 @@ final class LessonsCommand implements Callable<Integer> {
     return print(
         lesson,
         "hint",
-        lesson.hints().get(number - 1) + "\n\nMore: " + command(wanted + " " + next));
+        lesson.hints().get(number - 1) + "\n\nMore: " + command(lessonName + " " + next));
   }
 
-  private int print(Lesson lesson, String what, String text) {
+  private int print(Lesson lesson, String jsonField, String text) {
     return output.lines(
-        new JsonObject().with("name", lesson.name()).with(what, text),
+        new JsonObject().with("name", lesson.name()).with(jsonField, text),
         _ -> ShownText.lines(text) + "\n");
   }
 
-  private String command(String rest) {
-    return Launcher.word()
+  private String command(String arguments) {
+    return Launcher.name()
         + " sim lessons "
-        + (from == null ? "" : "--from " + Output.quoted(from.toString()) + " ")
-        + rest;
+        + (lessonDirectory == null ? "" : "--from " + Output.quoted(lessonDirectory.toString()) + " ")
+        + arguments;
   }
 
   private int check(List<Lesson> lessons) throws CommandFailed {
@@ -206,13 +206,13 @@ final class LessonsCommand implements Callable<Integer> {
     for (Lesson lesson : lessons) {
       FileRun originalFailure = Lessons.failure(Lessons.load(lesson.file(), lesson.source()), RUNS);
       FileRun failureAfterFix =
-          Lessons.failure(Lessons.load(lesson.file(), lesson.mended()), FIXED_RUNS);
+          Lessons.failure(Lessons.load(lesson.file(), lesson.fixedSource()), FIXED_RUNS);
       allPassed &= originalFailure != null && failureAfterFix == null;
-      String mistake =
+      String originalResult =
           originalFailure == null
               ? "none of " + RUNS + " runs fails"
               : "seed " + originalFailure.seed() + " fails: " + originalFailure.failure();
-      String mended =
+      String fixedResult =
           failureAfterFix == null
               ? "the answer passes " + FIXED_RUNS + " runs"
               : "but the answer fails too, with seed "
@@ -220,15 +220,15 @@ final class LessonsCommand implements Callable<Integer> {
                   + ": "
                   + failureAfterFix.failure();
       if (!output.json()) {
-        Output.next(lesson.name() + ": " + mistake + "; " + mended);
+        Output.next(lesson.name() + ": " + originalResult + "; " + fixedResult);
       }
       checked.add(
           new JsonObject()
               .with("name", lesson.name())
               .with(
                   "verdict", SimReport.verdict(originalFailure != null && failureAfterFix == null))
-              .with("mistake", mistake)
-              .with("answer", mended));
+              .with("mistake", originalResult)
+              .with("answer", fixedResult));
     }
     if (output.json()) {
       System.out.println(Output.prettyJson(checked));

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Provides the libraries that a user's source file and its simulated processes can load: those of
-/// `--class-path`, or otherwise dcore's own. Thread-safe.
+/// Provides the libraries that a user's source file and its simulated processes can load. These are
+/// the entries of `--class-path`, or dcore's own class path if that option is absent. Thread-safe.
 final class Libraries {
   private static final ClassLoader DCORE_LOADER = Libraries.class.getClassLoader();
 
@@ -26,7 +26,7 @@ final class Libraries {
   private final List<Path> entries;
   private final @Nullable ClassPath userClassPath;
   private final Map<String, byte[]> classes;
-  private @Nullable ClassPath ofProcesses;
+  private @Nullable ClassPath processClassPath;
 
   /// @param entries the entries of `--class-path`; may be empty
   /// @param classes the file's compiled classes, by name
@@ -36,8 +36,8 @@ final class Libraries {
     this.classes = classes;
   }
 
-  /// Returns a class loader that loads the libraries afresh. It is meant for code that does not use
-  /// simulated threads.
+  /// Returns a class loader that loads a new copy of the user's libraries, and shares dcore's
+  /// classes with the caller. It is meant for code that does not use simulated threads.
   ClassLoader newLoader() {
     return userClassPath == null ? DCORE_LOADER : userClassPath.besideProduct();
   }
@@ -49,18 +49,18 @@ final class Libraries {
 
   /// Returns the class path of simulated processes. The file's classes are written to a directory,
   /// because frameworks scan directories for classes.
-  synchronized ClassPath ofProcesses() {
-    if (ofProcesses == null) {
-      List<Path> all = new ArrayList<>(List.of(write()));
-      all.addAll(
+  synchronized ClassPath processClassPath() {
+    if (processClassPath == null) {
+      List<Path> paths = new ArrayList<>(List.of(write()));
+      paths.addAll(
           entries.isEmpty()
               ? Stream.of(SourceCompiler.classPath().split(File.pathSeparator))
                   .map(Path::of)
                   .toList()
               : entries);
-      ofProcesses = ClassPath.of(all);
+      processClassPath = ClassPath.of(paths);
     }
-    return ofProcesses;
+    return processClassPath;
   }
 
   private Path write() {

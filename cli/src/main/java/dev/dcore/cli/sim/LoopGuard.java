@@ -33,13 +33,13 @@ public final class LoopGuard implements CodeTransform {
   private static final MethodTypeDesc CHECK =
       MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Class);
 
-  private final ClassDesc guarded;
+  private final ClassDesc guardedClass;
 
   /// The labels seen so far. A jump to one of them goes backwards, and so closes a loop.
-  private final Set<Label> passed = new HashSet<>();
+  private final Set<Label> seenLabels = new HashSet<>();
 
-  private LoopGuard(ClassDesc guarded) {
-    this.guarded = guarded;
+  private LoopGuard(ClassDesc guardedClass) {
+    this.guardedClass = guardedClass;
   }
 
   /// Thrown into the user's code to stop a run. It is an `Error`, so that `catch (Exception e)`
@@ -56,7 +56,7 @@ public final class LoopGuard implements CodeTransform {
 
     /// Called whenever the loaded code enters a basic block, provided that the code was
     /// instrumented with [BranchProbes].
-    IntConsumer blocks = _ -> {};
+    IntConsumer blockListener = _ -> {};
 
     Loader(
         Map<String, Resettable.Code> classes,
@@ -72,15 +72,15 @@ public final class LoopGuard implements CodeTransform {
     /// Sets the callbacks that the instrumented code calls, and returns this loader.
     ///
     /// @param check a callback that throws [Stopped] when the calling code must stop
-    Loader reportingTo(Runnable check, IntConsumer blocks) {
+    Loader reportingTo(Runnable check, IntConsumer blockListener) {
       this.check = check;
-      this.blocks = blocks;
+      this.blockListener = blockListener;
       return this;
     }
 
     @Override
     public ClassPath classPath() {
-      return libraries.ofProcesses();
+      return libraries.processClassPath();
     }
 
     /// Prefers the classes that were compiled from the user's source file, because the class path
@@ -88,6 +88,7 @@ public final class LoopGuard implements CodeTransform {
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
       if (!classes.containsKey(name)) {
+        // usedByMain prevents reuse of this loader if the class might retain objects after the run.
         return usedByMain(super.loadClass(name, resolve));
       }
       synchronized (getClassLoadingLock(name)) {
@@ -129,25 +130,25 @@ public final class LoopGuard implements CodeTransform {
   ///
   /// @param classes all classes of the program, by name
   /// @param name the class to instrument
-  /// @param first another transformation, which is applied before the guard
+  /// @param earlierTransform another transformation, which is applied before the guard
   static byte[] guarded(
-      Map<String, byte[]> classes, ClassLoader libraries, String name, CodeTransform first) {
-    ClassHierarchyResolver own =
+      Map<String, byte[]> classes, ClassLoader libraries, String name, CodeTransform earlierTransform) {
+    ClassHierarchyResolver programResolver =
         ClassHierarchyResolver.ofResourceParsing(
-            wanted -> {
-              byte[] bytes = classes.get(name(wanted));
+            descriptor -> {
+              byte[] bytes = classes.get(name(descriptor));
               return bytes == null ? null : new ByteArrayInputStream(bytes);
             });
-    ClassHierarchyResolver others = ClassHierarchyResolver.ofResourceParsing(libraries);
+    ClassHierarchyResolver libraryResolver = ClassHierarchyResolver.ofResourceParsing(libraries);
     ClassFile file =
         ClassFile.of(
             ClassHierarchyResolverOption.of(
-                own.orElse(others).orElse(ClassHierarchyResolver.defaultResolver())));
+                programResolver.orElse(libraryResolver).orElse(ClassHierarchyResolver.defaultResolver())));
     ClassDesc type = ClassDesc.of(name);
     CodeTransform guard = CodeTransform.ofStateful(() -> new LoopGuard(type));
     return file.transformClass(
         file.parse(classes.get(name)),
-        ClassTransform.transformingMethodBodies(first.andThen(guard)));
+        ClassTransform.transformingMethodBodies(earlierTransform.andThen(guard)));
   }
 
   private static String name(ClassDesc type) {
@@ -157,15 +158,15 @@ public final class LoopGuard implements CodeTransform {
 
   @Override
   public void atStart(CodeBuilder code) {
-    code.ldc(guarded).invokestatic(SELF, "check", CHECK);
+    code.ldc(guardedClass).invokestatic(SELF, "check", CHECK);
   }
 
   @Override
   public void accept(CodeBuilder code, CodeElement element) {
     if (element instanceof LabelTarget target) {
-      passed.add(target.label());
-    } else if (element instanceof BranchInstruction jump && passed.contains(jump.target())) {
-      code.ldc(guarded).invokestatic(SELF, "check", CHECK);
+      seenLabels.add(target.label());
+    } else if (element instanceof BranchInstruction jump && seenLabels.contains(jump.target())) {
+      code.ldc(guardedClass).invokestatic(SELF, "check", CHECK);
     }
     code.with(element);
   }

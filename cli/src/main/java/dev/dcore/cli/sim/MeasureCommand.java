@@ -24,7 +24,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `dcore sim measure`.
+/// Implements `dcore sim measure`, which compares the performance of protocols in the simulator. It
+/// runs a parameter sweep: each protocol (a [Contender]) with each combination of option values (a
+/// [Variant]).
 @Command(
     name = "measure",
     description = {
@@ -50,7 +52,7 @@ final class MeasureCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "PROTOCOL",
-      description = "raft for the replicated store, or a file with a method `measure`.")
+      description = "Either `raft` (the built-in store) or a source file with a `measure` method.")
   private List<String> protocols = new ArrayList<>();
 
   @Mixin private SweepOptions options = new SweepOptions();
@@ -59,7 +61,7 @@ final class MeasureCommand implements Callable<Integer> {
   @Option(
       names = "--runs",
       paramLabel = "R",
-      description = "Seeds for each combination (default: 3).")
+      description = "Number of seeds to run for each combination (default: 3).")
   private int runs = 3;
 
   @Option(names = "--seed", paramLabel = "S", description = "The first seed (default: 1).")
@@ -68,7 +70,7 @@ final class MeasureCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "The real time that one run of a file may take (default: 10m).")
+      description = "Wall-clock time limit for each run of a source file (default: 10m).")
   private Duration timeout = Duration.ofMinutes(10);
 
   @Option(names = "--csv", description = "Prints CSV, with a row for each combination.")
@@ -77,7 +79,7 @@ final class MeasureCommand implements Callable<Integer> {
   @Option(
       names = "--report",
       paramLabel = "FILE.html",
-      description = "Writes a page with plots and tables, or only the first plot to a FILE.svg.")
+      description = "Writes an HTML page with plots and tables. If the name ends in .svg, writes only " + "the first plot.")
   private @Nullable Path report;
 
   @Override
@@ -101,8 +103,8 @@ final class MeasureCommand implements Callable<Integer> {
     List<Contender> contenders = new ArrayList<>();
     List<Path> libraries = classPath.entries();
     classPath.checkOrigin(() -> Origin.here(libraries));
-    for (String typed : protocols.stream().distinct().toList()) {
-      contenders.add(Contender.of(typed, libraries));
+    for (String protocol : protocols.stream().distinct().toList()) {
+      contenders.add(Contender.of(protocol, libraries));
     }
     Sweep sweep = Sweep.run(contenders, variants, ParallelSeeds.range(seed, runs), timeout);
     SweepReport results = new SweepReport(sweep, this::replay);
@@ -114,9 +116,9 @@ final class MeasureCommand implements Callable<Integer> {
     }
     if (report != null) {
       SweepPage page = new SweepPage(results);
-      boolean picture = file.endsWith(".svg");
+      boolean isSvg = file.endsWith(".svg");
       String command = toShellCommand(arguments(protocols, _ -> true));
-      ShowCommand.write(report, picture ? page.picture() : page.html(command));
+      ShowCommand.write(report, isSvg ? page.picture() : page.html(command));
       System.err.println("dcore: the plots are in " + report);
     }
     return sweep.failures().isEmpty() ? 0 : 1;
@@ -138,7 +140,7 @@ final class MeasureCommand implements Callable<Integer> {
   /// Rebuilds the command line for these protocols, with only the options that `includeOption`
   /// accepts.
   private List<String> arguments(List<String> protocolNames, Predicate<String> includeOption) {
-    List<String> arguments = new ArrayList<>(List.of(Launcher.word(), "sim", "measure"));
+    List<String> arguments = new ArrayList<>(List.of(Launcher.name(), "sim", "measure"));
     arguments.addAll(protocolNames);
     for (OptionSpec option : spec.options()) {
       if (!option.type().equals(boolean.class)

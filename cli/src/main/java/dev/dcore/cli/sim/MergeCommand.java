@@ -36,9 +36,9 @@ final class MergeCommand implements Callable<Integer> {
   /// Decides which result to use if a shard was given more than once. The result with the most
   /// failures wins. Ties go to a result that detected nondeterminism, then to a complete result,
   /// and then to the one with more runs.
-  private static final Comparator<Findings> ATTEMPTS =
+  private static final Comparator<Findings> DUPLICATE_PRIORITY =
       Comparator.comparingLong(Findings::failed)
-          .thenComparing(each -> each.differs != null)
+          .thenComparing(each -> each.nondeterminism != null)
           .thenComparing(each -> !each.incomplete)
           .thenComparingLong(each -> each.runs);
 
@@ -52,18 +52,18 @@ final class MergeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailed {
     List<ShardReport> shards = select(read());
-    Findings all = new Findings(shards.getFirst().findings().subject);
-    shards.forEach(each -> all.add(each.findings()));
-    all.incomplete |= !problems.isEmpty();
+    Findings combined = new Findings(shards.getFirst().findings().subject);
+    shards.forEach(each -> combined.add(each.findings()));
+    combined.incomplete |= !problems.isEmpty();
     List<String> jdks = shards.stream().map(ShardReport::jdk).distinct().toList();
     if (jdks.size() > 1) {
-      all.warningsOfRuns.add("the shards ran on different JDKs: " + String.join(", ", jdks));
+      combined.runWarnings.add("the shards ran on different JDKs: " + String.join(", ", jdks));
     }
-    all.warn();
+    combined.warn();
     double seconds = shards.stream().mapToDouble(ShardReport::wallSeconds).max().orElseThrow();
     SimReport merged =
-        all.report(seconds, text(all, shards.size(), seconds))
-            .with("shortest", ShardReport.shortest(all))
+        combined.report(seconds, text(combined, shards.size(), seconds))
+            .with("shortest", ShardReport.shortest(combined))
             .with("shards", shards.size())
             .with("problems", problems);
     merged.print(output);
@@ -99,9 +99,9 @@ final class MergeCommand implements Callable<Integer> {
   /// Returns one report per shard. If the files come from different campaigns, the campaign with
   /// the most files is used, and the other files are reported as problems.
   private List<ShardReport> select(Map<Path, ShardReport> reports) {
-    Map<String, Integer> votes = new LinkedHashMap<>();
-    reports.values().forEach(each -> votes.merge(each.campaign(), 1, Integer::sum));
-    String campaign = Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
+    Map<String, Integer> filesPerCampaign = new LinkedHashMap<>();
+    reports.values().forEach(each -> filesPerCampaign.merge(each.campaign(), 1, Integer::sum));
+    String campaign = Collections.max(filesPerCampaign.entrySet(), Map.Entry.comparingByValue()).getKey();
     Map<Integer, ShardReport> selected = new TreeMap<>();
     reports.forEach(
         (file, report) -> {
@@ -121,6 +121,7 @@ final class MergeCommand implements Callable<Integer> {
     List<String> missing =
         IntStream.range(0, count)
             .filter(index -> !selected.containsKey(index))
+            // Users may number the shards from 0 or from 1, so shard 0 is also called shard N.
             .mapToObj(index -> index == 0 ? "0 (or " + count + ")" : String.valueOf(index))
             .toList();
     if (!missing.isEmpty()) {
@@ -129,24 +130,22 @@ final class MergeCommand implements Callable<Integer> {
     return shards;
   }
 
-  private static ShardReport resolveDuplicate(ShardReport one, ShardReport other) {
-    System.err.println("dcore: warning: shard " + one.shard() + " is given twice, and counts once");
-    return ATTEMPTS.compare(one.findings(), other.findings()) < 0 ? other : one;
+  private static ShardReport resolveDuplicate(ShardReport first, ShardReport second) {
+    System.err.println("dcore: warning: shard " + first.shard() + " is given twice, and counts once");
+    return DUPLICATE_PRIORITY.compare(first.findings(), second.findings()) < 0 ? second : first;
   }
 
-  private String text(Findings all, int shards, double seconds) {
+  private String text(Findings combined, int shards, double seconds) {
     StringBuilder text =
         new StringBuilder(
-            all.head(all.subject.file() + ", " + Output.count(shards, "shard"), seconds));
-    for (Findings.Failure failure : all.failures()) {
+            combined.head(combined.subject.file() + ", " + Output.count(shards, "shard"), seconds));
+    for (Findings.Failure failure : combined.failures()) {
       FileRun run = failure.shortest().run();
-      // Print the run's outcome and the last events that led to it.
-      text.append(Findings.story(run, run.lately()));
+      text.append(Findings.describeRun(run, run.recentEvents()));
       text.append("  again: ").append(failure.shortest().replay()).append('\n');
       text.append(failure.otherSeeds());
     }
-    // Print any reasons why the result cannot be trusted.
-    text.append(all.objections());
+    text.append(combined.inconclusiveReasons());
     if (!problems.isEmpty()) {
       text.append("\nThe campaign is incomplete, so it fails:\n")
           .append(String.join("\n", problems).indent(2));

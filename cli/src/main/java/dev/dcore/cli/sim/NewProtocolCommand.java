@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "Run it with `dcore sim run FILE`."
     })
 final class NewProtocolCommand implements Callable<Integer> {
-  private static final String ENDING = ".java";
+  private static final String EXTENSION = ".java";
 
   @Mixin private Output output = new Output();
 
@@ -42,14 +42,14 @@ final class NewProtocolCommand implements Callable<Integer> {
   public Integer call() throws CommandFailed {
     String fileName = String.valueOf(file.getFileName());
     String name =
-        fileName.endsWith(ENDING)
-            ? fileName.substring(0, fileName.length() - ENDING.length())
+        fileName.endsWith(EXTENSION)
+            ? fileName.substring(0, fileName.length() - EXTENSION.length())
             : fileName;
     if (!SourceVersion.isName(name) || name.contains(".")) {
       throw CommandFailed.usage(
           "\"" + name + "\" cannot name a Java class: use letters and digits, such as Lease.java");
     }
-    Path target = file.resolveSibling(name + ENDING);
+    Path target = file.resolveSibling(name + EXTENSION);
     String source = Starter.named(from).source(name);
     try {
       Files.writeString(target, source, StandardOpenOption.CREATE_NEW);

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// All settings of a simulated run except its seed. A plan and a seed together determine the run.
-/// Each random decision in a run is called a *draw*, and [Surprises] explains the options that
-/// modify the draws.
+/// Each random decision in a run is called a *draw*. The options `--only` and `--forks`
+/// ([Surprises]) override some of the draws.
 ///
 /// @param <P> the implementing type
 sealed interface Plan<P extends Plan<P>> permits ScenarioPlan, FilePlan {
@@ -35,8 +35,8 @@ sealed interface Plan<P extends Plan<P>> permits ScenarioPlan, FilePlan {
   List<P> shorter();
 
   /// Returns a copy in which only the listed draws may differ from their fault-free values.
-  default P withOnly(List<String> surprises) {
-    return with(new Draws(surprises, draws().forks()));
+  default P withOnly(List<String> drawLabels) {
+    return with(new Draws(drawLabels, draws().forks()));
   }
 
   /// Returns a copy that reseeds its draws at the given points in virtual time.

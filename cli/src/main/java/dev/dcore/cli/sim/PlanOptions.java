@@ -47,7 +47,7 @@ final class PlanOptions {
       description =
           "Disables the random choices whose labels have this prefix, such as "
               + "chaos/fault-3/happens; repeatable.")
-  private List<String> settled = new ArrayList<>();
+  private List<String> disabledPrefixes = new ArrayList<>();
 
   /// The options `--only` and `--forks`, which modify the random choices of a seed.
   @Mixin private Surprises surprises = new Surprises();
@@ -61,7 +61,7 @@ final class PlanOptions {
       throw CommandFailed.unknown(
           "scenario", scenario, List.copyOf(SimScenario.descriptions().keySet()));
     }
-    int count = nodes == null ? found.nodesUsual() : nodes;
+    int count = nodes == null ? found.defaultNodes() : nodes;
     require(
         count >= found.nodesMin() && count <= found.nodesMax(),
         "--nodes takes " + found.nodesMin() + " to " + found.nodesMax());
@@ -69,17 +69,17 @@ final class PlanOptions {
     require(!quiet || faultSeconds == null, "use --quiet or --fault-seconds, not both");
     require(seconds >= 0, "--seconds takes 0 or more");
     Integer faults = quiet ? Integer.valueOf(0) : faultSeconds;
-    boolean faulty = faults == null || faults > 0;
+    boolean injectsFaults = faults == null || faults > 0;
     require(
-        faulty || !Boolean.TRUE.equals(swarm),
+        injectsFaults || !Boolean.TRUE.equals(swarm),
         "--swarm needs faults: leave out --quiet and --fault-seconds 0");
     return new ScenarioPlan(
         found,
         count,
         faults == null ? null : Duration.ofSeconds(faults),
         Duration.ofSeconds(seconds),
-        swarm == null ? multipleSeeds && faulty : swarm,
-        settled,
+        swarm == null ? multipleSeeds && injectsFaults : swarm,
+        disabledPrefixes,
         surprises.draws());
   }
 
@@ -95,14 +95,13 @@ final class PlanOptions {
       Output output)
       throws CommandFailed {
     require(
-        faultSeconds == null && seconds == 0 && swarm == null && settled.isEmpty(),
+        faultSeconds == null && seconds == 0 && swarm == null && disabledPrefixes.isEmpty(),
         "--fault-seconds, --seconds, --swarm and --settle apply to a scenario, not to a file");
-    return RunCommand.one(
-        file, classPath, nodes, faults.unless(quiet), shrinking, surprises, seed, report, output);
+    return RunCommand.forSingleSeed(file, classPath, nodes, faults.disabledIf(quiet), shrinking, surprises, seed, report, output);
   }
 
-  static void require(boolean holds, String message) throws CommandFailed {
-    if (!holds) {
+  static void require(boolean condition, String message) throws CommandFailed {
+    if (!condition) {
       throw CommandFailed.usage(message);
     }
   }

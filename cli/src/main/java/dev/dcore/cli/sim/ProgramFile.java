@@ -25,38 +25,41 @@ import org.jspecify.annotations.Nullable;
 /// test with one `@Seeds` method. Each run initializes the file's classes afresh, so static fields
 /// start from their initial values.
 ///
-/// @param main the entry point. This copy of its class is never initialized, because each run uses
-///   a separate copy
-/// @param reuses whether a run may reuse the loaded classes of earlier runs
-record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) implements SourceFile {
+/// @param main the entry point. It only identifies the class to launch, since each run loads its
+///   own copy of that class
+/// @param reusesClasses whether a run may reuse the loaded classes of earlier runs
+record ProgramFile(CompiledSource source, MainMethod main, boolean reusesClasses) implements SourceFile {
   private static final String USUAL_CAUSES =
       "Usual causes are state that outlives a run, such as a real file, and values that the JVM"
           + " decides, such as free memory or the identity hash of an object from outside the run.";
 
   private static final String VERIFY_HINT =
-      "With --verify, contents and preemptions are compared from the first run on.";
+      "Add --verify to compare the output and preemptions of every run, including the first.";
   private static final String NOT_REPRODUCED =
       "Two further runs agreed, so the cause is rare, or affects only a JVM's first run.";
 
-  /// Finds the entry point. A class with a `@Seeds` method is preferred, because the file's other
-  /// classes are then the processes that this test starts. The next choices are the first class and
-  /// then the class named after the file, as with the `java` launcher. [MainMethod#orSeeded]
-  /// chooses the method within the class.
+  /// Finds the entry point. The file's classes are considered in this order:
+  ///
+  /// 1. A class with a `@Seeds` method. Any other `main` belongs to a process that the test starts.
+  /// 2. The first class, and then the class named after the file, as with the `java` launcher.
+  /// 3. Any other top-level class.
+  ///
+  /// [MainMethod#orSeeded] chooses the method within the class.
   ///
   /// @return the program, or null if the file has no entry point
   static @Nullable ProgramFile find(CompiledSource source)
       throws CommandFailed, ClassNotFoundException {
-    List<Class<?>> all =
+    List<Class<?>> topLevel =
         source.types(source.loader(() -> {})).stream()
             .filter(each -> each.getEnclosingClass() == null)
             .toList();
-    Stream<Class<?>> named =
-        all.stream().filter(each -> source.name().equals(each.getSimpleName() + ".java"));
+    Stream<Class<?>> namedAfterFile =
+        topLevel.stream().filter(each -> source.name().equals(each.getSimpleName() + ".java"));
     List<MainMethod> tests =
-        all.stream().flatMap(each -> MainMethod.seeded(each).stream()).toList();
+        topLevel.stream().flatMap(each -> MainMethod.seeded(each).stream()).toList();
     Stream<Class<?>> candidates =
         tests.isEmpty()
-            ? Stream.of(all.stream().limit(1), named, all.stream()).flatMap(types -> types)
+            ? Stream.of(topLevel.stream().limit(1), namedAfterFile, topLevel.stream()).flatMap(types -> types)
             : Stream.of(tests.getFirst().type());
     List<MainMethod> found =
         candidates
@@ -67,12 +70,12 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
     if (found.isEmpty()) {
       return null;
     }
-    String obstacle =
+    String problem =
         found.size() > 1
             ? "it has several methods with @Seeds, so add a main that calls one of them"
             : found.getFirst().obstacle();
-    if (!obstacle.isEmpty()) {
-      throw new CommandFailed(source.name() + " cannot be launched: " + obstacle);
+    if (!problem.isEmpty()) {
+      throw new CommandFailed(source.name() + " cannot be launched: " + problem);
     }
     return new ProgramFile(source, found.getFirst(), Reuse.isOn());
   }
@@ -87,9 +90,9 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
     return new Launch(trial, preemption);
   }
 
-  /// One run of the program. When the run ends, the `over` flag stops any loops that the program is
-  /// still executing. An interrupt would not do, because the program may use interrupts for its own
-  /// purposes.
+  /// One run of the program. When the run ends, the `finished` flag stops any loops that the
+  /// program is still executing. An interrupt would not do, because the program may use interrupts
+  /// for its own purposes.
   private final class Launch implements Running, Observer {
     private final Trial trial;
     private final Preemption preemption;
@@ -97,11 +100,11 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
     private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
     private volatile Thread worker = Thread.currentThread();
     private volatile @Nullable Simulation simulation;
-    private volatile boolean over;
+    private volatile boolean finished;
 
-    /// Whether the user's code has run since [#isExcused] was last called. Two threads update this
-    /// flag without a lock. That is harmless, because a lost update only delays the detection of a
-    /// stalled run.
+    /// Whether the user's code has run since [#isSimulatorBusy] was last called. Two threads update
+    /// this flag without a lock. That is harmless, because a lost update only delays the detection
+    /// of a stalled run.
     private volatile boolean userCodeRan;
 
     Launch(Trial trial, Preemption preemption) {
@@ -121,7 +124,7 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
       try {
         Supplier<Simulated.Outcome> attempt =
             () -> Simulated.attempt(watched, program(trial.seed(), preemption, this::check));
-        Simulated.Outcome outcome = reuses ? attempt.get() : Reuse.onFreshClasses(attempt);
+        Simulated.Outcome outcome = reusesClasses ? attempt.get() : Reuse.onFreshClasses(attempt);
         return new FileRun(
             trial.seed(),
             outcome.why().isEmpty() ? null : outcome.why(),
@@ -135,7 +138,7 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
             outcome.lately(),
             Map.of());
       } finally {
-        over = true;
+        finished = true;
       }
     }
 
@@ -164,7 +167,7 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
     // Called from the user's instrumented code. It records that the code is running, and aborts it
     // if the run has ended.
     private void check() {
-      if (over) {
+      if (finished) {
         throw new LoopGuard.Stopped();
       }
       if (!userCodeRan) {
@@ -182,7 +185,7 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
     /// That is the case if none of the user's code has run since the last call. For example, the
     /// first run spends seconds loading a node's classes.
     @Override
-    public boolean isExcused() {
+    public boolean isSimulatorBusy() {
       boolean excused = !userCodeRan;
       userCodeRan = false;
       return excused;
@@ -195,17 +198,17 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
   }
 
   private Simulated.Program program(long seed, Preemption preemption, Runnable check) {
-    return new Fresh(source.forMain(preemption, check), preemption, seed);
+    return new IsolatedProgram(source.forMain(preemption, check), preemption, seed);
   }
 
   /// Launches the program from the run's own copy of its classes.
-  private final class Fresh implements Simulated.Program, Delegating {
+  private final class IsolatedProgram implements Simulated.Program, Delegating {
     private final Supplier<ClassLoader> classes;
     private final Preemption preemption;
     private final long seed;
     private volatile Class<?> type = main.type();
 
-    Fresh(Supplier<ClassLoader> classes, Preemption preemption, long seed) {
+    IsolatedProgram(Supplier<ClassLoader> classes, Preemption preemption, long seed) {
       this.classes = classes;
       this.preemption = preemption;
       this.seed = seed;
@@ -227,18 +230,19 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reuses) imple
   }
 
   @Override
-  public boolean isSuspect() {
+  public boolean mayBeNondeterministic() {
     return false; // Reports no known source of nondeterminism.
   }
 
-  /// Explains why two runs of one seed differed, by running the seed twice more. `seen` describes
-  /// where the original runs diverged, or is null if that is unknown.
+  /// Explains why two runs of one seed differed, by running the seed twice more.
+  /// `observedDifference` describes where the original runs diverged, or is null if that is
+  /// unknown.
   @Override
-  public String difference(FilePlan plan, long seed, @Nullable String seen) {
+  public String difference(FilePlan plan, long seed, @Nullable String observedDifference) {
     String firstDifference =
         Simulated.verify(() -> plan.trial(seed), () -> program(seed, plan.preemption(), () -> {}));
     return firstDifference.isEmpty()
-        ? String.join(" ", seen == null ? VERIFY_HINT : seen, NOT_REPRODUCED, USUAL_CAUSES)
+        ? String.join(" ", observedDifference == null ? VERIFY_HINT : observedDifference, NOT_REPRODUCED, USUAL_CAUSES)
         : Character.toUpperCase(firstDifference.charAt(0))
             + firstDifference.substring(1)
             + " "

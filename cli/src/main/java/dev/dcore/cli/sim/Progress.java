@@ -18,32 +18,32 @@ final class Progress {
   /// Whether stderr is a terminal.
   private final boolean terminal = Terminal.ERRORS.isOne();
 
-  private final long beganNanos = System.nanoTime();
-  private long lastUpdateNanos = beganNanos;
+  private final long startNanos = System.nanoTime();
+  private long lastUpdateNanos = startNanos;
 
-  /// Shows that `done` of `all` items have finished, with an estimate of the remaining time.
-  synchronized void ended(int done, int all, String what) {
+  /// Shows that `done` of `total` items have finished, with an estimate of the remaining time.
+  synchronized void showCompleted(int done, int total, String itemName) {
     long now = System.nanoTime();
     // Delay the estimate, because the first runs are slow until the JIT has compiled their code.
     boolean canEstimate =
-        done * WARM_UP_DIVISOR >= all || now - beganNanos > LOG_PERIODS * PERIOD_NANOS;
-    if (done < all && canEstimate && tryStartUpdate(now)) {
-      long left = (now - beganNanos) / done * (all - done);
+        done * WARM_UP_DIVISOR >= total || now - startNanos > LOG_PERIODS * PERIOD_NANOS;
+    if (done < total && canEstimate && tryStartUpdate(now)) {
+      long remainingNanos = (now - startNanos) / done * (total - done);
       String line =
           String.format(
               Locale.ROOT,
               "%,d of %,d %s, %s left",
               done,
-              all,
-              what,
+              total,
+              itemName,
               SpanConverter.text(
-                  Duration.ofSeconds(Duration.ofNanos(left).toSeconds() + 1).toMillis()));
+                  Duration.ofSeconds(Duration.ofNanos(remainingNanos).toSeconds() + 1).toMillis()));
       print(line);
     }
   }
 
   /// Shows this line, unless the last update was too recent.
-  synchronized void at(String line) {
+  synchronized void show(String line) {
     if (tryStartUpdate(System.nanoTime())) {
       print(line);
     }
@@ -67,7 +67,7 @@ final class Progress {
   }
 
   /// Erases the progress line.
-  void over() {
+  void clear() {
     if (terminal) {
       System.err.print("\r\033[K");
       System.err.flush();

@@ -73,15 +73,15 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
     try {
       Field field = simulate.getDeclaringClass().getDeclaredField(BOUNDS);
       field.setAccessible(true);
-      if (Modifier.isStatic(field.getModifiers()) && field.get(null) instanceof Bounds own) {
-        return own;
+      if (Modifier.isStatic(field.getModifiers()) && field.get(null) instanceof Bounds declaredBounds) {
+        return declaredBounds;
       }
       throw new CommandFailed(
           source.name() + " must declare " + BOUNDS + " as `static final Bounds " + BOUNDS + "`");
     } catch (NoSuchFieldException _) {
       return Bounds.DEFAULT;
     } catch (ExceptionInInitializerError e) {
-      throw new CommandFailed(why(e), e);
+      throw new CommandFailed(describeFailure(e), e);
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);
     }
@@ -93,17 +93,17 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
   CheckResult check(Bounds bounds, Effort effort, Consumer<SearchProgress> progress)
       throws CommandFailed {
     try {
-      return ModelCheck.run(bounds, effort, progress, new Declaration(simulate));
+      return ModelCheck.run(bounds, effort, progress, new SimulateInvoker(simulate));
     } catch (NotCheckable e) {
       String line = source.line(e.getStackTrace());
       throw new CommandFailed((line.isEmpty() ? source.name() : line) + ": " + e.getMessage(), e);
-    } catch (SimulateThrew e) {
-      throw new CommandFailed(why(e), e);
+    } catch (UserCodeException e) {
+      throw new CommandFailed(describeFailure(e), e);
     }
   }
 
   /// Lets the model checker call the user's `simulate` method.
-  private record Declaration(Method simulate) implements Consumer<Trial>, Delegating {
+  private record SimulateInvoker(Method simulate) implements Consumer<Trial>, Delegating {
     @Override
     public Class<?> target() {
       return simulate.getDeclaringClass();
@@ -114,31 +114,30 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
       try {
         simulate.invoke(null, trial);
       } catch (InvocationTargetException e) {
-        throw e.getCause() instanceof NotCheckable refused ? refused : new SimulateThrew(e);
+        throw e.getCause() instanceof NotCheckable notCheckable ? notCheckable : new UserCodeException(e);
       } catch (IllegalAccessException | ExceptionInInitializerError e) {
-        throw new SimulateThrew(e);
+        throw new UserCodeException(e);
       }
     }
   }
 
   /// Wraps an exception from the user's file, to distinguish it from a failure of the checker.
-  private static final class SimulateThrew extends RuntimeException {
+  private static final class UserCodeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    SimulateThrew(Throwable cause) {
+    UserCodeException(Throwable cause) {
       super(cause);
     }
   }
 
   @Override
-  public boolean isSuspect() {
-    // A "suspect" is a use of a known source of nondeterminism.
-    return !Suspects.found(source.classes()).isEmpty();
+  public boolean mayBeNondeterministic() {
+    return !Suspects.find(source.classes()).isEmpty();
   }
 
   @Override
-  public String difference(FilePlan plan, long seed, @Nullable String seen) {
-    return Suspects.in(source.classes());
+  public String difference(FilePlan plan, long seed, @Nullable String observedDifference) {
+    return Suspects.describe(source.classes());
   }
 
   @Override
@@ -175,7 +174,7 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
       }
 
       @Override
-      public boolean isExcused() {
+      public boolean isSimulatorBusy() {
         SimulatedCluster cluster = trial.cluster();
         // Virtual time stands still while the simulator checks the run. The user's code is not to
         // blame for that stall.
@@ -190,22 +189,22 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
   }
 
   private FileRun run(Trial trial) {
-    String why = null;
+    String failure = null;
     try {
       simulate.invoke(null, trial);
     } catch (InvocationTargetException e) {
-      why = why(Objects.requireNonNullElse(e.getCause(), e));
+      failure = describeFailure(Objects.requireNonNullElse(e.getCause(), e));
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);
     }
     SimulatedCluster cluster = trial.cluster();
     if (cluster == null) {
-      String nothing = "simulate starts no cluster: it needs trial.start(…)";
-      return FileRun.of(trial.seed(), why == null ? nothing : why);
+      String noClusterMessage = "simulate starts no cluster: it needs trial.start(…)";
+      return FileRun.of(trial.seed(), failure == null ? noClusterMessage : failure);
     }
     return new FileRun(
         trial.seed(),
-        why,
+        failure,
         "",
         false,
         cluster.simulation().traceHash(),
@@ -217,7 +216,7 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
         cluster.reached());
   }
 
-  private String why(Throwable thrown) {
+  private String describeFailure(Throwable thrown) {
     if (thrown instanceof RunFailed failed && failed.getCause() == null) {
       return failed.why();
     }

@@ -5,11 +5,13 @@ import dev.dcore.sim.shrink.Attempt;
 import java.util.stream.Collectors;
 
 /// Generates the source of a JUnit test, for `--junit`. The test replays a failed simulation that
-/// has been shrunk to the random choices that cause the failure.
+/// has been shrunk, so that only the random choices that cause the failure remain. These choices
+/// are called *surprises*.
 ///
 /// @param inPackage the package of the test; empty for the unnamed package
 /// @param title the title of the run
 /// @param replay the command that replays the run
+/// @param forks the virtual times at which the run reseeds its random generators
 /// @param body the statements of the test method. They take the random choices from the variable
 ///   `choices`, and fail until the bug is fixed
 record ReplayTest(

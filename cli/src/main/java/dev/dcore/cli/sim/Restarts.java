@@ -17,16 +17,16 @@ record Restarts(String why, long times, SortedSet<Long> seeds) {
   private static final int REASONS_SHOWN = 5;
 
   /// Merges two counts. The result reuses and modifies this record's set of seeds.
-  Restarts absorb(Restarts other) {
+  Restarts merge(Restarts other) {
     String first = seeds.first() <= other.seeds.first() ? why : other.why;
     seeds.addAll(other.seeds);
     return new Restarts(first, times + other.times, seeds);
   }
 
   /// Formats the errors with one line for each kind. Returns an empty string if there are none.
-  static String text(List<Restarts> all, long runs) {
+  static String text(List<Restarts> errors, long runs) {
     StringBuilder text = new StringBuilder();
-    for (Restarts each : all.subList(0, Math.min(REASONS_SHOWN, all.size()))) {
+    for (Restarts each : errors.subList(0, Math.min(REASONS_SHOWN, errors.size()))) {
       text.append("  ").append(Output.count(each.times, "error"));
       if (runs > 1) {
         text.append(" in ").append(Output.count(each.seeds.size(), "run"));
@@ -34,9 +34,9 @@ record Restarts(String why, long times, SortedSet<Long> seeds) {
       }
       text.append(": ").append(each.why).append('\n');
     }
-    if (all.size() > REASONS_SHOWN) {
+    if (errors.size() > REASONS_SHOWN) {
       text.append("  and errors for ")
-          .append(Output.count(all.size() - REASONS_SHOWN, "other reason"))
+          .append(Output.count(errors.size() - REASONS_SHOWN, "other reason"))
           .append(", which --json lists\n");
     }
     return text.toString();

@@ -27,7 +27,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `dcore sim run`.
+/// Implements `dcore sim run`, which simulates a user's source file under faults. The file is
+/// either a *protocol*, whose nodes the simulator starts, or a *program*, which starts its own.
 @Command(
     name = "run",
     description = {
@@ -37,11 +38,11 @@ import picocli.CommandLine.Parameters;
       "Exits 0 if all runs pass, and 1 otherwise."
     })
 final class RunCommand implements Callable<Integer> {
-  private static final int RUNS = 100;
+  private static final int DEFAULT_RUNS = 100;
   private static final int RUNS_MAX = 10_000_000;
   private static final int NODES_MAX = 1_000;
-  private static final int MESSAGES = 40;
-  private static final Duration WATCH = Duration.ofMillis(100);
+  private static final int DEFAULT_MESSAGES = 40;
+  private static final Duration WATCH_INTERVAL = Duration.ofMillis(100);
 
   @Mixin private Output output = new Output();
 
@@ -58,7 +59,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--runs",
       paramLabel = "R",
       description =
-          "Number of seeds to run, in all shards together (default: 100, unless --for is given).")
+          "Total number of seeds to run across all shards (default: 100, unless --for is given).")
   private @Nullable Integer runs;
 
   @Option(
@@ -121,7 +122,7 @@ final class RunCommand implements Callable<Integer> {
   @Mixin private GuidedOptions guided = new GuidedOptions();
 
   /// The options that restrict or reseed a run's random choices, such as `--only`.
-  @Mixin private Surprises surprises = new Surprises();
+  @Mixin private Surprises drawOptions = new Surprises();
 
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
 
@@ -129,13 +130,12 @@ final class RunCommand implements Callable<Integer> {
   private boolean isLarge;
 
   /// Creates a command that runs a single seed. `dcore sim show` delegates to it.
-  static RunCommand one(
-      Path file,
+  static RunCommand forSingleSeed(Path file,
       ClassPathOption classPath,
       @Nullable Integer nodes,
       FaultOptions faults,
       ShrinkOptions shrinking,
-      Surprises surprises,
+      Surprises drawOptions,
       long seed,
       @Nullable Path report,
       Output output) {
@@ -145,7 +145,7 @@ final class RunCommand implements Callable<Integer> {
     command.nodes = nodes;
     command.faults = faults;
     command.shrinking = shrinking;
-    command.surprises = surprises;
+    command.drawOptions = drawOptions;
     command.seed = seed;
     command.report = report;
     command.output = output;
@@ -158,13 +158,13 @@ final class RunCommand implements Callable<Integer> {
     require(runs == null || (runs > 0 && runs <= RUNS_MAX), "--runs takes 1 to " + RUNS_MAX);
     require(messages == null || messages >= 0, "--messages takes 0 or more");
     ShowCommand.requireDirectory(report);
-    shrinking.check(surprises.only());
+    shrinking.check(drawOptions.only());
     limits.check();
     Shard _ = shard();
-    require(!guided.wanted() || shard == null, "use --guided or --shard, not both");
-    guided.check(surprises.given());
-    require(!guided.wanted() || !verify, "use --guided or --verify, not both");
-    require(!watch || !shrinking.writes(), "use --watch or --junit, not both");
+    require(!guided.isEnabled() || shard == null, "use --guided or --shard, not both");
+    guided.check(drawOptions.isSet());
+    require(!guided.isEnabled() || !verify, "use --guided or --verify, not both");
+    require(!watch || !shrinking.writesTest(), "use --watch or --junit, not both");
     Path source = SourceFile.find(file);
     FaultChoice choice = faults.choice();
     if (!watch) {
@@ -179,7 +179,7 @@ final class RunCommand implements Callable<Integer> {
       }
       System.err.println("dcore: watching " + source + " for changes; press Ctrl-C to stop");
       while (Arrays.equals(previousContents, bytes(source))) {
-        Thread.sleep(WATCH);
+        Thread.sleep(WATCH_INTERVAL);
       }
       System.out.println(
           "\n--- " + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
@@ -190,22 +190,22 @@ final class RunCommand implements Callable<Integer> {
     List<Path> libraries = classPath.entries();
     SourceFile loaded = applyReuseOption(SourceFile.load(source, libraries));
     StartedJars jars = StartedJars.of(loaded.source());
-    isLarge = jars.any() || !libraries.isEmpty();
+    isLarge = jars.callsStartJar() || !libraries.isEmpty();
     Supplier<Origin> origin = () -> jars.addTo(Origin.here(libraries));
     classPath.checkOrigin(origin);
     require(
-        loaded instanceof ProgramFile || !faults.namesPreemption(),
+        loaded instanceof ProgramFile || !faults.isPreemptionSet(),
         "--preempt does not apply to a protocol, which has no threads");
     FilePlan plan =
         new FilePlan(
             loaded,
             source.toString(),
-            classPath.typed(),
+            classPath.argument(),
             nodes(loaded),
             choice,
             faults.preemption(),
-            surprises.draws());
-    return guided.wanted() ? search(loaded, plan) : sample(plan, origin);
+            drawOptions.draws());
+    return guided.isEnabled() ? search(loaded, plan) : runSeeds(plan, origin);
   }
 
   private SourceFile applyReuseOption(SourceFile loaded) {
@@ -216,9 +216,9 @@ final class RunCommand implements Callable<Integer> {
   private int search(SourceFile loaded, FilePlan plan) throws CommandFailed {
     GuidedReport search;
     Findings findings;
-    SourceFile probed = applyReuseOption(SourceFile.of(loaded.source().probed()));
-    try (RunLimit limited = new RunLimit(probed, plan.preemption(), limit())) {
-      GuidedFile guidedFile = new GuidedFile(plan, limited);
+    SourceFile instrumented = applyReuseOption(SourceFile.of(loaded.source().probed()));
+    try (RunLimit runLimit = new RunLimit(instrumented, plan.preemption(), runTimeout())) {
+      GuidedFile guidedFile = new GuidedFile(plan, runLimit);
       search =
           guided.search(
               seed == null ? 1 : seed,
@@ -229,15 +229,15 @@ final class RunCommand implements Callable<Integer> {
       findings = guidedFile.findings();
     }
     String name = loaded.source().name();
-    Variant found = search.status().failure().orElse(null);
-    if (found == null) {
-      findings.warningsOfRuns.forEach(Findings::warn);
+    Variant failingVariant = search.status().failure().orElse(null);
+    if (failingVariant == null) {
+      findings.runWarnings.forEach(Findings::warn);
       JsonObject json =
           new JsonObject()
               .with("file", name)
               .with("unreached", findings.unreached())
               .with("unexplored", findings.unexplored())
-              .with("warnings", List.copyOf(findings.warningsOfRuns));
+              .with("warnings", List.copyOf(findings.runWarnings));
       SimReport passed = search.report(plan.subject(), json).append(findings.gaps());
       shrinking.print(output, passed, null, "no run failed");
       if (report != null) {
@@ -246,18 +246,18 @@ final class RunCommand implements Callable<Integer> {
       return 0;
     }
     // Replay the failure. Its forks are the times at which the search reseeded the random choices.
-    FilePlan forked = plan.withForks(found.forks());
+    FilePlan forked = plan.withForks(failingVariant.forks());
     int messagesToPrint = messages == null ? 0 : messages;
     FileSummary replaySummary =
-        new FileCampaign(forked, new SeedRunner.Scope(found.seed(), 1), null)
-            .run(limit(), messagesToPrint, false);
+        new FileCampaign(forked, new SeedRunner.Scope(failingVariant.seed(), 1), null)
+            .run(runTimeout(), messagesToPrint, false);
     SimReport rerun = replaySummary.report(report != null);
     StringBuilder text = new StringBuilder("\n" + rerun.text());
     if (replaySummary.passed()) {
       text.append("\nThe failure could not be reproduced. ");
-      text.append(loaded.difference(forked, found.seed(), null)).append('\n');
+      text.append(loaded.difference(forked, failingVariant.seed(), null)).append('\n');
     }
-    text.append("  again: ").append(forked.replay(found.seed())).append('\n');
+    text.append("  again: ").append(forked.replay(failingVariant.seed())).append('\n');
     Shrunk<FilePlan> shrunk = shrink(replaySummary);
     SimReport failed = search.report(plan.subject(), rerun.json()).append(text.toString());
     shrinking.print(output, failed, shrunk, whyNoRun(replaySummary));
@@ -267,7 +267,7 @@ final class RunCommand implements Callable<Integer> {
 
   /// Returns the wall-clock timeout of a run. The default is longer for programs with libraries,
   /// because the first runs of a framework can take minutes on a busy machine.
-  private Duration limit() {
+  private Duration runTimeout() {
     return timeout != null ? timeout : Duration.ofMinutes(isLarge ? 10 : 2);
   }
 
@@ -280,23 +280,23 @@ final class RunCommand implements Callable<Integer> {
   }
 
   /// Runs a range of seeds, and returns the exit code.
-  private int sample(FilePlan plan, Supplier<Origin> here) throws CommandFailed {
-    boolean one = seed != null && runs == null && limits.time() == null && shard == null;
-    long defaultRuns = limits.time() == null ? RUNS : (long) RUNS_MAX * shard().count();
-    long count = one ? 1 : runs == null ? defaultRuns : runs;
-    int messagesToPrint = messages != null ? messages : one ? MESSAGES : 0;
+  private int runSeeds(FilePlan plan, Supplier<Origin> currentOrigin) throws CommandFailed {
+    boolean singleSeed = seed != null && runs == null && limits.time() == null && shard == null;
+    long defaultRuns = limits.time() == null ? DEFAULT_RUNS : (long) RUNS_MAX * shard().count();
+    long count = singleSeed ? 1 : runs == null ? defaultRuns : runs;
+    int messagesToPrint = messages != null ? messages : singleSeed ? DEFAULT_MESSAGES : 0;
     boolean program = plan.file() instanceof ProgramFile;
-    // The origin is a fingerprint of the JDK and the class path. Record it for every shard, and
-    // whenever replaying a seed depends on it. A protocol without libraries does not depend on it:
-    // it has no threads, so it runs identically on any JDK.
+    // The origin is a fingerprint of the JDK and the class path. Shards always record it. Other
+    // multi-seed runs record it only if a replay could depend on it, which is true of programs and
+    // of files with libraries. A plain protocol has no threads, and runs identically on any JDK.
     boolean hasOrigin = shard != null || (count > 1 && (program || !plan.classPath().isEmpty()));
-    Origin origin = hasOrigin ? here.get() : null;
+    Origin origin = hasOrigin ? currentOrigin.get() : null;
     FileCampaign campaign =
         new FileCampaign(
             plan, limits.scope(seed == null ? 1 : seed, count, shard(), program), origin);
     try (FinalReport finalReport =
         new FinalReport(() -> printInterrupted(campaign.interrupted(), origin))) {
-      FileSummary summary = campaign.run(limit(), messagesToPrint, verify);
+      FileSummary summary = campaign.run(runTimeout(), messagesToPrint, verify);
       Shrunk<FilePlan> shrunk = shrink(summary);
       finalReport.print(
           () -> {
@@ -322,7 +322,7 @@ final class RunCommand implements Callable<Integer> {
 
   private @Nullable Shrunk<FilePlan> shrink(FileSummary summary) {
     int jobs = limits.jobs(summary.plan().file() instanceof ProgramFile);
-    return shrinking.wanted() ? summary.shrink(limit(), jobs) : null;
+    return shrinking.isEnabled() ? summary.shrink(runTimeout(), jobs) : null;
   }
 
   /// The explanation to print if there is no run to shrink or to report.
@@ -334,7 +334,7 @@ final class RunCommand implements Callable<Integer> {
       throws CommandFailed {
     if (report != null) {
       String page =
-          shrunk == null ? summary.page() : shrunk.plan().shrunkPage(shrunk.seed(), limit());
+          shrunk == null ? summary.page() : shrunk.plan().shrunkPage(shrunk.seed(), runTimeout());
       if (page != null) {
         ShowCommand.write(report, page);
         System.err.println(
@@ -353,9 +353,9 @@ final class RunCommand implements Callable<Integer> {
           "--nodes does not apply to a program: "
               + loaded.source().name()
               + " starts its own nodes");
-      return FilePlan.NODES_OWN;
+      return FilePlan.NODES_SET_BY_PROGRAM;
     }
-    return nodes == null ? FilePlan.NODES_USUAL : nodes;
+    return nodes == null ? FilePlan.DEFAULT_NODES : nodes;
   }
 
   /// Returns the file's contents, or an empty array if it cannot be read, as happens while an

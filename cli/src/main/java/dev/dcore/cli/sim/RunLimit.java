@@ -19,15 +19,16 @@ import org.jspecify.annotations.Nullable;
 /// wall-clock timeout. It is disabled under a debugger. Thread-safe.
 final class RunLimit implements AutoCloseable {
   /// How long virtual time may stall. A step of a simulated cluster normally takes microseconds.
-  static final Duration STANDSTILL = Duration.ofSeconds(5);
+  static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
 
   /// The CPU time after which a stalled run counts as stuck. Wall-clock time alone would misjudge
-  /// the first step, which loads a node's classes and can exceed [#STANDSTILL] on a busy machine.
+  /// the first step, which loads a node's classes and can exceed [#STALL_TIMEOUT] on a busy
+  /// machine.
   private static final Duration STALL_CPU_MAX = Duration.ofSeconds(2);
 
   /// The wall-clock time after which a stalled run counts as stuck even if it uses no CPU. This
-  /// catches a thread that is blocked in native code, which looks the same as one waiting for a
-  /// CPU.
+  /// catches a thread that is blocked in native code. The limit is long because such a thread
+  /// cannot be told apart from a healthy thread that is waiting for a CPU.
   private static final Duration STARVATION_MAX = Duration.ofMinutes(1);
 
   private static final Duration POLL_PERIOD = Duration.ofMillis(250);
@@ -37,8 +38,8 @@ final class RunLimit implements AutoCloseable {
   private final CompiledSource source;
   private final Function<Trial, SourceFile.Running> prepare;
   private final Duration timeout;
-  private final Duration standstill;
-  private final List<Watched> running = new ArrayList<>();
+  private final Duration stallTimeout;
+  private final List<WatchedRun> running = new ArrayList<>();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("run-limit").unstarted(this::poll);
 
@@ -46,24 +47,24 @@ final class RunLimit implements AutoCloseable {
   ///
   /// @param timeout the wall-clock timeout of a run
   RunLimit(SourceFile file, Preemption preemption, Duration timeout) {
-    this(file, preemption, timeout, STANDSTILL);
+    this(file, preemption, timeout, STALL_TIMEOUT);
   }
 
   /// Starts a watchdog.
   ///
-  /// @param standstill how much wall-clock time may pass without virtual time advancing
-  RunLimit(SourceFile file, Preemption preemption, Duration timeout, Duration standstill) {
-    this(file.source(), trial -> file.prepare(trial, preemption), timeout, standstill);
+  /// @param stallTimeout how much wall-clock time may pass without virtual time advancing
+  RunLimit(SourceFile file, Preemption preemption, Duration timeout, Duration stallTimeout) {
+    this(file.source(), trial -> file.prepare(trial, preemption), timeout, stallTimeout);
   }
 
   private RunLimit(
       CompiledSource source,
       Function<Trial, SourceFile.Running> prepare,
       Duration timeout,
-      Duration standstill) {
+      Duration stallTimeout) {
     this.source = source;
     this.prepare = prepare;
-    this.standstill = standstill;
+    this.stallTimeout = stallTimeout;
     this.timeout = timeout;
     thread.start();
   }
@@ -77,11 +78,11 @@ final class RunLimit implements AutoCloseable {
       this.name = name;
     }
 
-    Optional<String> after(Duration taken, long virtualNanos, Duration timeout) {
-      if (taken.toMinutes() <= minutes) {
+    Optional<String> after(Duration elapsed, long virtualNanos, Duration timeout) {
+      if (elapsed.toMinutes() <= minutes) {
         return Optional.empty();
       }
-      minutes = taken.toMinutes();
+      minutes = elapsed.toMinutes();
       return Optional.of(
           String.format(
               Locale.ROOT,
@@ -93,22 +94,22 @@ final class RunLimit implements AutoCloseable {
     }
   }
 
-  private static final class Watched {
+  private static final class WatchedRun {
     final Thread thread = Thread.currentThread();
     final SourceFile.Running run;
     final Reminder reminder;
-    final long beganNanos = System.nanoTime();
-    long movedNanos = beganNanos;
+    final long startNanos = System.nanoTime();
+    long lastProgressNanos = startNanos;
     long virtualNanos;
-    long processorNanosWhenMoved = processorNanos(thread);
+    long cpuNanosAtLastProgress = processorNanos(thread);
 
     /// Why the run was stopped; null if it was not.
-    @Nullable String stopped;
+    @Nullable String stopReason;
 
     /// The source line at which the run was stopped, or null if it is unknown.
     @Nullable String line;
 
-    Watched(String name, SourceFile.Running run) {
+    WatchedRun(String name, SourceFile.Running run) {
       this.reminder = new Reminder(name);
       this.run = run;
     }
@@ -121,35 +122,35 @@ final class RunLimit implements AutoCloseable {
 
   /// Like [#run], for a single run that is already prepared.
   static FileRun once(
-      CompiledSource source, SourceFile.Running run, Duration timeout, Duration standstill) {
-    try (RunLimit limit = new RunLimit(source, _ -> run, timeout, standstill)) {
+      CompiledSource source, SourceFile.Running run, Duration timeout, Duration stallTimeout) {
+    try (RunLimit limit = new RunLimit(source, _ -> run, timeout, stallTimeout)) {
       return limit.watch("a run", run);
     }
   }
 
   private FileRun watch(String name, SourceFile.Running run) {
-    Watched watched = new Watched(name, run);
+    WatchedRun watched = new WatchedRun(name, run);
     synchronized (running) {
       running.add(watched);
     }
-    FileRun ended;
+    FileRun result;
     try {
-      ended = watched.run.run();
+      result = watched.run.run();
     } finally {
       synchronized (running) {
         running.remove(watched);
       }
       boolean _ = Thread.interrupted(); // Do not interrupt this thread's next run.
     }
-    if (watched.stopped == null) {
-      return ended;
+    if (watched.stopReason == null) {
+      return result;
     }
     // Find the source line at which the run was stopped. The watchdog cannot see the stacks of a
     // program's simulated threads, so fall back to the line in the failure message.
-    Matcher lineInMessage = LINE.matcher(ended.violation());
+    Matcher lineInMessage = LINE.matcher(result.violation());
     String line =
         watched.line == null && lineInMessage.lookingAt() ? lineInMessage.group() : watched.line;
-    return ended.stopped((line == null ? "" : line + ": ") + watched.stopped);
+    return result.stopped((line == null ? "" : line + ": ") + watched.stopReason);
   }
 
   private void poll() {
@@ -165,38 +166,38 @@ final class RunLimit implements AutoCloseable {
     }
   }
 
-  private void poll(Watched watched) {
+  private void poll(WatchedRun watched) {
     long now = System.nanoTime();
     long virtual = watched.run.virtualNanos();
     Thread worker = watched.run.worker();
-    if (watched.run.isExcused() || virtual != watched.virtualNanos) {
+    if (watched.run.isSimulatorBusy() || virtual != watched.virtualNanos) {
       watched.virtualNanos = virtual;
-      watched.movedNanos = now;
-      watched.processorNanosWhenMoved = processorNanos(worker);
+      watched.lastProgressNanos = now;
+      watched.cpuNanosAtLastProgress = processorNanos(worker);
     }
     boolean isStuck =
         isStuck(
-            standstill,
-            Duration.ofNanos(now - watched.movedNanos),
-            Duration.ofNanos(processorNanos(worker) - watched.processorNanosWhenMoved),
+            stallTimeout,
+            Duration.ofNanos(now - watched.lastProgressNanos),
+            Duration.ofNanos(processorNanos(worker) - watched.cpuNanosAtLastProgress),
             worker.getState());
-    Duration taken = Duration.ofNanos(now - watched.beganNanos);
-    boolean timedOut = taken.compareTo(timeout) > 0;
+    Duration elapsed = Duration.ofNanos(now - watched.startNanos);
+    boolean timedOut = elapsed.compareTo(timeout) > 0;
     if ((isStuck || timedOut) && !Debugger.isEnabled()) {
-      if (watched.stopped == null) {
+      if (watched.stopReason == null) {
         String line = source.line(watched.thread.getStackTrace());
         watched.line = line.isEmpty() ? null : line;
-        watched.stopped =
+        watched.stopReason =
             isStuck
                 ? "the run is stuck: no virtual time has passed for "
-                    + SpanConverter.text(standstill.toMillis())
+                    + SpanConverter.text(stallTimeout.toMillis())
                 : "the run takes longer than "
                     + SpanConverter.text(timeout.toMillis())
                     + ": simulate less time, or raise --timeout";
       }
       watched.thread.interrupt();
     } else if (!Debugger.isEnabled()) {
-      watched.reminder.after(taken, virtual, timeout).ifPresent(Progress::announce);
+      watched.reminder.after(elapsed, virtual, timeout).ifPresent(Progress::announce);
     }
   }
 
@@ -205,10 +206,10 @@ final class RunLimit implements AutoCloseable {
   /// @param wallTime the wall-clock time since virtual time last advanced
   /// @param cpuTime the CPU time that its thread has used since then
   static boolean isStuck(
-      Duration standstill, Duration wallTime, Duration cpuTime, Thread.State state) {
+      Duration stallTimeout, Duration wallTime, Duration cpuTime, Thread.State state) {
     boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
-    boolean isSpinning = cpuTime.compareTo(STALL_CPU_MAX) > 0 || cpuTime.compareTo(standstill) > 0;
-    return wallTime.compareTo(standstill) > 0
+    boolean isSpinning = cpuTime.compareTo(STALL_CPU_MAX) > 0 || cpuTime.compareTo(stallTimeout) > 0;
+    return wallTime.compareTo(stallTimeout) > 0
         && (waits || isSpinning || wallTime.compareTo(STARVATION_MAX) > 0);
   }
 

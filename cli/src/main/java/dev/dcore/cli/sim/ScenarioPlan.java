@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// random decision of the simulator, and each draw has a label.
 ///
 /// @param faults how long faults are injected; zero for none, null for the scenario's default
-/// @param atLeast the minimum virtual time of a run
+/// @param minDuration the minimum virtual time of a run
 /// @param swarm whether each seed picks its own subset of faults and their strength
 /// @param settled the label prefixes given with `--settle`. A draw whose label starts with one of
 ///   them always takes the value that causes no fault.
@@ -30,13 +30,13 @@ record ScenarioPlan(
     SimScenario scenario,
     int nodes,
     @Nullable Duration faults,
-    Duration atLeast,
+    Duration minDuration,
     boolean swarm,
     List<String> settled,
     Draws draws)
     implements Plan<ScenarioPlan> {
   /// The shorter durations of fault injection to try when shrinking a failing run.
-  private static final List<Duration> SHORTER =
+  private static final List<Duration> SHRINK_DURATIONS =
       IntStream.of(1, 2, 3, 5, 8, 13, 20, 30, 50, 80).mapToObj(Duration::ofSeconds).toList();
 
   ScenarioPlan {
@@ -44,21 +44,21 @@ record ScenarioPlan(
   }
 
   @Override
-  public ScenarioPlan with(Draws next) {
-    return new ScenarioPlan(scenario, nodes, faults, atLeast, swarm, settled, next);
+  public ScenarioPlan with(Draws newDraws) {
+    return new ScenarioPlan(scenario, nodes, faults, minDuration, swarm, settled, newDraws);
   }
 
   @Override
   public List<ScenarioPlan> shorter() {
-    Duration currentDuration = faults == null ? scenario.faultsUsual() : faults;
-    return SHORTER.stream()
+    Duration currentDuration = faults == null ? scenario.defaultFaultDuration() : faults;
+    return SHRINK_DURATIONS.stream()
         .filter(time -> time.compareTo(currentDuration) < 0)
-        .map(time -> new ScenarioPlan(scenario, nodes, time, atLeast, swarm, settled, draws))
+        .map(time -> new ScenarioPlan(scenario, nodes, time, minDuration, swarm, settled, draws))
         .toList();
   }
 
   private ScenarioPlan withNodes(int count) {
-    return new ScenarioPlan(scenario, count, faults, atLeast, swarm, settled, draws);
+    return new ScenarioPlan(scenario, count, faults, minDuration, swarm, settled, draws);
   }
 
   /// Minimizes the failing run of a seed. It first finds the smallest cluster that fails for the
@@ -71,46 +71,46 @@ record ScenarioPlan(
   }
 
   /// Returns whether faults are enabled and no option suppresses any random draw.
-  boolean hasAllSurprises() {
+  boolean allowsAllFaults() {
     return (faults == null || !faults.isZero()) && settled.isEmpty() && draws.only() == null;
   }
 
   ScenarioResult run(long seed) {
-    return run(seed, log(label -> false));
+    return run(seed, newChoices(label -> false));
   }
 
-  ScenarioResult run(long seed, RunChoices log) {
-    return run(seed, log, simulation -> {});
+  ScenarioResult run(long seed, RunChoices choices) {
+    return run(seed, choices, simulation -> {});
   }
 
   /// Runs one seed. If a node's internal invariant fails, returns that as a violation instead of
   /// throwing.
   ///
   /// @param watch receives the simulation before it starts
-  ScenarioResult run(long seed, RunChoices log, Consumer<Simulation> watch) {
+  ScenarioResult run(long seed, RunChoices choices, Consumer<Simulation> watch) {
     try {
-      return scenario.run(seed, this, log, watch);
-    } catch (Invariant.Violation broken) {
-      String where = broken.getStackTrace().length > 1 ? " at " + broken.getStackTrace()[1] : "";
+      return scenario.run(seed, this, choices, watch);
+    } catch (Invariant.Violation violation) {
+      String where = violation.getStackTrace().length > 1 ? " at " + violation.getStackTrace()[1] : "";
       return new ScenarioResult(
-          scenario.word(), seed, nodes, "", 0, 0, Map.of(), List.of(broken.getMessage() + where));
+          scenario.word(), seed, nodes, "", 0, 0, Map.of(), List.of(violation.getMessage() + where));
     }
   }
 
   /// Returns a new source of random draws for one run of this plan.
   ///
   /// @param shouldRecord decides by a draw's label whether the draw is recorded
-  RunChoices log(Predicate<String> shouldRecord) {
-    return log(draws.log(), shouldRecord);
+  RunChoices newChoices(Predicate<String> shouldRecord) {
+    return newChoices(draws.newChoices(), shouldRecord);
   }
 
-  private RunChoices log(RunChoices choices, Predicate<String> shouldRecord) {
+  private RunChoices newChoices(RunChoices choices, Predicate<String> shouldRecord) {
     return choices.and(this::isSettled, shouldRecord).forked(draws.forks());
   }
 
   private Attempt.Run attempt(long seed) {
     return (choices, watch) -> {
-      List<String> violations = run(seed, log(choices, _ -> false), watch).violations();
+      List<String> violations = run(seed, newChoices(choices, _ -> false), watch).violations();
       return violations.isEmpty() ? "" : violations.getFirst();
     };
   }
@@ -119,9 +119,9 @@ record ScenarioPlan(
   boolean passes(Variant variant, Coverage coverage) {
     ScenarioPlan forked = withForks(variant.forks());
     try {
-      return forked.run(variant.seed(), forked.log(_ -> false), coverage::watch).passed();
+      return forked.run(variant.seed(), forked.newChoices(_ -> false), coverage::watch).passed();
     } catch (RuntimeException e) {
-      throw new IllegalStateException("this run throws: " + forked.replay(variant.seed()), e);
+      throw new IllegalStateException("a run threw an exception; replay it with: " + forked.replay(variant.seed()), e);
     }
   }
 
@@ -155,13 +155,13 @@ record ScenarioPlan(
   public List<String> command(long seed) {
     List<String> words =
         new ArrayList<>(
-            List.of(Launcher.word(), "sim", scenario.word(), "--nodes", String.valueOf(nodes)));
+            List.of(Launcher.name(), "sim", scenario.word(), "--nodes", String.valueOf(nodes)));
     words.addAll(List.of("--seed", String.valueOf(seed)));
     if (faults != null) {
       words.addAll(List.of("--fault-seconds", String.valueOf(faults.toSeconds())));
     }
-    if (!atLeast.isZero()) {
-      words.addAll(List.of("--seconds", String.valueOf(atLeast.toSeconds())));
+    if (!minDuration.isZero()) {
+      words.addAll(List.of("--seconds", String.valueOf(minDuration.toSeconds())));
     }
     if (swarm) {
       words.add("--swarm");

@@ -21,12 +21,12 @@ record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double w
 
   /// Once runs × nodes reaches this value, every buggify point (a fault injection site in the code)
   /// must have fired. The node count matters because each node triggers these points independently.
-  /// A value of 600 is too low for the rarest point.
+  /// The rarest point does not fire reliably at a threshold of 600.
   private static final int COVERAGE_NODE_RUNS_MIN = 50 * 50;
 
-  /// Events whose absence is reported but does not fail the campaign. `tails_settled_by_all` occurs
-  /// in only about one seed in 2,000. `flush-within-received-state` needs on-disk state, which the
-  /// nodes of a campaign do not have.
+  /// The names of events that a campaign is not required to trigger. Their absence is only
+  /// reported. The first is too rare, occurring in about one seed in 2,000. The second needs
+  /// on-disk state, which the nodes of a campaign do not have.
   private static final List<String> OPTIONAL_EVENTS =
       List.of("tails_settled_by_all", "flush-within-received-state");
 
@@ -43,7 +43,7 @@ record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double w
   private static final int VIOLATIONS_LISTED = 3;
 
   boolean passed() {
-    return failed().isEmpty() && OPTIONAL_EVENTS.containsAll(neverFired()) && agreementIsAsked();
+    return failed().isEmpty() && OPTIONAL_EVENTS.containsAll(neverFired()) && hasAgreementCoverage();
   }
 
   List<ScenarioResult> failed() {
@@ -63,12 +63,12 @@ record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double w
   /// Faults and buggify points that should have fired and did not.
   List<String> neverFired() {
     // Full coverage is not expected if there are few runs, or if options disable some faults.
-    if (results().size() < COVERAGE_RUNS_MIN || !plan.hasAllSurprises()) {
+    if (results().size() < COVERAGE_RUNS_MIN || !plan.allowsAllFaults()) {
       return List.of();
     }
     boolean nodesEnough = (long) results().size() * plan.nodes() >= COVERAGE_NODE_RUNS_MIN;
-    Map<String, Long> buggified = nodesEnough ? buggify() : Map.of();
-    return Stream.concat(faults().entrySet().stream(), buggified.entrySet().stream())
+    Map<String, Long> buggifyCounts = nodesEnough ? buggify() : Map.of();
+    return Stream.concat(faults().entrySet().stream(), buggifyCounts.entrySet().stream())
         .filter(each -> each.getValue() == 0)
         .map(Map.Entry::getKey)
         .toList();
@@ -92,11 +92,11 @@ record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double w
   }
 
   /// Whether enough runs required the stable views to agree.
-  boolean agreementIsAsked() {
-    long judged = mustAgree() + needNotAgree();
-    return judged < COVERAGE_RUNS_MIN
+  boolean hasAgreementCoverage() {
+    long totalRuns = mustAgree() + needNotAgree();
+    return totalRuns < COVERAGE_RUNS_MIN
         || plan.nodes() < MUST_AGREE_NODES
-        || mustAgree() >= MUST_AGREE_SHARE * judged;
+        || mustAgree() >= MUST_AGREE_SHARE * totalRuns;
   }
 
   private Map<String, Long> sum(String figure) {
@@ -182,7 +182,7 @@ record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double w
               "  the stable views had to agree in %d of %d runs%s\n",
               mustAgree(),
               mustAgree() + needNotAgree(),
-              agreementIsAsked() ? "" : ": too few to test it"));
+              hasAgreementCoverage() ? "" : ": too few to test it"));
     }
     for (ScenarioResult result : failed()) {
       List<String> listed = result.violations().stream().limit(VIOLATIONS_LISTED).toList();

@@ -33,7 +33,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `dcore sim script`.
+/// Implements `dcore sim script`, which runs a script of directives against a cluster and compares
+/// the results with the expected output in the script.
 @Command(
     name = "script",
     description = {
@@ -54,7 +55,7 @@ final class ScriptCommand implements Callable<Integer> {
       paramLabel = "FILE",
       hideParamSyntax = true,
       description = "A script file, such as story.txt, or the name of a built-in script.")
-  private @Nullable String typedName;
+  private @Nullable String scriptName;
 
   @Option(
       names = "--seed",
@@ -79,7 +80,7 @@ final class ScriptCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailed {
     require(
-        typedName != null && !typedName.isEmpty(),
+        scriptName != null && !scriptName.isEmpty(),
         "name a script, such as story.txt; `dcore sim script list` shows more");
     String name = name();
     if (name.equals("list")) {
@@ -113,7 +114,7 @@ final class ScriptCommand implements Callable<Integer> {
   }
 
   private String name() {
-    return Objects.requireNonNull(typedName);
+    return Objects.requireNonNull(scriptName);
   }
 
   private ScriptFile parse(byte[] text) throws CommandFailed {
@@ -219,8 +220,8 @@ final class ScriptCommand implements Callable<Integer> {
     step.put("difference", difference);
     steps.add(step);
     if (!output.json()) {
-      List<String> shown = difference.isEmpty() ? block.output() : difference;
-      Script.Block each = new Script.Block(block.comments(), block.directive(), shown);
+      List<String> lines = difference.isEmpty() ? block.output() : difference;
+      Script.Block each = new Script.Block(block.comments(), block.directive(), lines);
       System.out.print(ShownText.lines(new Script(List.of(each)).text()));
     }
   }
@@ -238,8 +239,7 @@ final class ScriptCommand implements Callable<Integer> {
             .toList();
     return Output.table(rows)
         + "* in the simulator only\n"
-        + "N is a node, such as n1, or @leader, @follower, @awake, or @gone, the last that was "
-        + "killed or paused.\n"
+        + "N is a node name such as n1, or one of @leader, @follower, @awake and @gone. " + "@gone is the node most recently killed or paused.\n"
         + "Built-in scripts: "
         + String.join(", ", ShippedScripts.NAMES)
         + "\n";

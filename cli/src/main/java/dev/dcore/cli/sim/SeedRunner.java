@@ -38,34 +38,36 @@ final class SeedRunner {
 
   private final Scope scope;
   private final Progress progress = new Progress();
-  private final long beganNanos = System.nanoTime();
+  private final long startNanos = System.nanoTime();
   private final FirstFailures failures = new FirstFailures(Progress::announce);
-  private int started;
-  private int ended;
+  private int startedRuns;
+  private int finishedRuns;
   private boolean stopped;
-  private @Nullable Duration took;
+  private @Nullable Duration totalDuration;
 
   SeedRunner(Scope scope) {
     this.scope = scope;
   }
 
+  /// Runs the seeds, and returns when all runs have finished.
+  ///
   /// @param run runs one seed, and returns whether to continue. If it throws, no more seeds start,
   ///   and the exception is rethrown here
   void run(LongPredicate run) {
     var _ = Workers.run(scope.jobs, ParallelSeeds.range(0, scope.jobs), _ -> work(run));
-    progress.over();
+    progress.clear();
     synchronized (this) {
-      took = elapsed();
+      totalDuration = elapsed();
     }
   }
 
   private boolean work(LongPredicate run) {
     for (Long seed = takeNextSeed(); seed != null; seed = takeNextSeed()) {
-      boolean continues = false;
+      boolean shouldContinue = false;
       try {
-        continues = run.test(seed);
+        shouldContinue = run.test(seed);
       } finally {
-        onEnded(continues);
+        onEnded(shouldContinue);
       }
     }
     return true;
@@ -73,20 +75,19 @@ final class SeedRunner {
 
   private synchronized @Nullable Long takeNextSeed() {
     boolean pastTimeLimit =
-        started > 0 && scope.time != null && elapsed().compareTo(scope.time) >= 0;
-    return stopped || pastTimeLimit || started == scope.size() ? null : scope.seed(started++);
+        startedRuns > 0 && scope.time != null && elapsed().compareTo(scope.time) >= 0;
+    return stopped || pastTimeLimit || startedRuns == scope.size() ? null : scope.seed(startedRuns++);
   }
 
-  private synchronized void onEnded(boolean continues) {
-    stopped |= !continues;
-    ended++;
+  private synchronized void onEnded(boolean shouldContinue) {
+    stopped |= !shouldContinue;
+    finishedRuns++;
     if (scope.time == null) {
-      progress.ended(ended, scope.size(), "runs");
+      progress.showCompleted(finishedRuns, scope.size(), "runs");
     } else {
-      Duration left = Duration.ofSeconds(Math.max(1, scope.time.minus(elapsed()).toSeconds()));
-      progress.at(
-          String.format(
-              Locale.ROOT, "%,d runs, %s left", ended, SpanConverter.text(left.toMillis())));
+      Duration remaining = Duration.ofSeconds(Math.max(1, scope.time.minus(elapsed()).toSeconds()));
+      progress.show(String.format(
+              Locale.ROOT, "%,d runs, %s left", finishedRuns, SpanConverter.text(remaining.toMillis())));
     }
   }
 
@@ -98,10 +99,10 @@ final class SeedRunner {
   }
 
   synchronized double wallSeconds() {
-    return (took == null ? elapsed() : took).toNanos() / 1e9;
+    return (totalDuration == null ? elapsed() : totalDuration).toNanos() / 1e9;
   }
 
   private Duration elapsed() {
-    return Duration.ofNanos(System.nanoTime() - beganNanos);
+    return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 }

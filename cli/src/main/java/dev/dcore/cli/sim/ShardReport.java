@@ -16,13 +16,22 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.zip.CRC32;
 
-/// The result of one shard of a *campaign*, which runs a file with many seeds. `sim run --shard
-/// --json` prints it, and `sim merge` reads it. The JSON is the usual output of `sim run`, plus a
-/// `shard` object:
+/// The result of one shard of a *campaign*, which simulates a source file with many seeds. Each
+/// shard prints its result as JSON, and `sim merge` reads and combines the results. The JSON is the
+/// usual output of `sim run --json`, plus a `shard` object with these fields:
 ///
 /// ```text
-/// shard: format, name ("3/20"), campaign, jdk, lastSeed, faultsWanted, faultsNamed, reached,
-///        preemption, warnings (of single runs), shortest (a run for each element of "failed")
+/// format        the version of this layout
+/// name          the shard, such as "3/20"
+/// campaign      see the parameter below
+/// jdk           the JDK that ran the shard
+/// lastSeed      the highest seed that ran
+/// faultsWanted  whether random fault injection was enabled
+/// faultsNamed   whether the user chose the kinds of faults with --faults
+/// preemption    where threads could be preempted
+/// reached       for each `sometimes` property, whether it held in any run
+/// warnings      the warnings of individual runs
+/// shortest      the shortest run for each failure in the top-level field "failed"
 /// ```
 ///
 /// @param campaign a checksum of the code and the settings, equal for all shards of one campaign
@@ -63,7 +72,7 @@ record ShardReport(
         .with("faultsNamed", findings.subject.faultsNamed())
         .with("preemption", findings.subject.preemption().name())
         .with("reached", findings.reached)
-        .with("warnings", List.copyOf(findings.warningsOfRuns))
+        .with("warnings", List.copyOf(findings.runWarnings))
         .with("shortest", shortest(findings));
   }
 
@@ -79,7 +88,7 @@ record ShardReport(
         .with("details", run.details())
         .with("seed", run.seed())
         .with("virtualSeconds", run.seconds())
-        .with("events", run.lately())
+        .with("events", run.recentEvents())
         .with("replay", example.replay());
   }
 
@@ -92,11 +101,11 @@ record ShardReport(
     }
     // Wrap the text in an array to detect trailing content, which the parser would otherwise
     // ignore.
-    List<JsonObject> all = JsonObject.parseList("[" + text + "]");
-    if (all.size() != 1 || !all.getFirst().containsKey("shard")) {
+    List<JsonObject> objects = JsonObject.parseList("[" + text + "]");
+    if (objects.size() != 1 || !objects.getFirst().containsKey("shard")) {
       throw new IOException("it is not a result of `sim run --shard I/N --json`");
     }
-    JsonObject json = all.getFirst();
+    JsonObject json = objects.getFirst();
     JsonObject shard = json.object("shard");
     if (shard.number("format") != FORMAT) {
       throw new IOException("another release of dcore wrote it");
@@ -115,7 +124,7 @@ record ShardReport(
 
   private static Findings readFindings(JsonObject json, JsonObject shard) throws IOException {
     // The field is absent for a program that starts its own nodes.
-    int nodes = json.containsKey("nodes") ? (int) json.number("nodes") : FilePlan.NODES_OWN;
+    int nodes = json.containsKey("nodes") ? (int) json.number("nodes") : FilePlan.NODES_SET_BY_PROGRAM;
     Findings findings =
         new Findings(
             new Findings.Subject(
@@ -130,13 +139,13 @@ record ShardReport(
     findings.firstSeed = json.number("seed");
     findings.lastSeed = shard.number("lastSeed");
     findings.traceHash = json.textOrNull("traceHash");
-    findings.differs = json.exact("differs").isEmpty() ? null : json.exact("differs");
+    findings.nondeterminism = json.exact("differs").isEmpty() ? null : json.exact("differs");
     findings.incomplete = json.flagOrFalse("incomplete");
-    findings.warningsOfRuns.addAll(shard.texts("warnings"));
+    findings.runWarnings.addAll(shard.texts("warnings"));
     JsonObject faults = json.object("faults");
     for (FaultKind kind : FaultKind.values()) {
-      if (faults.containsKey(FilePlan.word(kind))) {
-        findings.faults.put(kind, (int) faults.number(FilePlan.word(kind)));
+      if (faults.containsKey(FilePlan.faultName(kind))) {
+        findings.faults.put(kind, (int) faults.number(FilePlan.faultName(kind)));
       }
     }
     JsonObject reached = shard.object("reached");

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `dcore sim show`.
+/// Implements `dcore sim show`, which records one simulated run and prints its timeline.
 @Command(
     name = "show",
     description = {
@@ -59,35 +59,36 @@ final class ShowCommand implements Callable<Integer> {
           .call();
     }
     PlanOptions.require(
-        classPath.typed().isEmpty(), "--class-path applies to a file, not to a scenario");
+        classPath.argument().isEmpty(), "--class-path applies to a file, not to a scenario");
     PlanOptions.require(
-        !faults.given(), "--faults and --strength apply to a file, not to a scenario");
+        !faults.isSet(), "--faults and --strength apply to a file, not to a scenario");
     PlanOptions.require(
-        !faults.namesPreemption(), "--preempt applies to a file, not to a scenario");
+        !faults.isPreemptionSet(), "--preempt applies to a file, not to a scenario");
     PlanOptions.require(
-        !shrinking.wanted() && !shrinking.writes(),
+        !shrinking.isEnabled() && !shrinking.writesTest(),
         "to shrink a run of a scenario, use `dcore sim SCENARIO --seed S --shrink`");
     PlanOptions.require(
-        !scenario.equals(SimCrash.WORD), SimCrash.WORD + " has no nodes to show: name another");
+        !scenario.equals(SimCrash.WORD), SimCrash.WORD + " has no nodes to show: choose another scenario");
     ScenarioPlan plan = options.plan(scenario, false);
     PlanOptions.require(
-        plan.nodes() <= NODES_MAX, "a run of up to " + NODES_MAX + " nodes can be shown");
-    long began = System.nanoTime();
+        plan.nodes() <= NODES_MAX, "cannot show a run with more than " + NODES_MAX + " nodes");
+    long startNanos = System.nanoTime();
     AtomicReference<@Nullable Recording> recordingRef = new AtomicReference<>();
     ScenarioResult result =
         plan.run(
-            seed, plan.log(_ -> false), simulation -> recordingRef.set(Recording.of(simulation)));
+            seed, plan.newChoices(_ -> false), simulation -> recordingRef.set(Recording.of(simulation)));
     Recording recording = recordingRef.get();
     if (recording == null) {
       throw new CommandFailed("the run did not begin: " + String.join("; ", result.violations()));
     }
+    // Add the violations to the timeline.
     result.violations().forEach(recording::broken);
     String title = plan.title(seed);
     if (report != null) {
       write(report, new RunPage(recording).html(title, plan.replay(seed), result.picture()));
     }
     List<String> lines = RunText.of(recording);
-    SimReport summary = SimReport.of(plan, result, (System.nanoTime() - began) / 1e9);
+    SimReport summary = SimReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
     String head = title + ": " + SimReport.verdict(result.passed()) + '\n';
     summary.with("timeline", lines).withText(head + text(result, lines)).print(output);
     return summary.exitCode();

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// @param observers null if the run could not be replayed
 record ShownRun(FileRun run, @Nullable Observers observers) {
   /// The observers that recorded the run.
+  ///
+  /// @param recording records all events and messages, for the HTML report
+  /// @param story collects the notable events, for the text report
   record Observers(Recording recording, Story story) {
     static Observers of(Simulation simulation) {
       Story story = new Story(simulation);
@@ -26,10 +29,10 @@ record ShownRun(FileRun run, @Nullable Observers observers) {
     }
   }
 
-  /// Runs a seed again, and records it. If the first run was endless and had to be stopped, it is
-  /// returned without a replay.
-  static ShownRun again(FileRun first, FilePlan plan, RunLimit limit) {
-    return first.endless() ? new ShownRun(first, null) : of(first.seed(), plan, limit);
+  /// Runs a seed again, and records it. If the original run timed out, it is returned without a
+  /// replay.
+  static ShownRun replay(FileRun original, FilePlan plan, RunLimit limit) {
+    return original.timedOut() ? new ShownRun(original, null) : of(original.seed(), plan, limit);
   }
 
   /// Runs a seed, and records it.
@@ -37,28 +40,31 @@ record ShownRun(FileRun run, @Nullable Observers observers) {
     AtomicReference<@Nullable Observers> attachedObservers = new AtomicReference<>();
     FileRun run =
         limit.run(plan.trial(seed, simulation -> attachedObservers.set(Observers.of(simulation))));
-    Observers observers = run.endless() ? null : attachedObservers.get();
+    Observers observers = run.timedOut() ? null : attachedObservers.get();
     if (observers != null && !run.passed()) {
+      // Add the failure to the timeline.
       observers.recording.broken(run.failure());
     }
     return new ShownRun(run, observers);
   }
 
-  /// Returns the events that led to the result, interleaved with the last messages or output lines.
+  /// Returns the events that led to the result, merged in time order with the last `messages`
+  /// network messages. If the run has no recorded messages, its last output lines are used instead.
   List<String> lines(int messages) {
     if (observers == null) {
-      return run.lately();
+      return run.recentEvents();
     }
-    Deque<String> sent = new ArrayDeque<>(RunText.messages(observers.recording, messages));
+    Deque<String> messageLines = new ArrayDeque<>(RunText.messages(observers.recording, messages));
     List<String> lines = new ArrayList<>();
-    for (String line : observers.story.excerpt(run.violation(), sent.isEmpty() ? messages : 0)) {
+    for (String line : observers.story.excerpt(run.violation(), messageLines.isEmpty() ? messages : 0)) {
+      // A line that starts with an ellipsis stands for omitted events, and has no timestamp.
       boolean gap = line.strip().startsWith("…");
-      while (!gap && !sent.isEmpty() && seconds(sent.element()) < seconds(line)) {
-        lines.add(sent.remove());
+      while (!gap && !messageLines.isEmpty() && seconds(messageLines.element()) < seconds(line)) {
+        lines.add(messageLines.remove());
       }
       lines.add(line);
     }
-    lines.addAll(sent);
+    lines.addAll(messageLines);
     return lines;
   }
 

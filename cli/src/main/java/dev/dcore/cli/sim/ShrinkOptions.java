@@ -30,11 +30,11 @@ final class ShrinkOptions {
       description = "Writes a JUnit test that replays the shrunk run.")
   private @Nullable Path junit;
 
-  boolean wanted() {
+  boolean isEnabled() {
     return shrink;
   }
 
-  boolean writes() {
+  boolean writesTest() {
     return junit != null;
   }
 

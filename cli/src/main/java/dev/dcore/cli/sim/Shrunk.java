@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// surprises that are not needed to reproduce the failure.
 ///
 /// @param plan the settings that replay the reduced run
-/// @param before the number of surprises in the original run
+/// @param originalSurprises the number of surprises in the original run
 /// @param timedOut whether shrinking reached its time limit
 record Shrunk<P extends Plan<P>>(
-    P plan, long seed, int before, Attempt smallest, boolean timedOut) {
+    P plan, long seed, int originalSurprises, Attempt smallest, boolean timedOut) {
   /// The time limit for shrinking, which usually takes a few seconds.
   private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
@@ -41,10 +41,10 @@ record Shrunk<P extends Plan<P>>(
   /// Shrinks the run of a seed. It first removes surprises, and then shortens the period during
   /// which faults are injected.
   ///
-  /// @param runs a function that returns the seed's run for a given plan
+  /// @param runForPlan a function that returns the seed's run for a given plan
   /// @return the reduced run, or null if the original run passes
   static <P extends Plan<P>> @Nullable Shrunk<P> of(
-      P plan, long seed, int jobs, Function<P, Attempt.Run> runs) {
+      P plan, long seed, int jobs, Function<P, Attempt.Run> runForPlan) {
     Progress progress = new Progress();
     long startNanos = System.nanoTime();
     List<Integer> sizes = new ArrayList<>();
@@ -53,7 +53,7 @@ record Shrunk<P extends Plan<P>>(
         () -> (System.nanoTime() - startNanos) / (double) budgetNanos.get();
     Attempt smallest =
         Shrink.of(
-            runs.apply(plan),
+            runForPlan.apply(plan),
             jobs,
             budgetFractionUsed,
             smaller -> {
@@ -62,24 +62,23 @@ record Shrunk<P extends Plan<P>>(
                     RUNS_MIN * (System.nanoTime() - startNanos), Math::max);
               }
               sizes.add(smaller.surprises().size());
-              progress.at(
-                  String.format(
+              progress.show(String.format(
                       Locale.ROOT, "%,d of %,d surprises left", sizes.getLast(), sizes.getFirst()));
             });
-    progress.over();
+    progress.clear();
     if (smallest == null) {
       return null;
     }
-    int before = sizes.getFirst();
+    int originalSurprises = sizes.getFirst();
     boolean timedOut = budgetFractionUsed.getAsDouble() >= 1;
     for (P shorter : plan.shorter()) {
       boolean hasTime = System.nanoTime() - startNanos < TIME_LIMIT.toNanos();
-      Attempt again = hasTime ? smallest.again(runs.apply(shorter)) : null;
-      if (again != null) {
-        return new Shrunk<>(shorter.withOnly(again.surprises()), seed, before, again, timedOut);
+      Attempt rerun = hasTime ? smallest.again(runForPlan.apply(shorter)) : null;
+      if (rerun != null) {
+        return new Shrunk<>(shorter.withOnly(rerun.surprises()), seed, originalSurprises, rerun, timedOut);
       }
     }
-    return new Shrunk<>(plan.withOnly(smallest.surprises()), seed, before, smallest, timedOut);
+    return new Shrunk<>(plan.withOnly(smallest.surprises()), seed, originalSurprises, smallest, timedOut);
   }
 
   /// Generates a test that replays the reduced run.
@@ -96,8 +95,9 @@ record Shrunk<P extends Plan<P>>(
   }
 
   String text() {
-    List<Attempt.Happened> story = smallest.wholeStory();
-    int faults = story.size() - 1;
+    List<Attempt.Happened> events = smallest.wholeStory();
+    // The last event is the failure itself.
+    int faults = events.size() - 1;
     StringBuilder text = new StringBuilder(plan.title(seed));
     text.append(
         switch (faults) {
@@ -105,13 +105,13 @@ record Shrunk<P extends Plan<P>>(
           case 1 -> " fails with this alone:\n";
           default -> " fails with these " + faults + ":\n";
         });
-    text.append(abridged(smallest.story())).append(story.getLast()).append('\n');
+    text.append(abridged(smallest.story())).append(events.getLast()).append('\n');
     text.append(
         String.format(
             Locale.ROOT,
             "  %,d of its %,d surprises are left\n",
             smallest.surprises().size(),
-            before));
+            originalSurprises));
     text.append(timedOut ? "  shrinking timed out, so the run may not be minimal\n" : "");
     text.append("  again with: ").append(plan.replay(seed)).append('\n');
     return text.toString();
@@ -119,22 +119,22 @@ record Shrunk<P extends Plan<P>>(
 
   /// Formats at most [#LINES_MAX] events. If there are too many, individual random choices are
   /// omitted first and faults last. Within each kind, earlier events are omitted first.
-  static String abridged(List<Attempt.Happened> story) {
+  static String abridged(List<Attempt.Happened> events) {
     String lines =
-        IntStream.range(0, story.size())
+        IntStream.range(0, events.size())
             .boxed()
-            .sorted(Comparator.comparingInt(index -> weight(story.get(index))))
-            .skip(Math.max(0, story.size() - LINES_MAX))
+            .sorted(Comparator.comparingInt(index -> weight(events.get(index))))
+            .skip(Math.max(0, events.size() - LINES_MAX))
             .sorted()
-            .map(index -> story.get(index) + "\n")
+            .map(index -> events.get(index) + "\n")
             .collect(Collectors.joining());
-    return story.size() <= LINES_MAX
+    return events.size() <= LINES_MAX
         ? lines
-        : "  … " + (story.size() - LINES_MAX) + " more, which --json lists\n" + lines;
+        : "  … " + (events.size() - LINES_MAX) + " more, which --json lists\n" + lines;
   }
 
-  private static int weight(Attempt.Happened happened) {
-    return switch (happened.what()) {
+  private static int weight(Attempt.Happened event) {
+    return switch (event.what()) {
       case Fault _ -> 2;
       case RunChoices.Drawn _ -> 0;
       default -> 1;
@@ -142,17 +142,17 @@ record Shrunk<P extends Plan<P>>(
   }
 
   JsonObject json() {
-    List<Map<String, Object>> story = new ArrayList<>();
+    List<Map<String, Object>> events = new ArrayList<>();
     for (Attempt.Happened each : smallest.story()) {
-      Map<String, Object> happened = new LinkedHashMap<>();
-      happened.put("seconds", SimReport.rounded(each.atNanos() / 1e9));
-      happened.put("what", each.words());
-      story.add(happened);
+      Map<String, Object> event = new LinkedHashMap<>();
+      event.put("seconds", SimReport.rounded(each.atNanos() / 1e9));
+      event.put("what", each.words());
+      events.add(event);
     }
     return new JsonObject()
-        .with("failsWith", story)
+        .with("failsWith", events)
         .with("violation", smallest.violation())
-        .with("surprisesBefore", before)
+        .with("surprisesBefore", originalSurprises)
         .with("surprises", smallest.surprises())
         .with("replay", plan.replay(seed));
   }

@@ -27,7 +27,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `dcore sim`.
+/// Implements `dcore sim`, which runs a built-in scenario in the simulator. It is also the parent
+/// of the other simulator commands.
 @Command(
     name = "sim",
     description = {
@@ -115,20 +116,20 @@ public final class SimCommand implements Callable<Integer> {
     }
     if (scenario.equals(SimCrash.WORD)) {
       require(
-          !shrinking.wanted() && !shrinking.writes(),
-          "crash has no run to shrink: each failure is a single crash");
-      require(!guided.wanted(), "crash tries every crash point already: leave out --guided");
-      require(!limits.given(), "--for, --jobs and --fail-fast do not apply to crash: use --runs");
+          !shrinking.isEnabled() && !shrinking.writesTest(),
+          "--shrink and --junit do not apply to crash: each failure is already a single crash");
+      require(!guided.isEnabled(), "the crash scenario already tries every crash point: leave out --guided");
+      require(!limits.isSet(), "--for, --jobs and --fail-fast do not apply to crash: use --runs");
       return crash();
     }
     ScenarioPlan plan = plan(scenario);
-    if (guided.wanted()) {
+    if (guided.isEnabled()) {
       return search(plan);
     }
     if (isCampaign()) {
       return campaign(plan, runs == null ? TIMED_RUNS_MAX : runs);
     }
-    return shrinking.wanted() ? shrink(plan) : runSingleSeed(plan);
+    return shrinking.isEnabled() ? shrink(plan) : runSingleSeed(plan);
   }
 
   /// Returns whether the user asked for a campaign, which runs the scenario with many seeds.
@@ -136,12 +137,12 @@ public final class SimCommand implements Callable<Integer> {
     return runs != null || limits.time() != null;
   }
 
-  private ScenarioPlan plan(String word) throws CommandFailed {
+  private ScenarioPlan plan(String name) throws CommandFailed {
     limits.check();
-    ScenarioPlan plan = options.plan(word, isCampaign() || guided.wanted());
+    ScenarioPlan plan = options.plan(name, isCampaign() || guided.isEnabled());
     guided.check(plan.draws().only() != null || !plan.draws().forks().isEmpty());
     require(
-        !guided.wanted() || (choices == null && picture == null),
+        !guided.isEnabled() || (choices == null && picture == null),
         "--choices and --picture work with a single run: leave out --guided");
     require(runs == null || runs > 0, "--runs takes a positive number");
     require(
@@ -152,28 +153,28 @@ public final class SimCommand implements Callable<Integer> {
         "--picture works with a single run: leave out --runs and --for");
     require(
         picture == null || plan.scenario() == SimScenario.RAFT, "--picture works with raft only");
-    require(choices == null || !shrinking.wanted(), "use --choices or --shrink, not both");
+    require(choices == null || !shrinking.isEnabled(), "use --choices or --shrink, not both");
     shrinking.check(plan.draws().only());
     require(
-        !shrinking.writes() || plan.settled().isEmpty(),
+        !shrinking.writesTest() || plan.settled().isEmpty(),
         "use --junit or --settle, not both: the generated test cannot apply --settle");
     return plan;
   }
 
   private int runSingleSeed(ScenarioPlan plan) throws CommandFailed {
-    RunChoices log = plan.log(label -> choices != null);
-    long began = System.nanoTime();
-    ScenarioResult result = plan.run(seed, log);
-    SimReport report = SimReport.of(plan, result, (System.nanoTime() - began) / 1e9);
+    RunChoices runChoices = plan.newChoices(label -> choices != null);
+    long startNanos = System.nanoTime();
+    ScenarioResult result = plan.run(seed, runChoices);
+    SimReport report = SimReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
     if (choices != null) {
-      write(choices, log);
+      write(choices, runChoices);
     }
     report.print(output);
-    draw(result);
+    writePicture(result);
     return report.exitCode();
   }
 
-  private void draw(ScenarioResult result) throws CommandFailed {
+  private void writePicture(ScenarioResult result) throws CommandFailed {
     Path file = picture;
     if (file == null) {
       return;
@@ -192,12 +193,12 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private String scenarios() {
-    Map<String, String> all = SimScenario.descriptions();
+    Map<String, String> descriptions = SimScenario.descriptions();
     if (output.json()) {
-      return Output.prettyJson(new LinkedHashMap<>(all)) + "\n";
+      return Output.prettyJson(new LinkedHashMap<>(descriptions)) + "\n";
     }
     List<List<String>> rows = new ArrayList<>();
-    all.forEach((word, description) -> rows.add(List.of(word, description)));
+    descriptions.forEach((name, description) -> rows.add(List.of(name, description)));
     return Output.table(rows);
   }
 
@@ -207,7 +208,7 @@ public final class SimCommand implements Callable<Integer> {
     require(count > 0 || matrix, "--no-matrix and --runs 0 leave nothing to do");
     Progress progress = new Progress();
     SimReport report = new SimCrash(seed, count, matrix).run(progress);
-    progress.over();
+    progress.clear();
     report.print(output);
     return report.exitCode();
   }
@@ -215,25 +216,25 @@ public final class SimCommand implements Callable<Integer> {
   private int campaign(ScenarioPlan plan, int count) throws CommandFailed {
     SeedRunner runner = new SeedRunner(limits.scope(seed, count, Shard.ALL, false));
     Map<Long, ScenarioResult> results = new ConcurrentSkipListMap<>();
-    Supplier<ScenarioSummary> soFar =
+    Supplier<ScenarioSummary> currentSummary =
         () -> new ScenarioSummary(plan, List.copyOf(results.values()), runner.wallSeconds());
-    try (FinalReport finalReport = new FinalReport(() -> soFar.get().interrupted().print(output))) {
+    try (FinalReport finalReport = new FinalReport(() -> currentSummary.get().interrupted().print(output))) {
       runner.run(
-          each -> {
-            ScenarioResult result = plan.run(each);
+          runSeed -> {
+            ScenarioResult result = plan.run(runSeed);
             if (FinalReport.isInterrupted()) {
               return false;
             }
-            results.put(each, result);
+            results.put(runSeed, result);
             if (!result.passed()) {
-              runner.onFailure(each, String.join("\n", result.violations()), plan.replay(each));
+              runner.onFailure(runSeed, String.join("\n", result.violations()), plan.replay(runSeed));
             }
             return true;
           });
-      ScenarioSummary summary = soFar.get();
+      ScenarioSummary summary = currentSummary.get();
       List<ScenarioResult> failed = summary.failed();
       Shrunk<?> shrunk =
-          shrinking.wanted() && !failed.isEmpty()
+          shrinking.isEnabled() && !failed.isEmpty()
               ? plan.shrink(failed.getFirst().seed(), limits.jobs(false))
               : null;
       SimReport report = summary.report();
@@ -246,29 +247,29 @@ public final class SimCommand implements Callable<Integer> {
   private int search(ScenarioPlan plan) throws CommandFailed {
     GuidedReport search =
         guided.search(seed, runs, limits.time(), limits.jobs(false), plan::passes);
-    String word = plan.scenario().word();
-    Variant found = search.status().failure().orElse(null);
-    if (found == null) {
-      JsonObject json = new JsonObject().with("scenario", word).with("nodes", plan.nodes());
+    String name = plan.scenario().word();
+    Variant failingVariant = search.status().failure().orElse(null);
+    if (failingVariant == null) {
+      JsonObject json = new JsonObject().with("scenario", name).with("nodes", plan.nodes());
       shrinking.print(output, search.report(plan.subject(), json), null, "no run failed");
       return 0;
     }
-    ScenarioPlan forked = plan.withForks(found.forks());
-    long began = System.nanoTime();
-    ScenarioResult result = forked.run(found.seed());
-    SimReport report = SimReport.of(forked, result, (System.nanoTime() - began) / 1e9);
+    ScenarioPlan forked = plan.withForks(failingVariant.forks());
+    long startNanos = System.nanoTime();
+    ScenarioResult result = forked.run(failingVariant.seed());
+    SimReport report = SimReport.of(forked, result, (System.nanoTime() - startNanos) / 1e9);
     shrinking.print(
         output,
         search.report(plan.subject(), report.json()).append(SimReport.failure(forked, result)),
-        shrinking.wanted() ? forked.shrink(found.seed(), limits.jobs(false)) : null,
+        shrinking.isEnabled() ? forked.shrink(failingVariant.seed(), limits.jobs(false)) : null,
         "the failure could not be reproduced");
     return 1;
   }
 
   private int shrink(ScenarioPlan plan) throws CommandFailed {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     Shrunk<ScenarioPlan> shrunk = plan.shrink(seed, limits.jobs(false));
-    double seconds = (System.nanoTime() - began) / 1e9;
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
     if (shrunk == null) {
       System.err.println("dcore: there is nothing to shrink: seed " + seed + " passes");
       return runSingleSeed(plan);
@@ -282,14 +283,14 @@ public final class SimCommand implements Callable<Integer> {
     }
     shrinking.write(shrunk);
     if (picture != null) {
-      draw(shrunk.plan().run(seed));
+      writePicture(shrunk.plan().run(seed));
     }
     return 1;
   }
 
-  private static void write(Path file, RunChoices log) throws CommandFailed {
+  private static void write(Path file, RunChoices runChoices) throws CommandFailed {
     try (PrintWriter lines = new PrintWriter(Files.newBufferedWriter(file))) {
-      for (RunChoices.Drawn drawn : log.drawn()) {
+      for (RunChoices.Drawn drawn : runChoices.drawn()) {
         lines.printf("%s %d %d %d\n", drawn.label(), drawn.ordinal(), drawn.value(), drawn.quiet());
       }
       if (lines.checkError()) {

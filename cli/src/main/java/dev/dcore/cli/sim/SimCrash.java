@@ -16,13 +16,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// `dcore sim crash`, which tests crash recovery for three components: the write-ahead log, a
-/// node's local store and a replica.
+/// Implements `dcore sim crash`, which tests crash recovery for three components: the write-ahead
+/// log, a node's local store and a replica.
 ///
 /// The first phase, the *matrix*, is exhaustive. It crashes a fixed workload of each component at
 /// every possible point, and corrupts each byte of the log's and the replica's files in turn. The
-/// second phase consists of random runs, called *lives*: long sequences of operations and crashes,
-/// each determined by its seed.
+/// second phase consists of random runs: long sequences of operations and crashes, each determined
+/// by its seed. The JSON output calls these runs `lives`.
 ///
 /// @param matrix whether to run the first phase
 record SimCrash(long seed, int runs, boolean matrix) {
@@ -38,37 +38,37 @@ record SimCrash(long seed, int runs, boolean matrix) {
 
   /// The results of both phases.
   ///
-  /// @param point the results of the matrix; empty if it was skipped
-  /// @param lives the results of the random runs
-  private record Outcome(SimCrash plan, CrashReport point, CrashReport lives, double wallSeconds) {
+  /// @param matrixResults the results of the matrix; empty if it was skipped
+  /// @param randomResults the results of the random runs
+  private record Outcome(SimCrash plan, CrashReport matrixResults, CrashReport randomResults, double wallSeconds) {
     boolean passed() {
-      return point.failed() == 0 && lives.failed() == 0 && neverFired().isEmpty();
+      return matrixResults.failed() == 0 && randomResults.failed() == 0 && neverFired().isEmpty();
     }
 
     List<String> neverFired() {
-      List<String> never = new ArrayList<>();
+      List<String> missingFaults = new ArrayList<>();
       if (plan.runs >= RUNS_TO_COVER_ALL_FAULTS) {
         for (DiskFault fault : DiskFault.values()) {
-          if (!lives.faults().containsKey(fault)) {
-            never.add(fault.name().toLowerCase(Locale.ROOT));
+          if (!randomResults.faults().containsKey(fault)) {
+            missingFaults.add(fault.name().toLowerCase(Locale.ROOT));
           }
         }
       }
-      return never;
+      return missingFaults;
     }
 
     SimReport report() {
-      String traceHash = String.format("%08x", (point + " " + lives).hashCode());
-      double virtualSeconds = point.virtualSeconds() + lives.virtualSeconds();
-      long events = point.events() + lives.events();
+      String traceHash = String.format("%08x", (matrixResults + " " + randomResults).hashCode());
+      double virtualSeconds = matrixResults.virtualSeconds() + randomResults.virtualSeconds();
+      long events = matrixResults.events() + randomResults.events();
       return new SimReport.Totals(
               WORD, plan.seed, plan.runs, 1, traceHash, virtualSeconds, wallSeconds, events)
           .report(passed(), text())
-          .with("matrix", point.cases())
-          .with("lives", lives.cases())
+          .with("matrix", matrixResults.cases())
+          .with("lives", randomResults.cases())
           .with("faults", faults())
           .with("neverFired", neverFired())
-          .with("failures", point.failed() + lives.failed())
+          .with("failures", matrixResults.failed() + randomResults.failed())
           .with("failed", failures());
     }
 
@@ -76,7 +76,7 @@ record SimCrash(long seed, int runs, boolean matrix) {
       Map<String, Long> faults = new LinkedHashMap<>();
       for (DiskFault fault : DiskFault.values()) {
         long times =
-            point.faults().getOrDefault(fault, 0L) + lives.faults().getOrDefault(fault, 0L);
+            matrixResults.faults().getOrDefault(fault, 0L) + randomResults.faults().getOrDefault(fault, 0L);
         faults.put(fault.name().toLowerCase(Locale.ROOT), times);
       }
       return faults;
@@ -84,8 +84,8 @@ record SimCrash(long seed, int runs, boolean matrix) {
 
     private List<JsonObject> failures() {
       List<JsonObject> failures = new ArrayList<>();
-      point.failures().forEach(each -> failures.add(failure(each, plan.replay(plan.seed, true))));
-      lives.failures().forEach(each -> failures.add(failure(each, replay(each))));
+      matrixResults.failures().forEach(each -> failures.add(failure(each, plan.replay(plan.seed, true))));
+      randomResults.failures().forEach(each -> failures.add(failure(each, replay(each))));
       return failures;
     }
 
@@ -113,8 +113,8 @@ record SimCrash(long seed, int runs, boolean matrix) {
               plan.runs,
               SimReport.verdict(passed()),
               wallSeconds));
-      append(text, "every crash point of a workload", point.cases());
-      append(text, "random runs", lives.cases());
+      append(text, "every crash point of a workload", matrixResults.cases());
+      append(text, "random runs", randomResults.cases());
       text.append("  faults: ").append(SimReport.counts(faults())).append('\n');
       text.append(SimReport.untested(neverFired()));
       for (JsonObject failure : failures()) {
@@ -135,47 +135,47 @@ record SimCrash(long seed, int runs, boolean matrix) {
   }
 
   SimReport run(Progress progress) {
-    long began = System.nanoTime();
-    CrashReport points = new CrashReport();
+    long startNanos = System.nanoTime();
+    CrashReport matrixResults = new CrashReport();
     if (matrix) {
       CrashMatrix<?> logMatrix = CrashMatrix.of(new LogWorkload()).withSeed(seed);
-      points.add(
-          logMatrix.run((done, total) -> progress.ended(done, total, "crash points of a log")));
-      points.add(
-          logMatrix.runFlips((done, total) -> progress.ended(done, total, "sectors of a log")));
-      points.add(
+      matrixResults.add(
+          logMatrix.run((done, total) -> progress.showCompleted(done, total, "crash points of a log")));
+      matrixResults.add(
+          logMatrix.runFlips((done, total) -> progress.showCompleted(done, total, "sectors of a log")));
+      matrixResults.add(
           CrashMatrix.of(new StoreWorkload())
               .withSeed(seed)
-              .run((done, total) -> progress.ended(done, total, "crash points of a store")));
+              .run((done, total) -> progress.showCompleted(done, total, "crash points of a store")));
       CrashMatrix<?> replica = CrashMatrix.of(StoreWorkload.ofReplica()).withSeed(seed);
-      points.add(
-          replica.run((done, total) -> progress.ended(done, total, "crash points of a replica")));
-      points.add(
-          replica.runFlips((done, total) -> progress.ended(done, total, "sectors of a replica")));
+      matrixResults.add(
+          replica.run((done, total) -> progress.showCompleted(done, total, "crash points of a replica")));
+      matrixResults.add(
+          replica.runFlips((done, total) -> progress.showCompleted(done, total, "sectors of a replica")));
     }
-    CrashReport lives = new CrashReport();
-    AtomicInteger ended = new AtomicInteger();
+    CrashReport randomResults = new CrashReport();
+    AtomicInteger finishedRuns = new AtomicInteger();
     ParallelSeeds.run(
             ParallelSeeds.range(seed, runs),
             each -> {
               CrashReport report = LogCrashScenario.run(each);
               report.add(StoreCrashScenario.run(each));
               report.add(StoreCrashScenario.runReplica(each));
-              progress.ended(ended.incrementAndGet(), runs, "runs");
+              progress.showCompleted(finishedRuns.incrementAndGet(), runs, "runs");
               return report;
             })
-        .forEach(lives::add);
-    return new Outcome(this, points, lives, (System.nanoTime() - began) / 1e9).report();
+        .forEach(randomResults::add);
+    return new Outcome(this, matrixResults, randomResults, (System.nanoTime() - startNanos) / 1e9).report();
   }
 
-  private String replay(long failed, boolean points) {
-    return Launcher.word()
+  private String replay(long failedSeed, boolean inMatrix) {
+    return Launcher.name()
         + " sim "
         + WORD
-        + (points ? "" : " --no-matrix")
+        + (inMatrix ? "" : " --no-matrix")
         + " --runs "
-        + (points ? 0 : 1)
+        + (inMatrix ? 0 : 1)
         + " --seed "
-        + failed;
+        + failedSeed;
   }
 }

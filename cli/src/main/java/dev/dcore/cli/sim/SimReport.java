@@ -92,9 +92,9 @@ record SimReport(boolean passed, JsonObject json, String text) {
   }
 
   SimReport withAll(Map<String, ? extends @Nullable Object> fields) {
-    JsonObject all = new JsonObject(json);
-    all.putAll(fields);
-    return new SimReport(passed, all, text);
+    JsonObject merged = new JsonObject(json);
+    merged.putAll(fields);
+    return new SimReport(passed, merged, text);
   }
 
   SimReport withText(String replacement) {

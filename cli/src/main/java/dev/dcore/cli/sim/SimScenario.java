@@ -23,21 +23,21 @@ import org.jspecify.annotations.Nullable;
 enum SimScenario {
   MEMBERSHIP(MembershipScenario.NAME, "cluster membership under faults, until all views converge") {
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices log, Consumer<Simulation> watch) {
-      return new MembershipScenario(settings(seed, plan), log).run(watch);
+    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+      return new MembershipScenario(settings(seed, plan), choices).run(watch);
     }
 
     @Override
     String source(long seed, ScenarioPlan plan) {
-      MembershipScenario.Settings all = settings(seed, plan);
+      MembershipScenario.Settings config = settings(seed, plan);
       return sourceOf(
           MembershipScenario.class,
-          List.of(all.seed(), all.nodes(), all.settleNanos(), all.faultNanos(), all.runNanos()),
-          all.swarm());
+          List.of(config.seed(), config.nodes(), config.settleNanos(), config.faultNanos(), config.runNanos()),
+          config.swarm());
     }
 
     @Override
-    Duration faultsUsual() {
+    Duration defaultFaultDuration() {
       return Duration.ofNanos(MembershipScenario.Settings.of(1, 2).faultNanos());
     }
 
@@ -49,7 +49,7 @@ enum SimScenario {
           plan.nodes(),
           defaults.settleNanos(),
           faults == null ? defaults.faultNanos() : faults.toNanos(),
-          plan.atLeast().toNanos(),
+          plan.minDuration().toNanos(),
           plan.swarm());
     }
   },
@@ -57,8 +57,8 @@ enum SimScenario {
       BootstrapScenario.NAME,
       "many nodes join through one seed at once, until all views converge") {
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices log, Consumer<Simulation> watch) {
-      return BootstrapScenario.run(seed, plan.nodes(), log, watch);
+    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+      return BootstrapScenario.run(seed, plan.nodes(), choices, watch);
     }
 
     @Override
@@ -69,7 +69,7 @@ enum SimScenario {
   },
   RAFT(RaftScenario.NAME, "a replicated store and its clients under faults") {
     @Override
-    int nodesUsual() {
+    int defaultNodes() {
       return 5;
     }
 
@@ -84,21 +84,21 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices log, Consumer<Simulation> watch) {
-      return new RaftScenario(settings(seed, plan), log).run(watch);
+    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+      return new RaftScenario(settings(seed, plan), choices).run(watch);
     }
 
     @Override
     String source(long seed, ScenarioPlan plan) {
-      RaftScenario.Settings all = settings(seed, plan);
+      RaftScenario.Settings config = settings(seed, plan);
       return sourceOf(
           RaftScenario.class,
-          List.of(all.seed(), all.nodes(), all.settleNanos(), all.faultNanos(), all.runNanos()),
-          all.swarm());
+          List.of(config.seed(), config.nodes(), config.settleNanos(), config.faultNanos(), config.runNanos()),
+          config.swarm());
     }
 
     @Override
-    Duration faultsUsual() {
+    Duration defaultFaultDuration() {
       return Duration.ofNanos(RaftScenario.Settings.of(1, RaftScenario.NODES_MIN).faultNanos());
     }
 
@@ -110,14 +110,14 @@ enum SimScenario {
           plan.nodes(),
           defaults.settleNanos(),
           faults == null ? defaults.faultNanos() : faults.toNanos(),
-          plan.atLeast().toNanos(),
+          plan.minDuration().toNanos(),
           plan.swarm());
     }
   },
   CLUSTER(
       ProductScenario.NAME, "whole nodes with all features, under faults and operator actions") {
     @Override
-    int nodesUsual() {
+    int defaultNodes() {
       return ProductScenario.NODES_MIN;
     }
 
@@ -133,8 +133,8 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices log, Consumer<Simulation> watch) {
-      return new ProductScenario(productSettings(seed, plan), log).withPreemption().run(watch);
+    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+      return new ProductScenario(productSettings(seed, plan), choices).withPreemption().run(watch);
     }
 
     @Override
@@ -143,7 +143,7 @@ enum SimScenario {
     }
 
     @Override
-    Duration faultsUsual() {
+    Duration defaultFaultDuration() {
       return Duration.ofNanos(ProductScenario.Settings.of(1, nodesMin()).faultNanos());
     }
   },
@@ -151,8 +151,8 @@ enum SimScenario {
       ProductScenario.ETCD,
       "clients of etcd's API on whole nodes, under faults and operator actions") {
     @Override
-    int nodesUsual() {
-      return CLUSTER.nodesUsual();
+    int defaultNodes() {
+      return CLUSTER.defaultNodes();
     }
 
     @Override
@@ -166,8 +166,8 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices log, Consumer<Simulation> watch) {
-      return ProductScenario.ofEtcd(productSettings(seed, plan), log).withPreemption().run(watch);
+    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+      return ProductScenario.ofEtcd(productSettings(seed, plan), choices).withPreemption().run(watch);
     }
 
     @Override
@@ -176,13 +176,13 @@ enum SimScenario {
     }
 
     @Override
-    Duration faultsUsual() {
-      return CLUSTER.faultsUsual();
+    Duration defaultFaultDuration() {
+      return CLUSTER.defaultFaultDuration();
     }
   },
   CRDT(CrdtScenario.NAME, "leaderless replicas under faults, lost disks and clock jumps") {
     @Override
-    int nodesUsual() {
+    int defaultNodes() {
       return 4;
     }
 
@@ -193,22 +193,22 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices log, Consumer<Simulation> watch) {
-      return new CrdtScenario(settings(seed, plan), log).run(watch);
+    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+      return new CrdtScenario(settings(seed, plan), choices).run(watch);
     }
 
     @Override
     String source(long seed, ScenarioPlan plan) {
-      CrdtScenario.Settings all = settings(seed, plan);
+      CrdtScenario.Settings config = settings(seed, plan);
       return sourceOf(
           CrdtScenario.class,
-          List.of(all.seed(), all.nodes(), all.faultNanos(), all.runNanos()),
-          all.swarm());
+          List.of(config.seed(), config.nodes(), config.faultNanos(), config.runNanos()),
+          config.swarm());
     }
 
     @Override
-    Duration faultsUsual() {
-      return Duration.ofNanos(CrdtScenario.Settings.of(1, nodesUsual(), false).faultNanos());
+    Duration defaultFaultDuration() {
+      return Duration.ofNanos(CrdtScenario.Settings.of(1, defaultNodes(), false).faultNanos());
     }
 
     private CrdtScenario.Settings settings(long seed, ScenarioPlan plan) {
@@ -216,14 +216,14 @@ enum SimScenario {
       return new CrdtScenario.Settings(
           seed,
           plan.nodes(),
-          (faults == null ? faultsUsual() : faults).toNanos(),
-          plan.atLeast().toNanos(),
+          (faults == null ? defaultFaultDuration() : faults).toNanos(),
+          plan.minDuration().toNanos(),
           plan.swarm());
     }
   },
   AGGREGATE(AggregateScenario.NAME, "sums and histograms over all members, under faults") {
     @Override
-    int nodesUsual() {
+    int defaultNodes() {
       return 12;
     }
 
@@ -233,22 +233,22 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices log, Consumer<Simulation> watch) {
-      return new AggregateScenario(settings(seed, plan), log).run(watch);
+    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+      return new AggregateScenario(settings(seed, plan), choices).run(watch);
     }
 
     @Override
     String source(long seed, ScenarioPlan plan) {
-      AggregateScenario.Settings all = settings(seed, plan);
+      AggregateScenario.Settings config = settings(seed, plan);
       return sourceOf(
           AggregateScenario.class,
-          List.of(all.seed(), all.nodes(), all.faultNanos(), all.runNanos()),
-          all.swarm());
+          List.of(config.seed(), config.nodes(), config.faultNanos(), config.runNanos()),
+          config.swarm());
     }
 
     @Override
-    Duration faultsUsual() {
-      return Duration.ofNanos(AggregateScenario.Settings.of(1, nodesUsual(), false).faultNanos());
+    Duration defaultFaultDuration() {
+      return Duration.ofNanos(AggregateScenario.Settings.of(1, defaultNodes(), false).faultNanos());
     }
 
     private AggregateScenario.Settings settings(long seed, ScenarioPlan plan) {
@@ -256,8 +256,8 @@ enum SimScenario {
       return new AggregateScenario.Settings(
           seed,
           plan.nodes(),
-          (faults == null ? faultsUsual() : faults).toNanos(),
-          plan.atLeast().toNanos(),
+          (faults == null ? defaultFaultDuration() : faults).toNanos(),
+          plan.minDuration().toNanos(),
           plan.swarm());
     }
   };
@@ -280,7 +280,7 @@ enum SimScenario {
   }
 
   /// Returns the default number of nodes.
-  int nodesUsual() {
+  int defaultNodes() {
     return 50;
   }
 
@@ -293,10 +293,10 @@ enum SimScenario {
   }
 
   abstract ScenarioResult run(
-      long seed, ScenarioPlan plan, RunChoices log, Consumer<Simulation> watch);
+      long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch);
 
   /// The default duration of fault injection.
-  Duration faultsUsual() {
+  Duration defaultFaultDuration() {
     return Duration.ZERO;
   }
 
@@ -309,8 +309,8 @@ enum SimScenario {
     return new ProductScenario.Settings(
         seed,
         plan.nodes(),
-        (faults == null ? CLUSTER.faultsUsual() : faults).toNanos(),
-        plan.atLeast().toNanos(),
+        (faults == null ? CLUSTER.defaultFaultDuration() : faults).toNanos(),
+        plan.minDuration().toNanos(),
         plan.swarm());
   }
 
@@ -319,10 +319,10 @@ enum SimScenario {
   /// @param factory the source text of the constructor or method call that creates the scenario,
   ///   without its arguments
   static String productSource(String factory, long seed, ScenarioPlan plan) {
-    ProductScenario.Settings all = productSettings(seed, plan);
-    List<Number> settings = List.of(all.seed(), all.nodes(), all.faultNanos(), all.runNanos());
+    ProductScenario.Settings config = productSettings(seed, plan);
+    List<Number> settings = List.of(config.seed(), config.nodes(), config.faultNanos(), config.runNanos());
     return factory
-        + arguments(ProductScenario.class, settings, all.swarm())
+        + arguments(ProductScenario.class, settings, config.swarm())
         + "\n        .withPreemption()\n        .run()";
   }
 
@@ -348,9 +348,9 @@ enum SimScenario {
 
   /// Returns the descriptions of all scenarios by name, including [SimCrash].
   static Map<String, String> descriptions() {
-    Map<String, String> all = new LinkedHashMap<>();
-    Stream.of(values()).forEach(each -> all.put(each.word, each.description));
-    all.put(SimCrash.WORD, SimCrash.DESCRIPTION);
-    return all;
+    Map<String, String> descriptions = new LinkedHashMap<>();
+    Stream.of(values()).forEach(each -> descriptions.put(each.word, each.description));
+    descriptions.put(SimCrash.WORD, SimCrash.DESCRIPTION);
+    return descriptions;
   }
 }

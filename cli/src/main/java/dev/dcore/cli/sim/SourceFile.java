@@ -20,7 +20,7 @@ sealed interface SourceFile permits ProtocolFile, ProgramFile {
 
     /// Returns whether only the simulator has been busy since the last call, for example with
     /// loading classes. If so, the file's code is not to blame if virtual time has stalled.
-    boolean isExcused();
+    boolean isSimulatorBusy();
 
     /// Returns the thread that executes the run.
     Thread worker();
@@ -90,12 +90,12 @@ sealed interface SourceFile permits ProtocolFile, ProgramFile {
   Running prepare(Trial trial, Preemption preemption);
 
   /// Whether the file uses a known source of nondeterminism.
-  boolean isSuspect();
+  boolean mayBeNondeterministic();
 
   /// Explains in a few sentences how or why two runs of one seed differ.
   ///
-  /// @param seen describes where the runs diverged; null if that was not observed
-  String difference(FilePlan plan, long seed, @Nullable String seen);
+  /// @param observedDifference describes where the runs diverged; null if that was not observed
+  String difference(FilePlan plan, long seed, @Nullable String observedDifference);
 
   /// Returns Java statements that run the file, and throw if the run fails.
   ///

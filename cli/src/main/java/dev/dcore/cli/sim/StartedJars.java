@@ -17,22 +17,22 @@ import java.util.Set;
 /// The jars are found by scanning the program's string constants. Observing actual calls would not
 /// work: different seeds may start different jars, but all shards and replays need the same list.
 ///
-/// @param any whether the file calls `startJar`
+/// @param callsStartJar whether the file calls `startJar`
 /// @param candidates the string constants, any of which may be the path of a jar
-record StartedJars(boolean any, List<String> candidates) {
+record StartedJars(boolean callsStartJar, List<String> candidates) {
   static StartedJars of(CompiledSource source) {
-    boolean any = false;
+    boolean callsStartJar = false;
     Set<String> strings = new LinkedHashSet<>();
     for (byte[] type : source.classes()) {
       for (PoolEntry each : ClassFile.of().parse(type).constantPool()) {
         if (each instanceof StringEntry string) {
           strings.add(string.stringValue());
         } else if (each instanceof MethodRefEntry method) {
-          any |= method.name().equalsString("startJar");
+          callsStartJar |= method.name().equalsString("startJar");
         }
       }
     }
-    return new StartedJars(any, any ? List.copyOf(strings) : List.of());
+    return new StartedJars(callsStartJar, callsStartJar ? List.copyOf(strings) : List.of());
   }
 
   /// Returns `origin` with each jar and its libraries added. An origin is a fingerprint of the JDK

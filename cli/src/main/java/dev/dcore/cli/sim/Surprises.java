@@ -24,7 +24,7 @@ final class Surprises {
       description =
           "Keeps only these random draws and disables the rest. Takes the list that "
               + "--shrink prints, such as chaos/fault-3/happens,kind; or none.")
-  private @Nullable String typed;
+  private @Nullable String onlyArgument;
 
   @Option(
       names = "--forks",
@@ -46,27 +46,27 @@ final class Surprises {
     }
   }
 
-  boolean given() {
-    return typed != null || forks != null;
+  boolean isSet() {
+    return onlyArgument != null || forks != null;
   }
 
   /// Returns the full labels of the surprises to keep, or null to keep all.
   @Nullable List<String> only() throws CommandFailed {
-    if (typed == null) {
+    if (onlyArgument == null) {
       return null;
     }
-    List<String> all = new ArrayList<>();
-    String part = "";
-    for (String word : typed.equals(NONE) ? List.<String>of() : List.of(typed.split(",", -1))) {
+    List<String> labels = new ArrayList<>();
+    String currentPrefix = "";
+    for (String word : onlyArgument.equals(NONE) ? List.<String>of() : List.of(onlyArgument.split(",", -1))) {
       int end = word.lastIndexOf('/');
-      part = end < 0 ? part : word.substring(0, end + 1);
-      String surprise = end < 0 ? part + word : word;
+      currentPrefix = end < 0 ? currentPrefix : word.substring(0, end + 1);
+      String surprise = end < 0 ? currentPrefix + word : word;
       PlanOptions.require(
           surprise.matches("[^/#]+(/[^/#]+)+(#\\d{1,18})?"),
           "--only takes draws as --shrink prints them, not \"" + word + '"');
-      all.add(surprise);
+      labels.add(surprise);
     }
-    return all;
+    return labels;
   }
 
   /// Returns the command-line arguments that reproduce these draws.
@@ -85,11 +85,11 @@ final class Surprises {
 
   private static String text(List<String> only) {
     List<String> words = new ArrayList<>();
-    String part = "";
+    String currentPrefix = "";
     for (String surprise : only) {
       String labelPrefix = surprise.substring(0, surprise.lastIndexOf('/') + 1);
-      words.add(labelPrefix.equals(part) ? surprise.substring(part.length()) : surprise);
-      part = labelPrefix;
+      words.add(labelPrefix.equals(currentPrefix) ? surprise.substring(currentPrefix.length()) : surprise);
+      currentPrefix = labelPrefix;
     }
     return words.isEmpty() ? NONE : String.join(",", words);
   }

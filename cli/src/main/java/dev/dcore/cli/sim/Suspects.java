@@ -38,16 +38,15 @@ final class Suspects {
 
   /// Returns a message for the user. It lists the likely sources of nondeterminism in these class
   /// files, if there are any, and then the usual causes.
-  static String in(Collection<byte[]> classes) {
-    Set<String> found = found(classes);
-    String usual =
-        "Usual causes are clocks, random numbers and threads other than the host's, fields that are"
-            + " static, and the order of HashMap, HashSet, Map.of and Set.of.";
-    return found.isEmpty() ? usual : "The file uses " + String.join(", ", found) + ". " + usual;
+  static String describe(Collection<byte[]> classes) {
+    Set<String> found = find(classes);
+    String commonCauses =
+        "Usual causes are clocks, random numbers and threads that bypass the Host API; static" + " fields; and the iteration order of HashMap, HashSet, Map.of and Set.of.";
+    return found.isEmpty() ? commonCauses : "The file uses " + String.join(", ", found) + ". " + commonCauses;
   }
 
   /// Returns the suspicious classes, methods and mutable static fields that these class files use.
-  static Set<String> found(Collection<byte[]> classes) {
+  static Set<String> find(Collection<byte[]> classes) {
     Set<String> found = new TreeSet<>();
     for (byte[] each : classes) {
       ClassModel type = ClassFile.of().parse(each);

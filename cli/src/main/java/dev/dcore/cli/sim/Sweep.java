@@ -25,41 +25,43 @@ record Sweep(List<Variant> variants, List<Long> seeds, List<Point> points, List<
   static Sweep run(
       List<Contender> contenders, List<Variant> variants, List<Long> seeds, Duration runTimeout)
       throws CommandFailed {
-    requireKnown(contenders, variants);
+    validateVariables(contenders, variants);
     // Start all runs of one seed before those of the next. Cheap and expensive runs are then evenly
     // mixed, so the remaining time can be estimated.
-    int perSeed = contenders.size() * variants.size();
-    Map<Long, Contender.Run> ended = new ConcurrentSkipListMap<>();
-    new SeedRunner(new SeedRunner.Scope(0, (long) perSeed * seeds.size()))
+    int runsPerSeed = contenders.size() * variants.size();
+    Map<Long, Contender.Run> finishedRuns = new ConcurrentSkipListMap<>();
+    new SeedRunner(new SeedRunner.Scope(0, (long) runsPerSeed * seeds.size()))
         .run(
-            number -> {
-              Contender contender = contenders.get((int) (number % perSeed / variants.size()));
-              Variant variant = variants.get((int) (number % variants.size()));
+            runIndex -> {
+              Contender contender = contenders.get((int) (runIndex % runsPerSeed / variants.size()));
+              Variant variant = variants.get((int) (runIndex % variants.size()));
               Contender.Run run =
-                  contender.run(variant, seeds.get((int) (number / perSeed)), runTimeout);
-              ended.put(number, run);
-              return !run.endless();
+                  contender.run(variant, seeds.get((int) (runIndex / runsPerSeed)), runTimeout);
+              finishedRuns.put(runIndex, run);
+              return !run.timedOut();
             });
-    List<Contender.Run> runs = List.copyOf(ended.values());
+    List<Contender.Run> runs = List.copyOf(finishedRuns.values());
     for (Contender.Run run : runs) {
-      if (run.endless()) {
+      if (run.timedOut()) {
         throw new CommandFailed(run.why());
       }
     }
     Sweep sweep = new Sweep(variants, seeds, new ArrayList<>(), new ArrayList<>());
     for (int each = 0; each < contenders.size(); each++) {
-      sweep.add(contenders.get(each).name(), runs, each * variants.size(), perSeed);
+      sweep.add(contenders.get(each).name(), runs, each * variants.size(), runsPerSeed);
     }
     return sweep;
   }
 
-  private void add(String protocol, List<Contender.Run> runs, int first, int perSeed) {
+  /// Adds a protocol's data points, or its first failure. `runs` is ordered by seed, then by
+  /// protocol, then by variant, and `first` is the index of this protocol's first run.
+  private void add(String protocol, List<Contender.Run> runs, int first, int runsPerSeed) {
     List<Point> protocolPoints = new ArrayList<>();
     for (Variant variant : variants) {
       int offset = first + protocolPoints.size();
-      List<Contender.Run> ofSeeds =
-          IntStream.range(0, seeds.size()).mapToObj(i -> runs.get(offset + i * perSeed)).toList();
-      for (Contender.Run run : ofSeeds) {
+      List<Contender.Run> variantRuns =
+          IntStream.range(0, seeds.size()).mapToObj(i -> runs.get(offset + i * runsPerSeed)).toList();
+      for (Contender.Run run : variantRuns) {
         if (run.figures() == null) {
           failures.add(new Failure(protocol, variant, run.seed(), run.why()));
           return;
@@ -69,19 +71,20 @@ record Sweep(List<Variant> variants, List<Long> seeds, List<Point> points, List<
           new Point(
               protocol,
               variant,
-              ofSeeds.stream().map(run -> Objects.requireNonNull(run.figures())).toList()));
+              variantRuns.stream().map(run -> Objects.requireNonNull(run.figures())).toList()));
     }
     points.addAll(protocolPoints);
   }
 
   /// Checks, before anything runs, that every variable name is known and that every protocol
   /// accepts the values.
-  private static void requireKnown(List<Contender> contenders, List<Variant> variants)
+  private static void validateVariables(List<Contender> contenders, List<Variant> variants)
       throws CommandFailed {
     TreeSet<String> known = new TreeSet<>(SweepOptions.VARIABLES);
     for (Contender contender : contenders) {
       for (Variant variant : variants) {
         try {
+          // A protocol also defines every variable that its `measure` method reads.
           known.addAll(contender.declare(variant).asked());
         } catch (IllegalArgumentException e) {
           throw CommandFailed.usage(String.valueOf(e.getMessage()));

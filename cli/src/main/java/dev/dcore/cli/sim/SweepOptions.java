@@ -47,7 +47,7 @@ final class SweepOptions {
           "loss");
 
   private static final int VARIANTS_MAX = 10_000;
-  private static final int NODES_USUAL_MIN = 3;
+  private static final int DEFAULT_NODES_MIN = 3;
   private static final int NODES_MAX = 10_000;
   private static final Pattern FAULT = Pattern.compile("([^:@]+):([^@]+)@(.+?)(?:\\.{2,}(.+))?");
   private static final Pattern NODE = Pattern.compile("(?i)n(\\d{1,6})");
@@ -57,7 +57,7 @@ final class SweepOptions {
       paramLabel = "REGIONS",
       description =
           "Where the nodes are: rack (default), zones, cloud regions such as "
-              + "virginia,ireland,tokyo, or a CSV file of round trips.")
+              + "virginia,ireland,tokyo, or a CSV file of round-trip times.")
   private String regions = "rack";
 
   @Option(
@@ -84,10 +84,10 @@ final class SweepOptions {
       names = "--nodes",
       paramLabel = "COUNTS",
       description =
-          "Number of nodes, assigned to regions round-robin (default: one each, and at least 3).")
+          "Number of nodes, assigned to regions round-robin (default: one per region, and " + "at least 3).")
   private @Nullable String nodes;
 
-  @Option(names = "--reads", paramLabel = "SHARES", description = "Share of reads (default: 0.5).")
+  @Option(names = "--reads", paramLabel = "SHARES", description = "Fraction of operations that are reads (default: 0.5).")
   private @Nullable String reads;
 
   @Option(names = "--keys", paramLabel = "COUNTS", description = "Number of keys (default: 1000).")
@@ -103,13 +103,13 @@ final class SweepOptions {
       names = "--vary",
       paramLabel = "NAME=VALUES",
       description =
-          "Sets or sweeps a variable: voters, leader (a region, or each), election-timeout, sync, "
-              + "message, byte, bandwidth, jitter, loss, or a parameter of a file. Repeatable.")
+          "Sets or sweeps a variable: voters, leader (a region, or `each` to try " + "every region), election-timeout, sync, "
+              + "message, byte, bandwidth, jitter, loss, or a parameter defined by the protocol. Repeatable.")
   private List<String> varied = new ArrayList<>();
 
   @Option(
       names = "--fault",
-      paramLabel = "KIND:WHOM@TIME",
+      paramLabel = "KIND:TARGET@TIME",
       description =
           "A crash, power-loss, pause or partition of the leader, a node or a region, such as "
               + "crash:leader@2s or partition:tokyo@2s..5s. Repeatable.")
@@ -124,32 +124,32 @@ final class SweepOptions {
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      description = "The virtual time that each run measures, in place of --operations.")
+      description = "Measures each run for this much virtual time, instead of using --operations.")
   private Duration window = Duration.ZERO;
 
   /// Returns every combination of the variables' values. The last variable is always `load` or
   /// `clients`, and it changes fastest in the list, like the innermost of nested loops.
   List<Variant> variants() {
-    Regions places = Regions.of(regions);
-    List<Map<String, String>> all = List.of(new LinkedHashMap<>());
-    for (var variable : variables(places).entrySet()) {
-      if ((long) all.size() * variable.getValue().size() > VARIANTS_MAX) {
+    Regions topology = Regions.of(regions);
+    List<Map<String, String>> combinations = List.of(new LinkedHashMap<>());
+    for (var variable : variables(topology).entrySet()) {
+      if ((long) combinations.size() * variable.getValue().size() > VARIANTS_MAX) {
         throw new IllegalArgumentException("a sweep can have 10,000 combinations at most");
       }
-      List<Map<String, String>> longer = new ArrayList<>();
-      for (Map<String, String> combination : all) {
+      List<Map<String, String>> extended = new ArrayList<>();
+      for (Map<String, String> combination : combinations) {
         for (String value : variable.getValue()) {
-          longer.add(new LinkedHashMap<>(combination));
-          longer.getLast().put(variable.getKey(), value);
+          extended.add(new LinkedHashMap<>(combination));
+          extended.getLast().put(variable.getKey(), value);
         }
       }
-      all = longer;
+      combinations = extended;
     }
-    return all.stream().map(values -> new Variant(values, setup(places, values))).toList();
+    return combinations.stream().map(values -> new Variant(values, setup(topology, values))).toList();
   }
 
-  private Map<String, List<String>> variables(Regions places) {
-    Map<String, List<String>> all = new LinkedHashMap<>();
+  private Map<String, List<String>> variables(Regions topology) {
+    Map<String, List<String>> variables = new LinkedHashMap<>();
     for (String input : varied) {
       String[] parts = input.split("=", 2);
       if (parts.length < 2 || TypedText.word(parts[0]).isEmpty()) {
@@ -158,66 +158,68 @@ final class SweepOptions {
       }
       String name = TypedText.word(parts[0]);
       String lower = name.toLowerCase(Locale.ROOT);
-      add(all, VARIABLES.contains(lower) ? lower : name, parts[1]);
+      add(variables, VARIABLES.contains(lower) ? lower : name, parts[1]);
     }
-    add(all, "nodes", nodes);
-    add(all, "reads", reads);
-    add(all, "keys", keys);
-    add(all, "skew", skew);
-    add(all, LOAD, load);
-    add(all, CLIENTS, clients);
-    all.computeIfPresent(
-        "leader", (_, input) -> input.getFirst().equalsIgnoreCase("each") ? places.names() : input);
-    if (all.containsKey(LOAD) && all.containsKey(CLIENTS)) {
+    add(variables, "nodes", nodes);
+    add(variables, "reads", reads);
+    add(variables, "keys", keys);
+    add(variables, "skew", skew);
+    add(variables, LOAD, load);
+    add(variables, CLIENTS, clients);
+    variables.computeIfPresent(
+        "leader", (_, input) -> input.getFirst().equalsIgnoreCase("each") ? topology.names() : input);
+    if (variables.containsKey(LOAD) && variables.containsKey(CLIENTS)) {
       throw new IllegalArgumentException(
           "give --load for an open loop or --clients for a closed one, not both");
     }
-    String last = all.containsKey(CLIENTS) ? CLIENTS : LOAD;
-    List<String> amounts = all.remove(last);
-    all.put(last, amounts == null ? List.of("100") : amounts);
-    return all;
+    String last = variables.containsKey(CLIENTS) ? CLIENTS : LOAD;
+    List<String> amounts = variables.remove(last);
+    variables.put(last, amounts == null ? List.of("100") : amounts);
+    return variables;
   }
 
-  private static void add(Map<String, List<String>> all, String name, @Nullable String input) {
-    if (input != null && all.put(name, Values.list(name, input)) != null) {
+  private static void add(Map<String, List<String>> variables, String name, @Nullable String input) {
+    if (input != null && variables.put(name, Values.list(name, input)) != null) {
       throw new IllegalArgumentException(name + " is given twice: list all its values at once");
     }
   }
 
-  private Measurement.Setup setup(Regions places, Map<String, String> values) {
-    List<Integer> placement = placement(places, values);
+  private Measurement.Setup setup(Regions topology, Map<String, String> values) {
+    List<Integer> placement = placement(topology, values);
     String closedLoopClients = values.get(CLIENTS);
     Load workload =
         new Load(
             closedLoopClients == null
                 ? new Load.Open(Values.number(LOAD, values.getOrDefault(LOAD, "")))
-                : new Load.Closed(Values.whole(CLIENTS, closedLoopClients)),
-            (clientRegions == null ? places.names() : Values.list("--clients-in", clientRegions))
-                .stream().map(places::find).distinct().toList(),
+                : new Load.Closed(Values.integer(CLIENTS, closedLoopClients)),
+            (clientRegions == null ? topology.names() : Values.list("--clients-in", clientRegions))
+                .stream().map(topology::find).distinct().toList(),
             Values.number("reads", values.getOrDefault("reads", "0.5")),
-            Values.whole("keys", values.getOrDefault("keys", "1000")),
+            Values.integer("keys", values.getOrDefault("keys", "1000")),
             Values.number("skew", values.getOrDefault("skew", "0")),
-            Values.whole("--operations", operations.replace(",", "")),
+            Values.integer("--operations", operations.replace(",", "")),
             window,
-            faults.stream().map(input -> fault(input, places, placement)).toList());
-    return new Measurement.Setup(costs(places, values), placement, workload);
+            faults.stream().map(input -> fault(input, topology, placement)).toList());
+    return new Measurement.Setup(costs(topology, values), placement, workload);
   }
 
-  /// Assigns nodes to regions round-robin. The leader, n1, then swaps places with a node in the
-  /// requested region, so that the choice of leader does not change where the voters are.
-  private static List<Integer> placement(Regions places, Map<String, String> values) {
-    int count = places.names().size();
+  /// Returns the region of each node. Nodes are assigned to regions round-robin. Node n1 is the
+  /// leader, so it then swaps places with a node in the region requested for the leader. The swap
+  /// leaves the number of nodes in each region unchanged. If that region has no node, n1 simply
+  /// moves there.
+  private static List<Integer> placement(Regions topology, Map<String, String> values) {
+    int regionCount = topology.names().size();
     String name = values.containsKey("nodes") ? "nodes" : "voters";
-    String defaultCount = Integer.toString(Math.max(NODES_USUAL_MIN, count));
-    int all = Values.whole(name, values.getOrDefault(name, defaultCount));
-    if (all < 1 || all > NODES_MAX) {
-      throw new IllegalArgumentException("a run needs 1 to 10,000 nodes, not " + all);
+    String defaultCount = Integer.toString(Math.max(DEFAULT_NODES_MIN, regionCount));
+    int nodeCount = Values.integer(name, values.getOrDefault(name, defaultCount));
+    if (nodeCount < 1 || nodeCount > NODES_MAX) {
+      throw new IllegalArgumentException("a run needs 1 to 10,000 nodes, not " + nodeCount);
     }
     List<Integer> placement = new ArrayList<>();
-    IntStream.range(0, all).forEach(node -> placement.add(node % count));
+    IntStream.range(0, nodeCount).forEach(node -> placement.add(node % regionCount));
     String leader = values.get("leader");
-    int region = leader == null ? 0 : places.find(leader);
-    if (region < all) {
+    int region = leader == null ? 0 : topology.find(leader);
+    if (region < nodeCount) {
       Collections.swap(placement, 0, region);
     } else {
       placement.set(0, region);
@@ -225,8 +227,8 @@ final class SweepOptions {
     return List.copyOf(placement);
   }
 
-  private static Costs costs(Regions places, Map<String, String> values) {
-    Costs costs = Costs.of(places);
+  private static Costs costs(Regions topology, Map<String, String> values) {
+    Costs costs = Costs.of(topology);
     for (var variable : values.entrySet()) {
       String name = variable.getKey();
       String value = variable.getValue();
@@ -245,7 +247,7 @@ final class SweepOptions {
     return costs;
   }
 
-  private static TimedFault fault(String input, Regions places, List<Integer> placement) {
+  private static TimedFault fault(String input, Regions topology, List<Integer> placement) {
     Matcher parts = FAULT.matcher(input);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
@@ -255,13 +257,13 @@ final class SweepOptions {
     }
     return new TimedFault(
         kind(TypedText.word(parts.group(1)).toLowerCase(Locale.ROOT).replaceAll("[_ ]", "-")),
-        victims(TypedText.word(parts.group(2)), places, placement),
+        victims(TypedText.word(parts.group(2)), topology, placement),
         Values.time("--fault", parts.group(3)),
         parts.group(4) == null ? Duration.ZERO : Values.time("--fault", parts.group(4)));
   }
 
   private static FaultKind kind(String word) {
-    List<String> words = TimedFault.KINDS.stream().map(FilePlan::word).toList();
+    List<String> words = TimedFault.KINDS.stream().map(FilePlan::faultName).toList();
     if (!words.contains(word)) {
       throw new IllegalArgumentException(
           "--fault takes "
@@ -274,18 +276,18 @@ final class SweepOptions {
     return TimedFault.KINDS.get(words.indexOf(word));
   }
 
-  private static List<Integer> victims(String word, Regions places, List<Integer> placement) {
+  private static List<Integer> victims(String word, Regions topology, List<Integer> placement) {
     Matcher node = NODE.matcher(word.equalsIgnoreCase("leader") ? "n1" : word);
     boolean isNode = node.matches();
-    int wanted = isNode ? Integer.parseInt(node.group(1)) - 1 : places.find(word);
+    int target = isNode ? Integer.parseInt(node.group(1)) - 1 : topology.find(word);
     List<Integer> victims =
         IntStream.range(0, placement.size())
-            .filter(index -> (isNode ? index : placement.get(index)) == wanted)
+            .filter(index -> (isNode ? index : placement.get(index)) == target)
             .boxed()
             .toList();
     if (victims.isEmpty()) {
       throw new IllegalArgumentException(
-          "--fault names " + word + ", which has none of the " + placement.size() + " nodes");
+          "--fault names " + word + ", which matches none of the " + placement.size() + " nodes");
     }
     return victims;
   }

@@ -197,8 +197,8 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
         .with("firstFailure", point.firstFailure());
   }
 
-  private static JsonObject latency(Point point, Function<Measurement, Latency> of) {
-    return latency(figure -> point.estimate(run -> figure.applyAsDouble(of.apply(run))));
+  private static JsonObject latency(Point point, Function<Measurement, Latency> selector) {
+    return latency(figure -> point.estimate(run -> figure.applyAsDouble(selector.apply(run))));
   }
 
   private static JsonObject latency(Function<ToDoubleFunction<Latency>, Estimate> estimate) {

@@ -20,7 +20,7 @@ final class Values {
   private static final int DENSE_MAX = 12;
 
   private static final Pattern NUMBER = Pattern.compile("(\\d{1,12}(?:\\.\\d*)?|\\.\\d+)(k|%)?");
-  private static final Pattern WHOLE = Pattern.compile("\\d+|[\\d.]+k");
+  private static final Pattern INTEGER = Pattern.compile("\\d+|[\\d.]+k");
   private static final Pattern BANDWIDTH = Pattern.compile("([\\d.]+)([kmg]?)(?:bit(?:/s)?|bps)?");
 
   /// Matches a list separator. A comma is taken as a thousands separator instead, and does not
@@ -48,15 +48,15 @@ final class Values {
 
   private static Stream<String> range(String name, String input) {
     String[] ends = input.split("\\.{2,}", 2);
-    if (!Stream.of(ends).allMatch(end -> WHOLE.matcher(normalize(end)).matches())) {
+    if (!Stream.of(ends).allMatch(end -> INTEGER.matcher(normalize(end)).matches())) {
       throw new IllegalArgumentException(
           "a range needs two whole numbers, so list the values of "
               + name
               + " with commas, not as "
               + input);
     }
-    int low = whole(name, ends[0]);
-    int high = whole(name, ends[1]);
+    int low = integer(name, ends[0]);
+    int high = integer(name, ends[1]);
     if (low > high) {
       throw new IllegalArgumentException(name + " has a range that runs backwards: " + input);
     }
@@ -81,7 +81,7 @@ final class Values {
   }
 
   /// Parses an integer, in the syntax of [#number].
-  static int whole(String name, String input) {
+  static int integer(String name, String input) {
     double number = number(name, input);
     if (number != (int) number) {
       throw new IllegalArgumentException(

@@ -38,7 +38,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `dcore backup`.
+/// Implements `dcore backup`. A backup is first written to a temporary file and verified, and only
+/// then moved to its destination.
 @Command(
     name = "backup",
     description = {
@@ -65,7 +66,7 @@ public final class BackupCommand extends AskingCommand {
       arity = "0..1",
       paramLabel = "DIR",
       description = "Data directory of a stopped agent. Its replica is copied as is.")
-  private @Nullable Path home;
+  private @Nullable Path dataDirectory;
 
   @Option(
       names = "--read",
@@ -81,13 +82,12 @@ public final class BackupCommand extends AskingCommand {
       names = "--keep",
       paramLabel = "N",
       description =
-          "Write a file named by the UTC time into the directory, then delete the oldest such "
-              + "files so that N remain.")
+          "Writes a backup with a UTC timestamp in its name to the directory, and then " + "deletes all but the newest N backups.")
   private @Nullable Integer keep;
 
   @Option(
       names = "--verify",
-      description = "Check every byte of the backup and say what it holds. Needs no agent.")
+      description = "Verifies the whole backup and summarizes its contents. Needs no agent.")
   private boolean verify;
 
   /// The agent from which the backup was downloaded, or null if there was no download.
@@ -103,15 +103,16 @@ public final class BackupCommand extends AskingCommand {
     BackupContents contents = write(target);
     BackupReport report = new BackupReport(contents);
     report.warn();
-    // Agents of earlier releases can back up only the store, so treat that format as complete.
-    boolean whole = contents.lacks().isEmpty() || contents.version() == BackupFormat.STORE_ONLY;
+    // `lacks()` lists the parts that are missing from the backup. Agents of earlier releases can
+    // back up only the store, so their format counts as complete despite its missing parts.
+    boolean isComplete = contents.lacks().isEmpty() || contents.version() == BackupFormat.STORE_ONLY;
     if (source != null && contents.lacks().isEmpty()) {
       record(source);
     }
     JsonObject json = json(target, report);
     String text = text(target, report);
     if (directory != null) {
-      List<String> deleted = prune(directory, target, whole);
+      List<String> deleted = prune(directory, target, isComplete);
       json = json.with("deleted", deleted);
       text += deleted.isEmpty() ? "" : "\ndeleted " + Output.count(deleted.size(), "older backup");
     }
@@ -122,11 +123,11 @@ public final class BackupCommand extends AskingCommand {
   }
 
   private int verify() throws CommandFailed {
-    if (home != null || keep != null) {
+    if (dataDirectory != null || keep != null) {
       throw CommandFailed.usage("--verify checks one file: leave out DIR and --keep");
     }
     if (isStandardStream(file) && Terminal.INPUT.isOne()) {
-      throw CommandFailed.usage("--verify - reads a backup from a pipe, not from a terminal");
+      throw CommandFailed.usage("`--verify -` reads a backup from a pipe, not from a terminal");
     }
     BackupContents contents;
     try (InputStream in = BackupPlace.of(file).open()) {
@@ -183,28 +184,28 @@ public final class BackupCommand extends AskingCommand {
         throw CommandFailed.usage(
             "a backup is binary data, not text for a terminal: send it to a file or a pipe");
       }
-      Path fresh = place.fresh();
+      Path stagingFile = place.createStagingFile();
       try {
-        BackupContents contents = home == null ? fetch(fresh) : copyOffline(home, fresh);
-        place.take(fresh);
+        BackupContents contents = dataDirectory == null ? fetch(stagingFile) : copyOffline(dataDirectory, stagingFile);
+        place.publish(stagingFile);
         return contents;
       } finally {
-        place.discard(fresh);
+        place.discard(stagingFile);
       }
     } catch (IOException e) {
       throw new CommandFailed(target + " was not written: " + BackupPlace.describe(e), e);
     } catch (OutOfMemoryError e) {
       throw new CommandFailed(
-          target + " was not written: it needs more memory: set DCORE_JVM_FLAGS=-Xmx4g, or more",
+          target + " was not written: out of memory; set DCORE_JVM_FLAGS=-Xmx4g or higher",
           e);
     }
   }
 
   /// Deletes old backups, but only if the new backup is complete. Otherwise an old backup may hold
   /// the only copy of the data that the new one lacks.
-  private List<String> prune(BackupDirectory directory, Path newest, boolean whole)
+  private List<String> prune(BackupDirectory directory, Path newest, boolean isComplete)
       throws CommandFailed {
-    if (!whole) {
+    if (!isComplete) {
       throw new CommandFailed(
           newest
               + " is written but lacks data, so no older backup was deleted: run `dcore doctor`");
@@ -240,19 +241,18 @@ public final class BackupCommand extends AskingCommand {
     if (!report.hasOnlySharedKeys()) {
       parts.addFirst(Output.count(content.keys(), "key"));
     }
-    String holds = name(backup) + " holds " + String.join(", ", parts);
+    String summary = name(backup) + " holds " + String.join(", ", parts);
     return content.confirmed()
-        ? holds
-        : holds
+        ? summary
+        : summary
             + " from a single replica, up to term "
             + store.term()
             + ", revision "
             + content.position()
-            + ": writes that others acknowledged after it are missing; to continue from this backup, stop all"
+            + ": later writes that other replicas acknowledged are missing." + " To continue from this backup, stop all"
             + " agents and use `dcore restore "
             + (isStandardStream(backup) ? "FILE" : Output.quoted(backup.toString()))
-            + "`; agents that `up` did not start need it on each machine, with --members and"
-            + " --data-dir";
+            + "`. If the agents were not started by `up`, run that command on each machine," + " with --members and --data-dir";
   }
 
   private static String name(Path backup) {
@@ -263,37 +263,38 @@ public final class BackupCommand extends AskingCommand {
     return backup.toString().equals("-");
   }
 
-  private static BackupContents copyOffline(Path directory, Path fresh)
+  private static BackupContents copyOffline(Path directory, Path stagingFile)
       throws IOException, InterruptedException {
-    List<String> notes = new ArrayList<>(Group.backupOffline(directory, fresh));
-    BackupContents contents = BackupContents.read(fresh);
+    List<String> notes = new ArrayList<>(Group.backupOffline(directory, stagingFile));
+    BackupContents contents = BackupContents.read(stagingFile);
     // Drop the notes about missing data, because [BackupReport] prints them too.
     contents.lacks().forEach(each -> notes.remove(BackupExtras.note(each)));
     notes.forEach(note -> System.err.println("dcore: noted by the replica: " + note));
     return contents;
   }
 
-  private BackupContents fetch(Path fresh) throws IOException, CommandFailed, InterruptedException {
+  private BackupContents fetch(Path stagingFile) throws IOException, CommandFailed, InterruptedException {
     boolean local = level == KvCommand.Read.Level.LOCAL;
+    // A local read must use one specific agent. Otherwise any agent with a replica will do.
     return agents.failOver(
         true,
         () -> local ? agents.one("each replica has its own state") : agents.withState(),
-        agent -> fetch(agent, fresh));
+        agent -> fetch(agent, stagingFile));
   }
 
   /// Downloads a backup and reads it back, since only its contents reveal a truncated download.
-  private BackupContents fetch(AdminClient client, Path fresh)
+  private BackupContents fetch(AdminClient client, Path stagingFile)
       throws IOException, CommandFailed, InterruptedException {
     source = client;
     try (FileChannel channel =
-        FileChannel.open(fresh, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+        FileChannel.open(stagingFile, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
       OutputStream out = Channels.newOutputStream(channel);
       BackupContents contents =
           AgentCalls.askStore(
               client,
               agent -> {
                 LegacyRequests.backup(Caller.of(agent), level.read(), out);
-                return BackupContents.read(fresh);
+                return BackupContents.read(stagingFile);
               });
       channel.force(true);
       warnIfKeysAreExternal(client);

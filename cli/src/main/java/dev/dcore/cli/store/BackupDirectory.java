@@ -24,7 +24,7 @@ record BackupDirectory(Path path) {
 
   private static final Pattern BACKUP_NAME = Pattern.compile("dcore-\\d{8}T\\d{6}Z\\.dcb");
 
-  /// Matches the temporary files in which [BackupPlace#fresh] stages a backup.
+  /// Matches the temporary files in which [BackupPlace#createStagingFile] stages a backup.
   private static final Pattern PARTIAL =
       Pattern.compile(BACKUP_NAME.pattern() + "\\.\\d+\\.partial");
 

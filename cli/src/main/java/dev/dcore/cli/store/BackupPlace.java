@@ -71,7 +71,7 @@ public record BackupPlace(Path file, Kind kind) {
   /// Creates a temporary file that holds the backup until it is verified. Only the owner can read
   /// the file. If the destination is a regular file, the temporary file is created in the same
   /// directory.
-  Path fresh() throws IOException {
+  Path createStagingFile() throws IOException {
     if (kind != Kind.FILE) {
       return Files.createTempFile("dcore", ".backup");
     }
@@ -83,7 +83,7 @@ public record BackupPlace(Path file, Kind kind) {
   }
 
   /// Moves or copies a staged backup to this destination.
-  void take(Path staged) throws IOException {
+  void publish(Path staged) throws IOException {
     switch (kind) {
       case FILE -> {
         PrivateFiles.move(staged, file);
@@ -111,7 +111,7 @@ public record BackupPlace(Path file, Kind kind) {
     if (kind == Kind.FILE) {
       return file;
     }
-    Path staged = fresh();
+    Path staged = createStagingFile();
     // Write into the existing file, because replacing it would lose its private permissions.
     try (InputStream in = open();
         OutputStream out = Files.newOutputStream(staged, StandardOpenOption.WRITE)) {
@@ -127,7 +127,7 @@ public record BackupPlace(Path file, Kind kind) {
     return kind == Kind.STANDARD ? System.in : Files.newInputStream(file);
   }
 
-  /// Deletes a temporary file from [#fresh] or [#read], but never the user's own file.
+  /// Deletes a temporary file from [#createStagingFile] or [#read], but never the user's own file.
   void discard(Path staged) {
     try {
       if (!staged.equals(file)) {
@@ -143,7 +143,7 @@ public record BackupPlace(Path file, Kind kind) {
     return switch (failure) {
       case AccessDeniedException _ -> "permission denied";
       case NoSuchFileException _ -> "there is no such file or directory";
-      case FileSystemException known when known.getReason() != null -> known.getReason();
+      case FileSystemException fileError when fileError.getReason() != null -> fileError.getReason();
       default -> String.valueOf(failure.getMessage());
     };
   }

@@ -14,8 +14,8 @@ import java.util.List;
 /// Used in the output of `backup` and `restore`.
 record BackupReport(BackupContents contents) {
   /// Adds a summary of the backup to a command's JSON output.
-  JsonObject addTo(JsonObject answer) {
-    return answer
+  JsonObject addTo(JsonObject json) {
+    return json
         .with("format", contents.version())
         .with("taken", contents.taken().map(Instant::toString).orElse(null))
         .with("replicatedObjects", contents.dataTypes().objects())
@@ -26,8 +26,8 @@ record BackupReport(BackupContents contents) {
         .with("lacks", contents.lacks());
   }
 
-  /// Returns whether the backup has only "shared" keys, which are replicated by gossip, and its
-  /// Raft store is unused.
+  /// Returns whether the backup has *shared keys* and no Raft store. Shared keys are those of a
+  /// cluster that replicates its keys by gossip instead of Raft.
   boolean hasOnlySharedKeys() {
     StoredState store = contents.store().whole();
     return contents.dataTypes().sharedKeys() > 0 && !store.replicated() && store.keys() == 0;
@@ -55,31 +55,31 @@ record BackupReport(BackupContents contents) {
   /// Returns the notes to print after a restore: `restoreNotes` and, if the backup has CRDT data,
   /// an explanation of how that data was merged.
   List<String> notes(List<String> restoreNotes) {
-    List<String> all = new ArrayList<>(restoreNotes);
+    List<String> notes = new ArrayList<>(restoreNotes);
     if (contents.dataTypes().isUsed()) {
-      all.addFirst(
+      notes.addFirst(
           (describeCrdtData().isEmpty() ? "replicated data" : String.join(", ", describeCrdtData()))
-              + ": merged, not rolled back, so later changes and deletions stay if any member has them");
-      all.add(
+              + ": merged, not rolled back, so later changes and deletions are preserved" + " if any member still has them");
+      notes.add(
           "to return to the backup's values instead, stop all members, delete dcore-crdt-* from every member's data directory, restore again, and start the restored agent first");
     }
-    return all;
+    return notes;
   }
 
-  private static void add(List<String> parts, long number, String what) {
+  private static void add(List<String> parts, long number, String noun) {
     if (number > 0) {
-      parts.add(Output.count(number, what));
+      parts.add(Output.count(number, noun));
     }
   }
 
   /// Returns the text to append to the output of `restore`. Every line starts with a line break.
-  String restored(List<String> notes) {
-    List<String> others = parts();
+  String restoreSummary(List<String> notes) {
+    List<String> restoredParts = parts();
     if (hasOnlySharedKeys()) {
-      others.removeAll(describeCrdtData()); // The note about the merge already lists these parts.
+      restoredParts.removeAll(describeCrdtData()); // The note about the merge already lists these parts.
     }
     StringBuilder lines =
-        new StringBuilder(others.isEmpty() ? "" : "\nalso restored: " + String.join(", ", others));
+        new StringBuilder(restoredParts.isEmpty() ? "" : "\nalso restored: " + String.join(", ", restoredParts));
     notes(notes).forEach(note -> lines.append('\n').append(Output.shown(note)));
     return lines.toString();
   }

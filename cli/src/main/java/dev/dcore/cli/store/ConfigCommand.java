@@ -51,7 +51,7 @@ public final class ConfigCommand extends CommandGroup {
 
   /// The base class of the subcommands. They can call any agent, because all agents share the
   /// configuration.
-  abstract static class Asking extends AskingCommand {
+  abstract static class Subcommand extends AskingCommand {
     final <Q, A> A ask(Endpoint<Q, A> endpoint, Q request)
         throws CommandFailed, InterruptedException {
       return agents.callShared(endpoint, request);
@@ -59,7 +59,7 @@ public final class ConfigCommand extends CommandGroup {
   }
 
   /// The base class of the subcommands that take a key as their first argument.
-  abstract static class OfKey extends Asking {
+  abstract static class KeySubcommand extends Subcommand {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
@@ -75,7 +75,7 @@ public final class ConfigCommand extends CommandGroup {
         "Returns once the value is in effect. If a member rejects it, nothing changes and "
             + "the command exits 1 with the member's name and reason."
       })
-  static final class Set extends OfKey {
+  static final class Set extends KeySubcommand {
     @Parameters(
         index = "1",
         arity = "0..1",
@@ -103,26 +103,26 @@ public final class ConfigCommand extends CommandGroup {
     }
 
     private byte[] bytes() throws CommandFailed {
-      String given = value;
-      Path from = file;
-      if (given != null && from != null) {
+      String argument = value;
+      Path valueFile = file;
+      if (argument != null && valueFile != null) {
         throw CommandFailed.usage("give a value or --file, not both");
       }
-      if (given != null && !given.equals("-")) {
-        return given.getBytes(StandardCharsets.UTF_8);
+      if (argument != null && !argument.equals("-")) {
+        return argument.getBytes(StandardCharsets.UTF_8);
       }
-      if (from == null && Terminal.INPUT.isOne()) {
+      if (valueFile == null && Terminal.INPUT.isOne()) {
         System.err.println("dcore: type the value, and end it with Ctrl-D on a line of its own");
       }
-      try (InputStream in = from == null ? System.in : Files.newInputStream(from)) {
+      try (InputStream in = valueFile == null ? System.in : Files.newInputStream(valueFile)) {
         byte[] bytes = in.readNBytes(ConfigurationApi.VALUE_BYTES_MAX + 1);
-        if (bytes.length == 0 && from == null) {
+        if (bytes.length == 0 && valueFile == null) {
           throw CommandFailed.usage(
-              "there is no value, and the standard input is empty: give '' to set an empty one");
+              "no value was given, and standard input is empty: pass '' to set an empty value");
         }
         return bytes;
       } catch (NoSuchFileException e) {
-        throw new CommandFailed("there is no file " + from, e);
+        throw new CommandFailed("there is no file " + valueFile, e);
       } catch (IOException e) {
         throw new CommandFailed("the value cannot be read: " + e.getMessage(), e);
       }
@@ -136,7 +136,7 @@ public final class ConfigCommand extends CommandGroup {
         "Prints the value of a key; exits 1 if it is not set.",
         "Writes the value's exact bytes when the output is a file or pipe."
       })
-  static final class Get extends OfKey {
+  static final class Get extends KeySubcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return print(ask(ConfigurationApi.GET, new ConfigurationApi.Key(key)));
@@ -155,7 +155,7 @@ public final class ConfigCommand extends CommandGroup {
 
   /// `dcore config list`.
   @Command(name = "list", description = "Lists all keys and their values, in order.")
-  static final class ListKeys extends Asking {
+  static final class ListKeys extends Subcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.lines(ask(ConfigurationApi.LIST, None.NONE), ListKeys::text);
@@ -180,7 +180,7 @@ public final class ConfigCommand extends CommandGroup {
   @Command(
       name = "history",
       description = "Lists the last 20 changes to a key, including rejected ones.")
-  static final class History extends OfKey {
+  static final class History extends KeySubcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.lines(
@@ -214,7 +214,7 @@ public final class ConfigCommand extends CommandGroup {
         "Restores a key's previous value.",
         "Members can reject a rollback like any other change."
       })
-  static final class Rollback extends OfKey {
+  static final class Rollback extends KeySubcommand {
     @Option(
         names = "--to",
         paramLabel = "N",
@@ -225,13 +225,13 @@ public final class ConfigCommand extends CommandGroup {
     public Integer call() throws CommandFailed, InterruptedException {
       return output.line(
           ask(ConfigurationApi.ROLLBACK, new ConfigurationApi.Rollback(key, to, user())),
-          done ->
+          result ->
               "rolled back "
                   + ShownText.of(key)
                   + " to change "
-                  + done.change().restored()
+                  + result.change().restored()
                   + ", recorded as change "
-                  + done.change().number());
+                  + result.change().number());
     }
   }
 
@@ -243,7 +243,7 @@ public final class ConfigCommand extends CommandGroup {
         "Exits 1 if the key is not set. Undo it with `dcore config rollback`.",
         "If the store or a quota is full, it also removes the key's history, and cannot be undone."
       })
-  static final class Delete extends OfKey {
+  static final class Delete extends KeySubcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       var deleted = ask(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user()));
@@ -268,19 +268,19 @@ public final class ConfigCommand extends CommandGroup {
   @Command(
       name = "purge",
       description = {
-        "Removes a key's history for good, to free its space.",
-        "The current value stays."
+        "Permanently deletes a key's history, to free space.",
+        "The current value is kept."
       })
-  static final class Purge extends OfKey {
+  static final class Purge extends KeySubcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.line(
           ask(ConfigurationApi.PURGE, new ConfigurationApi.Key(key)),
-          done ->
+          result ->
               "removed %s %s of %s"
                   .formatted(
-                      done.removed(),
-                      done.removed() == 1 ? "change" : "changes",
+                      result.removed(),
+                      result.removed() == 1 ? "change" : "changes",
                       ShownText.of(key)));
     }
   }

@@ -70,7 +70,7 @@ public final class KvCommand extends CommandGroup {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
-        converter = WrittenKey.class,
+        converter = WritableKey.class,
         description = "The key, up to 1,024 bytes of text. Write a binary key as base64:DATA.")
     private String key = "";
 
@@ -101,8 +101,8 @@ public final class KvCommand extends CommandGroup {
     }
 
     private byte[] bytes() throws CommandFailed {
-      String given = value;
-      byte[] bytes = given == null ? input() : given.getBytes(StandardCharsets.UTF_8);
+      String argument = value;
+      byte[] bytes = argument == null ? input() : argument.getBytes(StandardCharsets.UTF_8);
       if (bytes.length > KvApi.VALUE_BYTES_MAX) {
         throw CommandFailed.usage(
             "the value has more than "
@@ -123,7 +123,7 @@ public final class KvCommand extends CommandGroup {
         byte[] bytes = System.in.readNBytes(KvApi.VALUE_BYTES_MAX + 1);
         if (bytes.length == 0) {
           throw CommandFailed.usage(
-              "there is no value, and the standard input is empty: give '' to store an empty one");
+              "no value was given, and standard input is empty: pass '' to store an empty value");
         }
         return bytes;
       } catch (IOException e) {
@@ -176,11 +176,11 @@ public final class KvCommand extends CommandGroup {
       description = {"Deletes a key, or all keys with a prefix.", "Exits 1 if no key matches."})
   static final class Delete extends AskingCommand {
     @ArgGroup(multiplicity = "1")
-    private Which which = new Which();
+    private Target target = new Target();
 
     record Total(String prefix, long deleted) {}
 
-    private static final class Which {
+    private static final class Target {
       @Parameters(
           index = "0",
           paramLabel = "KEY",
@@ -198,9 +198,9 @@ public final class KvCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      String key = which.key;
+      String key = target.key;
       if (key == null) {
-        return deleteAll(which.prefix == null ? "" : which.prefix);
+        return deleteAll(target.prefix == null ? "" : target.prefix);
       }
       KvApi.Deleted deleted = agents.callKeys(KvApi.DELETE, new KvApi.Delete(bytes(key)));
       boolean existed = deleted.existed();
@@ -264,7 +264,7 @@ public final class KvCommand extends CommandGroup {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
-        converter = WrittenKey.class,
+        converter = WritableKey.class,
         description = "The key to change.")
     private String key = "";
 
@@ -306,11 +306,11 @@ public final class KvCommand extends CommandGroup {
       } else if (currentValue == null) {
         throw new CommandFailed("there is no key \"" + key + "\"");
       } else {
-        String shown =
+        String displayText =
             Texts.ofValid(currentValue) == null
                 ? value(currentValue)
                 : "\"" + value(currentValue) + "\"";
-        throw new CommandFailed("\"" + key + "\" holds " + shown + "; nothing was stored");
+        throw new CommandFailed("\"" + key + "\" holds " + displayText + "; nothing was stored");
       }
       return answer.swapped() ? 0 : 1;
     }
@@ -390,7 +390,7 @@ public final class KvCommand extends CommandGroup {
         description = "Starts at this revision, inclusive (default: only new changes).")
     private long from;
 
-    @Option(names = "--previous", description = "Also prints the value that a key had before.")
+    @Option(names = "--previous", description = "Also prints each key's previous value.")
     private boolean previous;
 
     @Option(
@@ -435,10 +435,10 @@ public final class KvCommand extends CommandGroup {
           if (notice == null) {
             return "the stream ended";
           }
-          // Track the revision at which to resume after a failover. The BEGIN notice that opens
-          // each stream counts only if there is no start revision yet (`from` is 0). It carries the
-          // agent's current revision, so resuming from it could skip changes that have not been
-          // printed.
+          // Track the revision at which to resume after a failover. Each stream opens with a BEGIN
+          // notice that carries the agent's current revision. If the watch started at an earlier
+          // revision, resuming from BEGIN would skip the changes in between. So BEGIN is used only
+          // if there is no start revision yet (`from` is 0).
           if (from == 0 || notice.type() != Notice.Type.BEGIN) {
             from = Math.max(from, notice.revision() + 1);
           }
@@ -553,15 +553,15 @@ public final class KvCommand extends CommandGroup {
     }
   }
 
-  private static final String PREFIX = "base64:";
+  private static final String BASE64_PREFIX = "base64:";
   private static final int VALUE_CHARACTERS = 60;
 
   /// Formats a key so that it can be passed back as an argument.
   static String key(byte[] key) {
     String text = Texts.ofValid(key);
-    return text != null && !text.startsWith(PREFIX) && ShownText.isHarmless(text)
+    return text != null && !text.startsWith(BASE64_PREFIX) && ShownText.isHarmless(text)
         ? text
-        : PREFIX + Base64.getEncoder().encodeToString(key);
+        : BASE64_PREFIX + Base64.getEncoder().encodeToString(key);
   }
 
   /// Truncates a value to one short line. `kv get` prints all of it.
@@ -569,9 +569,9 @@ public final class KvCommand extends CommandGroup {
     String text = Texts.ofValid(bytes);
     String value = text == null ? Base64.getEncoder().encodeToString(bytes) : text;
     String line = value.lines().findFirst().orElse("");
-    String shown = line.substring(0, Math.min(VALUE_CHARACTERS, line.length()));
-    return ShownText.of(shown)
-        + (shown.length() < value.length() ? "…" : "")
+    String displayText = line.substring(0, Math.min(VALUE_CHARACTERS, line.length()));
+    return ShownText.of(displayText)
+        + (displayText.length() < value.length() ? "…" : "")
         + (text == null ? " (base64)" : "");
   }
 
@@ -579,8 +579,8 @@ public final class KvCommand extends CommandGroup {
   ///
   /// @throws IllegalArgumentException if the text after `base64:` is not valid base64
   static byte[] bytes(String key) {
-    return key.startsWith(PREFIX)
-        ? Base64.getDecoder().decode(key.substring(PREFIX.length()))
+    return key.startsWith(BASE64_PREFIX)
+        ? Base64.getDecoder().decode(key.substring(BASE64_PREFIX.length()))
         : key.getBytes(StandardCharsets.UTF_8);
   }
 
@@ -594,7 +594,7 @@ public final class KvCommand extends CommandGroup {
   }
 
   /// Validates the argument for a key to write.
-  static final class WrittenKey implements ITypeConverter<String> {
+  static final class WritableKey implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
       return key(text, StoreLimits.DEFAULT.keyBytesMax());
@@ -607,7 +607,7 @@ public final class KvCommand extends CommandGroup {
       bytes = bytes(text);
     } catch (IllegalArgumentException _) {
       throw new TypeConversionException(
-          "the part after " + PREFIX + " in the key \"" + text + "\" is not valid base64");
+          "the part after " + BASE64_PREFIX + " in the key \"" + text + "\" is not valid base64");
     }
     if (bytes.length > bytesMax) {
       throw new TypeConversionException(
@@ -615,6 +615,6 @@ public final class KvCommand extends CommandGroup {
     }
     // Normalize the base64, because several spellings decode to the same bytes and the output uses
     // only one.
-    return text.startsWith(PREFIX) ? PREFIX + Base64.getEncoder().encodeToString(bytes) : text;
+    return text.startsWith(BASE64_PREFIX) ? BASE64_PREFIX + Base64.getEncoder().encodeToString(bytes) : text;
   }
 }

@@ -115,8 +115,8 @@ public final class LeaseCommand extends CommandGroup {
           agents.callKeys(KvApi.LEASES, new KvApi.ListLeases(after, limit)), ListLeases::text);
     }
 
-    private static String text(KvApi.Leases listed) {
-      List<KvApi.LeaseInfo> leases = listed.leases();
+    private static String text(KvApi.Leases page) {
+      List<KvApi.LeaseInfo> leases = page.leases();
       if (leases.isEmpty()) {
         return "no leases found\n";
       }
@@ -131,7 +131,7 @@ public final class LeaseCommand extends CommandGroup {
       }
       String more =
           "there may be more: continue with --after " + leases.getLast().lease().number() + "\n";
-      return Output.table(rows) + (listed.more() ? more : "");
+      return Output.table(rows) + (page.more() ? more : "");
     }
   }
 }

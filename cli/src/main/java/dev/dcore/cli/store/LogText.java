@@ -13,23 +13,23 @@ import java.util.Locale;
 import java.util.Map;
 
 /// Formats the result of inspecting a write-ahead log, as text or JSON, for `dcore wal`.
-record LogText(Path directory, Inspection found) {
+record LogText(Path directory, Inspection inspection) {
   /// Whether the directory holds no log, not even a damaged one.
-  boolean nothing() {
-    return found.identity() == null && found.damage() == null;
+  boolean isLogMissing() {
+    return inspection.identity() == null && inspection.damage() == null;
   }
 
   boolean intact() {
-    return found.intact();
+    return inspection.intact();
   }
 
   boolean damaged() {
-    return found.damage() != null;
+    return inspection.damage() != null;
   }
 
   String table() {
     StringBuilder text = new StringBuilder();
-    LogIdentity identity = found.identity();
+    LogIdentity identity = inspection.identity();
     text.append(
         identity == null
             ? "a log without an identity in " + directory + "\n"
@@ -43,7 +43,7 @@ record LogText(Path directory, Inspection found) {
             "last",
             "used",
             "bytes"));
-    for (SegmentFacts segment : found.segments()) {
+    for (SegmentFacts segment : inspection.segments()) {
       if (followsDamage(segment)) {
         text.append(
             String.format(
@@ -69,16 +69,16 @@ record LogText(Path directory, Inspection found) {
                   ? ""
                   : "  rewritten through " + segment.rewrittenThrough()));
     }
-    for (String other : found.others()) {
+    for (String other : inspection.others()) {
       text.append(String.format(Locale.ROOT, "%-22s not part of the log\n", other));
     }
-    if (!(found.damage() instanceof LogEffect.Corrupt)) {
+    if (!(inspection.damage() instanceof LogEffect.Corrupt)) {
       text.append("records ")
-          .append(found.firstSequence())
+          .append(inspection.firstSequence())
           .append(" to ")
-          .append(found.lastSequence())
+          .append(inspection.lastSequence())
           .append(", known to be synced through ")
-          .append(found.durableThrough())
+          .append(inspection.durableThrough())
           .append('\n');
     }
     return text.append(verdict()).toString();
@@ -87,14 +87,14 @@ record LogText(Path directory, Inspection found) {
   /// Returns whether the segment follows the damage. Such a segment was not read, so its last
   /// record is unknown.
   private boolean followsDamage(SegmentFacts segment) {
-    return found.damage() instanceof LogEffect.Corrupt damage
+    return inspection.damage() instanceof LogEffect.Corrupt damage
         && segment.firstSequence() > damage.sequence();
   }
 
   /// Describes any damage and torn writes, or states that the log is intact.
   String verdict() {
     StringBuilder text = new StringBuilder();
-    switch (found.damage()) {
+    switch (inspection.damage()) {
       case null -> {}
       case LogEffect.Corrupt(String file, long offset, long sequence, String reason) ->
           text.append(formatLocation(file, offset))
@@ -106,7 +106,7 @@ record LogText(Path directory, Inspection found) {
       case LogEffect.Refused(String reason) -> text.append(reason).append('\n');
       case LogEffect other -> text.append(other).append('\n');
     }
-    for (Truncated torn : found.truncated()) {
+    for (Truncated torn : inspection.truncated()) {
       text.append(formatLocation(torn.file(), torn.offset()))
           .append("torn end of ")
           .append(torn.bytes())
@@ -121,28 +121,28 @@ record LogText(Path directory, Inspection found) {
 
   /// Returns the highest sequence number known to have been written. Damage may hide later records.
   long knownThrough() {
-    return Math.max(found.lastSequence(), found.durableThrough());
+    return Math.max(inspection.lastSequence(), inspection.durableThrough());
   }
 
   /// Describes the result of `wal salvage`.
   ///
   /// @param copyInspection the inspection of the salvaged copy
   String salvaged(Path copy, Inspection copyInspection) {
-    String holds =
+    String summary =
         copy
             + " holds records "
             + copyInspection.firstSequence()
             + " to "
             + copyInspection.lastSequence();
     if (!damaged()) {
-      return holds + "; the log was not damaged";
+      return summary + "; the log was not damaged";
     }
     long next = copyInspection.lastSequence() + 1;
     boolean headLost =
-        found.damage() instanceof LogEffect.Corrupt damage
+        inspection.damage() instanceof LogEffect.Corrupt damage
             && damage.sequence() < copyInspection.firstSequence();
     return verdict()
-        + holds
+        + summary
         + (headLost ? "; the earlier ones are lost" : "")
         + (knownThrough() >= next
             ? "; records " + next + " to " + knownThrough() + " and any later ones are lost"
@@ -151,42 +151,42 @@ record LogText(Path directory, Inspection found) {
 
   /// Describes an intact log. The unused space after the records is not checked.
   private String describeIntact() {
-    long records = found.lastSequence() - found.firstSequence() + 1;
+    long records = inspection.lastSequence() - inspection.firstSequence() + 1;
     return Output.count(records, "record")
         + " in "
-        + Output.count(found.segments().size(), "segment")
+        + Output.count(inspection.segments().size(), "segment")
         + ", all intact; unused space was not checked\n";
   }
 
   JsonObject json() {
-    LogIdentity identity = found.identity();
+    LogIdentity identity = inspection.identity();
     long last =
-        found.damage() instanceof LogEffect.Corrupt damage
+        inspection.damage() instanceof LogEffect.Corrupt damage
             ? damage.sequence() - 1
-            : found.lastSequence();
+            : inspection.lastSequence();
     return new JsonObject()
         .with("log", identity == null ? null : id(identity))
         .with("cluster", identity == null ? null : identity.cluster())
-        .with("firstSequence", found.firstSequence())
+        .with("firstSequence", inspection.firstSequence())
         .with("lastSequence", last)
-        .with("durableThrough", found.durableThrough())
-        .with("segments", found.segments().stream().map(this::json).toList())
-        .with("others", found.others())
+        .with("durableThrough", inspection.durableThrough())
+        .with("segments", inspection.segments().stream().map(this::json).toList())
+        .with("others", inspection.others())
         .with(
             "torn",
-            found.truncated().stream()
+            inspection.truncated().stream()
                 .map(end -> problem(end.file(), end.offset(), end.sequence(), end.reason()))
                 .toList())
         .with(
             "damage",
-            switch (found.damage()) {
+            switch (inspection.damage()) {
               case null -> null;
               case LogEffect.Corrupt(String file, long offset, long sequence, String reason) ->
                   problem(file, offset, sequence, reason);
               case LogEffect.Refused(String reason) -> Map.of("reason", reason);
               case LogEffect other -> Map.of("reason", other.toString());
             })
-        .with("intact", found.intact());
+        .with("intact", inspection.intact());
   }
 
   private JsonObject json(SegmentFacts segment) {

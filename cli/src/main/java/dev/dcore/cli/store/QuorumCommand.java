@@ -42,15 +42,15 @@ public final class QuorumCommand extends CommandGroup {
 
   /// Sends the request to the leader if it runs in the local cluster, or else to any agent. The
   /// leader is preferred because only it knows which voters respond.
-  private static <Q> QuorumStatus ask(Agents agents, Endpoint<Q, QuorumStatus> endpoint, Q request)
+  private static <Q> QuorumStatus callLeader(Agents agents, Endpoint<Q, QuorumStatus> endpoint, Q request)
       throws CommandFailed, InterruptedException {
     boolean isWrite = !endpoint.isIdempotent();
     AdminClient leader =
         callAgent(
             agents.any(),
-            any ->
+            firstAgent ->
                 StoreLeader.find(
-                    any, GroupApi.QUORUM, NOTHING_LOST, agents.known().beside(any), isWrite));
+                    firstAgent, GroupApi.QUORUM, NOTHING_LOST, agents.known().beside(firstAgent), isWrite));
     return callAgent(leader, agent -> Caller.of(agent).call(endpoint, request));
   }
 
@@ -91,8 +91,8 @@ public final class QuorumCommand extends CommandGroup {
         + losses("writes stop after losing any one of: ", quorum.stopsWithout());
   }
 
-  private static String losses(String what, List<String> losses) {
-    return losses.isEmpty() ? "" : what + String.join(", ", losses) + "\n";
+  private static String losses(String label, List<String> losses) {
+    return losses.isEmpty() ? "" : label + String.join(", ", losses) + "\n";
   }
 
   /// `dcore quorum show`.
@@ -103,11 +103,11 @@ public final class QuorumCommand extends CommandGroup {
   static final class Show extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.lines(ask(agents, GroupApi.QUORUM, NOTHING_LOST), QuorumCommand::text);
+      return output.lines(callLeader(agents, GroupApi.QUORUM, NOTHING_LOST), QuorumCommand::text);
     }
   }
 
-  /// `dcore quorum what-if`.
+  /// `dcore quorum label-if`.
   @Command(
       name = "what-if",
       description = {
@@ -127,7 +127,7 @@ public final class QuorumCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      QuorumStatus statusAfterLoss = ask(agents, GroupApi.QUORUM, new GroupApi.WhatIf(lose));
+      QuorumStatus statusAfterLoss = callLeader(agents, GroupApi.QUORUM, new GroupApi.WhatIf(lose));
       output.line(statusAfterLoss, WhatIf::text);
       return statusAfterLoss.writes() ? 0 : 1;
     }
@@ -168,7 +168,7 @@ public final class QuorumCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       GroupApi.SetPolicy set = new GroupApi.SetPolicy(String.join(" ", conditions), force);
-      return output.lines(ask(agents, GroupApi.SET_POLICY, set), QuorumCommand::text);
+      return output.lines(callLeader(agents, GroupApi.SET_POLICY, set), QuorumCommand::text);
     }
   }
 }

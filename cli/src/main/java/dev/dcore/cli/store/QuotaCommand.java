@@ -67,30 +67,31 @@ public final class QuotaCommand extends CommandGroup {
       name = "list",
       description = {
         "Lists the quotas with their usage.",
-        "It also shows who has leases that hold no data. A team sees only its own usage."
+        "Also shows the space that each holder uses for leases with no data attached. A team " + "can see only its own usage."
       })
   static final class ListQuotas extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.lines(
           agents.callStore(QuotaApi.LIST, None.NONE),
-          listed -> text(listed) + leases(listed.leases()));
+          response -> text(response) + leases(response.leases()));
     }
 
-    private static String text(QuotaApi.Quotas listed) {
+    private static String text(QuotaApi.Quotas response) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("PREFIX", "USED", "LIMIT"));
-      for (QuotaUsage each : listed.quotas()) {
+      for (QuotaUsage each : response.quotas()) {
+        // The usage is only a lower bound while the store is still counting the existing data.
         String used = (each.counting() ? "at least " : "") + Output.bytes(each.usedBytes());
         rows.add(List.of(each.prefix(), used, Output.bytes(each.limitBytes())));
       }
-      return listed.quotas().isEmpty() ? "no quotas found\n" : Output.table(rows);
+      return response.quotas().isEmpty() ? "no quotas found\n" : Output.table(rows);
     }
 
-    private static String leases(List<QuotaApi.Allowance> all) {
+    private static String leases(List<QuotaApi.Allowance> allowances) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("LEASES OF", "API", "USED", "LIMIT"));
-      for (QuotaApi.Allowance each : all) {
+      for (QuotaApi.Allowance each : allowances) {
         rows.add(
             List.of(
                 each.holder(),
@@ -98,12 +99,12 @@ public final class QuotaCommand extends CommandGroup {
                 Output.bytes(each.usedBytes()),
                 Output.bytes(each.limitBytes())));
       }
-      return all.isEmpty() ? "" : "\n" + Output.table(rows);
+      return allowances.isEmpty() ? "" : "\n" + Output.table(rows);
     }
   }
 
   /// `dcore quota remove`.
-  @Command(name = "remove", description = "Removes the quota of a prefix. Its data stays.")
+  @Command(name = "remove", description = "Removes the quota of a prefix, without deleting any data.")
   static final class Remove extends AskingCommand {
     @Parameters(index = "0", paramLabel = "PREFIX", description = "The prefix of the quota.")
     private String prefix = "";

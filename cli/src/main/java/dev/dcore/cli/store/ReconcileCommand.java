@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ReconcileCommand extends AskingCommand {
   /// The timeout for one batch, which reads from all agents and writes the merged values back.
-  private static final Duration STEP_MAX = Duration.ofSeconds(60);
+  private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(60);
 
   /// Above this number of agents, only their count is shown.
   private static final int NAMES_MAX = 8;
@@ -72,7 +72,7 @@ public final class ReconcileCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return AgentCalls.ask(agents.any().within(STEP_MAX), this::reconcile);
+    return AgentCalls.ask(agents.any().within(BATCH_TIMEOUT), this::reconcile);
   }
 
   private int reconcile(AdminClient agent) throws IOException {
@@ -86,17 +86,17 @@ public final class ReconcileCommand extends AskingCommand {
               .call(
                   preview ? ReconciliationApi.PREVIEW : ReconciliationApi.MERGE,
                   new ReconciliationApi.Reconcile(KvCommand.bytes(prefix), resumeAfterKey, rule));
-      Comparison compared = step.compared();
-      if (compared == null) {
+      Comparison comparison = step.compared();
+      if (comparison == null) {
         if (!step.origin().replicated()) {
-          throw new IOException("its answer has no keys");
+          throw new IOException("the agent's response does not list the compared keys");
         }
         return output.line(step, _ -> "all agents share one store, so no keys can diverge");
       }
-      keys.addAll(compared.keys());
-      silent.putAll(compared.silent());
-      agreed += compared.agreed();
-      resumeAfterKey = compared.next();
+      keys.addAll(comparison.keys());
+      silent.putAll(comparison.silent());
+      agreed += comparison.agreed();
+      resumeAfterKey = comparison.next();
     } while (resumeAfterKey.length > 0);
     output.lines(new Total(keys, agreed, silent), this::text);
     return silent.isEmpty() && keys.stream().allMatch(ReconcileCommand::isComplete) ? 0 : 1;
@@ -114,11 +114,11 @@ public final class ReconcileCommand extends AskingCommand {
     return merged != null && merged.failures().isEmpty();
   }
 
-  private String text(Total answer) {
+  private String text(Total total) {
     StringBuilder text = new StringBuilder();
     Map<String, Integer> edits = new TreeMap<>(NaturalOrder.BY_NAME);
     Map<String, Integer> deletions = new TreeMap<>(NaturalOrder.BY_NAME);
-    for (Difference key : answer.keys()) {
+    for (Difference key : total.keys()) {
       text.append(KvCommand.key(key.key())).append(": ").append(copies(key));
       Merged merged = key.merged();
       if (merged == null) {
@@ -137,7 +137,7 @@ public final class ReconcileCommand extends AskingCommand {
           .failures()
           .forEach((member, why) -> text.append("  not written to " + member + ": " + why + "\n"));
     }
-    text.append("the same on all agents: ").append(Output.count(answer.agreed(), "key"));
+    text.append("the same on all agents: ").append(Output.count(total.agreed(), "key"));
     text.append(preview ? "; values to write: " : "; values written: ");
     text.append(edits.isEmpty() ? "none" : counts(edits, " to "));
     if (!deletions.isEmpty()) {
@@ -145,7 +145,7 @@ public final class ReconcileCommand extends AskingCommand {
           .append(counts(deletions, " at "));
     }
     text.append('\n');
-    answer
+    total
         .silent()
         .forEach((member, why) -> text.append(member + " was not reached: " + why + "\n"));
     return text.toString();

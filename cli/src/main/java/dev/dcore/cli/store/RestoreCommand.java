@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `dcore restore`.
+/// Implements `dcore restore`, which loads a backup into the data directories of stopped agents.
 @Command(
     name = "restore",
     description = {
@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
     })
 public final class RestoreCommand implements Callable<Integer> {
   private static final String GOSSIP_INTO_RAFT =
-      "nothing was restored: the backup has gossip's shared keys, which a Raft store cannot take;"
+      "nothing was restored: the backup has gossip's shared keys, which cannot be restored" + " into a Raft store;"
           + " move them with `dcore coordinator export`";
 
   @Spec private @Nullable CommandSpec spec;
@@ -68,7 +68,7 @@ public final class RestoreCommand implements Callable<Integer> {
       description =
           "For agents not started by `up`: their data directories on this machine. Missing "
               + "directories are created. Each agent becomes a voter.")
-  private List<Path> homes = List.of();
+  private List<Path> dataDirectories = List.of();
 
   @Option(
       names = "--members",
@@ -76,8 +76,7 @@ public final class RestoreCommand implements Callable<Integer> {
       split = ",",
       converter = Word.class,
       description =
-          "The names of the restored store's voters, on all machines (default: as many restored "
-              + "agents as --expect says, or those that --voters lists).")
+          "The names of the restored store's voters, on all machines (default: determined by " + "the agents' --expect or --voters option when they start).")
   private List<String> members = List.of();
 
   @Option(
@@ -91,7 +90,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "LABEL",
       description = "Cluster label, for agents not started by `up` (default: dcore).")
-  @SuppressWarnings("unused") // Released; a restored store takes the label that it starts with.
+  @SuppressWarnings("unused") // Kept for compatibility. The label is now set at startup.
   private @Nullable String cluster;
 
   @Option(
@@ -107,9 +106,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--min-revision",
       paramLabel = "NUMBER",
       description =
-          "Lower bound for new revisions and fencing tokens (default: a number that follows the "
-              + "clock, or above every number in the backup and the directories if that is "
-              + "higher).")
+          "Lower bound for new revisions and fencing tokens (default: derived from the " + "current time, but always above every revision and token in the backup and the " + "data directories).")
   private long revisionMin;
 
   @Option(names = "--min-position", hidden = true)
@@ -120,8 +117,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--short-revisions",
       description =
-          "Keep revisions below 10^14 also with a backup of release 0.3 or earlier. Use it only "
-              + "if the store's revisions have never had 16 digits.")
+          "Keeps revisions below 10^14 even if the backup is from release 0.3 or earlier. " + "Use it only if the store's revisions have never had 16 digits.")
   private boolean shortRevisions;
 
   /// Notes on how the restored state differs from the backup.
@@ -145,8 +141,7 @@ public final class RestoreCommand implements Callable<Integer> {
         return restore(backupFile);
       } catch (OutOfMemoryError e) {
         throw new CommandFailed(
-            "the backup is too large for the memory: restore it again, with --state rocksdb,"
-                + " before an agent starts",
+            "the backup is too large to fit in memory: restore it again with --state rocksdb" + " before you start any agent",
             e);
       } finally {
         place.discard(backupFile);
@@ -160,18 +155,18 @@ public final class RestoreCommand implements Callable<Integer> {
   /// into.
   private void requireCommas() throws CommandFailed {
     CommandSpec command = Objects.requireNonNull(spec);
-    List<ArgSpec> typed = command.commandLine().getParseResult().matchedArgs();
+    List<ArgSpec> arguments = command.commandLine().getParseResult().matchedArgs();
     ArgSpec directories = command.positionalParameters().getLast();
-    int next = typed.indexOf(command.findOption("--members")) + 1;
-    if (members.size() == 1 && next < typed.size() && typed.get(next).equals(directories)) {
+    int next = arguments.indexOf(command.findOption("--members")) + 1;
+    if (members.size() == 1 && next < arguments.size() && arguments.get(next).equals(directories)) {
       throw CommandFailed.usage(
           "separate the names of --members with commas, not spaces, or put directories before it");
     }
   }
 
   private int restore(Path backupFile) throws CommandFailed {
-    if (!homes.isEmpty()) {
-      return restoreDirectories(backupFile, homes);
+    if (!dataDirectories.isEmpty()) {
+      return restoreDirectories(backupFile, dataDirectories);
     }
     Optional<ClusterFile> recorded = ClusterFile.read(directory.path());
     if (recorded.isEmpty() && (!members.isEmpty() || holdsReplica(directory.path()))) {
@@ -182,8 +177,8 @@ public final class RestoreCommand implements Callable<Integer> {
           directory.path() + " holds a cluster that `up` started: leave out --members");
     }
     if (recorded.isPresent() && !recorded.get().voters().isEmpty()) {
-      ClusterFile all = recorded.get();
-      return restoreAll(backupFile, state == null || state.isEmpty() ? all : all.withState(state));
+      ClusterFile clusterFile = recorded.get();
+      return restoreAll(backupFile, state == null || state.isEmpty() ? clusterFile : clusterFile.withState(state));
     }
     if (state != null && !state.isEmpty()) {
       throw CommandFailed.usage("a standalone store is always in memory: leave out --state");
@@ -198,7 +193,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   /// Restores agents that have no Raft store.
   private int restoreStandalone(Path backupFile, List<Path> localDirectories) throws CommandFailed {
-    Path home = localDirectories.getFirst();
+    Path dataDirectory = localDirectories.getFirst();
     try {
       var options = new RestoreOptions("", revisionMin, List.of(), shortRevisions, notes::add);
       OfflineRestore.run(backupFile, localDirectories, List.of(), options);
@@ -208,7 +203,7 @@ public final class RestoreCommand implements Callable<Integer> {
       return output.line(
           report.addTo(
               new JsonObject()
-                  .with("directory", home.toString())
+                  .with("directory", dataDirectory.toString())
                   .with("keys", keys)
                   .with("notes", report.notes(notes))),
           _ ->
@@ -217,8 +212,8 @@ public final class RestoreCommand implements Callable<Integer> {
                           + localDirectories.stream()
                               .map(Path::toString)
                               .collect(Collectors.joining(", "))
-                      : "the store in " + home + " holds " + Output.count(keys, "key"))
-                  + report.restored(notes));
+                      : "the store in " + dataDirectory + " holds " + Output.count(keys, "key"))
+                  + report.restoreSummary(notes));
     } catch (IOException e) {
       throw new CommandFailed("nothing was restored: " + e.getMessage(), e);
     } catch (InterruptedException e) {
@@ -232,11 +227,13 @@ public final class RestoreCommand implements Callable<Integer> {
         kind == null ? "" : kind, revisionMin, members, shortRevisions, notes::add);
   }
 
-  private static boolean holdsReplica(Path home) throws CommandFailed {
+  /// Returns whether the directory belongs to a replica of a Raft store: it records either the
+  /// initial voters, or an earlier restore that named its members.
+  private static boolean holdsReplica(Path dataDirectory) throws CommandFailed {
     try {
-      return Files.isDirectory(home)
-          && (!IdentityDirectory.firstVoters(home).isEmpty()
-              || RestoreFiles.read(home).filter(each -> each.named() > 0).isPresent());
+      return Files.isDirectory(dataDirectory)
+          && (!IdentityDirectory.firstVoters(dataDirectory).isEmpty()
+              || RestoreFiles.read(dataDirectory).filter(each -> each.named() > 0).isPresent());
     } catch (IOException e) {
       throw new CommandFailed("nothing was restored: " + e.getMessage(), e);
     }
@@ -247,8 +244,8 @@ public final class RestoreCommand implements Callable<Integer> {
       throws CommandFailed {
     BackupContents content = inspect(backupFile);
     if (new BackupReport(content).hasOnlySharedKeys()) {
-      for (Path home : localDirectories) {
-        if (holdsReplica(home)) {
+      for (Path dataDirectory : localDirectories) {
+        if (holdsReplica(dataDirectory)) {
           throw new CommandFailed(GOSSIP_INTO_RAFT);
         }
       }
@@ -341,10 +338,10 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void replaceAll(
-      Path backupFile, List<Path> homes, List<NodeId> voters, @Nullable String state)
+      Path backupFile, List<Path> dataDirectories, List<NodeId> voters, @Nullable String state)
       throws CommandFailed {
     try {
-      OfflineRestore.run(backupFile, homes, voters, options(state));
+      OfflineRestore.run(backupFile, dataDirectories, voters, options(state));
     } catch (IOException e) {
       throw new CommandFailed("the store was not restored: " + e.getMessage(), e);
     } catch (InterruptedException e) {
@@ -376,7 +373,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     ? ""
                     : ", from a single replica: the last writes may be missing")
                 + (policy.isNone() ? "" : "; writes need the quorum policy " + policy)
-                + report.restored(notes)
+                + report.restoreSummary(notes)
                 + next);
   }
 
@@ -388,10 +385,10 @@ public final class RestoreCommand implements Callable<Integer> {
     if (name == null) {
       throw CommandFailed.usage("each agent has a standalone store: choose one with --agent NAME");
     }
-    String wanted = name;
+    String agentName = name;
     return recorded
-        .node(wanted)
-        .orElseThrow(() -> CommandFailed.usage("no agent " + wanted + " is recorded here"))
+        .node(agentName)
+        .orElseThrow(() -> CommandFailed.usage("no agent " + agentName + " is recorded here"))
         .directory(directory.path());
   }
 }

@@ -13,45 +13,47 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the leader of the replicated store. Only the leader knows the state of the other replicas.
+/// Finds the leader of the replicated store. Some commands need to contact the leader, because only
+/// the leader knows the state of the other replicas.
 public final class StoreLeader {
-  /// Timeout for confirming a leader. A leader that takes longer is about to be replaced.
+  /// How long to wait for an agent to confirm that it is the leader. A leader that is unresponsive
+  /// for longer will soon be replaced in an election.
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
 
   private StoreLeader() {}
 
   /// Asks an agent who the leader is, and returns a client for that leader.
   ///
-  /// @param others the clients among which to look for the leader
-  /// @param waits whether to wait for an election to finish, up to the write timeout
-  /// @return the leader's client, or `initialAgent` if the leader is not among `others`
-  public static AdminClient find(AdminClient initialAgent, List<AdminClient> others, boolean waits)
+  /// @param candidates the clients among which to look for the leader
+  /// @param awaitElection whether to wait for an election to finish, up to the write timeout
+  /// @return the leader's client, or `initialAgent` if the leader is not among `candidates`
+  public static AdminClient find(AdminClient initialAgent, List<AdminClient> candidates, boolean awaitElection)
       throws IOException, InterruptedException {
-    return find(initialAgent, GroupApi.STATUS, None.NONE, others, waits);
+    return find(initialAgent, GroupApi.STATUS, None.NONE, candidates, awaitElection);
   }
 
   /// Like [#find(AdminClient, List, boolean)], using another endpoint that names the leader.
   static <Q> AdminClient find(
       AdminClient initialAgent,
-      Endpoint<Q, ? extends Led> status,
+      Endpoint<Q, ? extends Led> statusEndpoint,
       Q request,
-      List<AdminClient> others,
-      boolean waits)
+      List<AdminClient> candidates,
+      boolean awaitElection)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + (waits ? Group.TIMEOUT.toNanos() : 0);
+    long deadline = System.nanoTime() + (awaitElection ? Group.TIMEOUT.toNanos() : 0);
     Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofMillis(400));
     while (true) {
-      String name = Caller.of(initialAgent).call(status, request).leader();
+      String name = Caller.of(initialAgent).call(statusEndpoint, request).leader();
       Optional<AdminClient> reportedLeader =
-          others.stream().filter(each -> each.name().equals(name)).findFirst();
-      // A leader that is not among `others` either runs on another machine or has just stopped. If
-      // several agents are running locally, assume that it has stopped, and wait for a new leader.
-      // Otherwise assume that it is remote.
-      boolean remote = name != null && reportedLeader.isEmpty() && others.size() < 2;
+          candidates.stream().filter(each -> each.name().equals(name)).findFirst();
+      // A leader that is not among `candidates` either runs on another machine or has just stopped.
+      // If several agents are running locally, assume that it has stopped, and wait for a new
+      // leader. Otherwise assume that it is remote.
+      boolean remote = name != null && reportedLeader.isEmpty() && candidates.size() < 2;
       if (remote
           || System.nanoTime() >= deadline
           || (reportedLeader.isPresent()
-              && confirmsLeadership(reportedLeader.get(), status, request))) {
+              && confirmsLeadership(reportedLeader.get(), statusEndpoint, request))) {
         return reportedLeader.orElse(initialAgent);
       }
       Thread.sleep(backoff.next(deadline - System.nanoTime()));
@@ -59,13 +61,13 @@ public final class StoreLeader {
   }
 
   private static <Q> boolean confirmsLeadership(
-      AdminClient agent, Endpoint<Q, ? extends Led> status, Q request) {
+      AdminClient agent, Endpoint<Q, ? extends Led> statusEndpoint, Q request) {
     try {
       return agent
           .name()
-          .equals(Caller.of(agent.within(CONFIRM_TIMEOUT)).call(status, request).leader());
+          .equals(Caller.of(agent.within(CONFIRM_TIMEOUT)).call(statusEndpoint, request).leader());
     } catch (IOException _) {
-      return false; // The others will elect another one.
+      return false; // The remaining voters will elect a new leader.
     }
   }
 }

@@ -43,8 +43,8 @@ public record StoreView(
     @Nullable String conflict) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /// After this much silence, a follower's lag counts as unknown. Even an idle leader hears from
-  /// each follower several times a second.
+  /// If the leader has not heard from a follower for this long, the follower's lag is reported as
+  /// unknown. Even an idle leader hears from each follower several times a second.
   private static final long SILENCE_MILLIS_MAX = 3_000;
 
   /// Voter counts.
@@ -57,8 +57,8 @@ public record StoreView(
     }
 
     public String text() {
-      String who = voters == 1 ? "1 agent votes" : voters + " agents vote";
-      return (heard < voters ? heard + " of " + voters + " voters answer" : who)
+      String voterCount = voters == 1 ? "1 agent votes" : voters + " agents vote";
+      return (heard < voters ? heard + " of " + voters + " voters answer" : voterCount)
           + ", so the store survives "
           + (spare() == 0 ? "no loss" : "the loss of " + spare());
     }
@@ -80,13 +80,13 @@ public record StoreView(
       @Nullable String state,
       @Nullable String notes,
       @Nullable String stopped) {
-    private static Replica silent(String name, @Nullable Long lag) {
+    private static Replica unresponsive(String name, @Nullable Long lag) {
       return new Replica(name, lag, null, null, null, null, null);
     }
 
-    private Replica noting(String note) {
-      String all = notes == null ? note : note + "; " + notes;
-      return new Replica(name, lag, durable, checkpoint, state, all, stopped);
+    private Replica withNote(String note) {
+      String combinedNotes = notes == null ? note : note + "; " + notes;
+      return new Replica(name, lag, durable, checkpoint, state, combinedNotes, stopped);
     }
   }
 
@@ -96,10 +96,10 @@ public record StoreView(
 
   /// Queries the running agents, and summarizes their answers.
   ///
-  /// @param waiting an output map. For each agent whose replica has not started yet, the agent's
+  /// @param notStarted an output map. For each agent whose replica has not started yet, the agent's
   ///   name and the reason are added.
   /// @return the summary, or null if no agent has a replica
-  public static @Nullable StoreView look(List<AdminClient> running, Map<String, String> waiting) {
+  public static @Nullable StoreView look(List<AdminClient> running, Map<String, String> notStarted) {
     List<GroupStatus> groups = new ArrayList<>();
     for (AdminClient agent : running) {
       try {
@@ -108,7 +108,7 @@ public record StoreView(
         // UNAVAILABLE means that the replica has not started yet. Any other error means that the
         // agent has no replica or did not respond, which is reported elsewhere.
         if (e instanceof AdminClient.Refused refused && refused.code() == ErrorCode.UNAVAILABLE) {
-          waiting.put(agent.name(), String.valueOf(refused.getMessage()));
+          notStarted.put(agent.name(), String.valueOf(refused.getMessage()));
         }
       }
     }
@@ -147,22 +147,22 @@ public record StoreView(
       commit = leader.commit();
       lags.put(leader.name(), 0L);
       for (Follower follower : leader.followers()) {
-        boolean silent = follower.heardMillis() > SILENCE_MILLIS_MAX;
-        lags.put(follower.name(), silent ? null : follower.lag());
-        if (!silent && follower.receivesSnapshot()) {
+        boolean unresponsive = follower.heardMillis() > SILENCE_MILLIS_MAX;
+        lags.put(follower.name(), unresponsive ? null : follower.lag());
+        if (!unresponsive && follower.receivesSnapshot()) {
           transfers.put(follower.name(), transfer(follower, leader));
         }
-        // A follower that the leader has recently heard from may still be gone: it may have stopped
-        // since, or its agent may have lost its data directory and received a new id. In the second
-        // case the leader reports the old id instead of a name, so `name` parses as a node id.
+        // Recent contact does not prove that a follower is still available. Its replica may have
+        // stopped since. Or its agent may have lost its data directory and restarted with a new id.
+        // The leader then has no name for the old id, and reports the id itself as `name`.
         String name = follower.name();
-        boolean responsive = !silent && !stopped.contains(name) && NodeId.parse(name) == null;
+        boolean responsive = !unresponsive && !stopped.contains(name) && NodeId.parse(name) == null;
         heard += responsive && follower.votes() ? 1 : 0;
       }
       votes = new Votes(leader.voters().size(), heard);
     }
     Map<String, Replica> replicas = replicas(groups, lags);
-    transfers.forEach((name, note) -> replicas.computeIfPresent(name, (_, it) -> it.noting(note)));
+    transfers.forEach((name, note) -> replicas.computeIfPresent(name, (_, it) -> it.withNote(note)));
     return new StoreView(
         leader == null ? reportedLeaderName : leader.name(),
         term,
@@ -179,7 +179,7 @@ public record StoreView(
   private static Map<String, Replica> replicas(
       List<GroupStatus> groups, Map<String, @Nullable Long> lags) {
     Map<String, Replica> replicas = new TreeMap<>(NaturalOrder.BY_NAME);
-    lags.forEach((name, lag) -> replicas.put(name, Replica.silent(name, lag)));
+    lags.forEach((name, lag) -> replicas.put(name, Replica.unresponsive(name, lag)));
     for (GroupStatus group : groups) {
       String name = group.name();
       replicas.put(
@@ -199,13 +199,13 @@ public record StoreView(
   /// Describes the progress of a snapshot transfer to a follower.
   static String transfer(Follower follower, GroupStatus leader) {
     Long sent = follower.sentBytes();
-    String receives = "receiving a snapshot from the leader";
+    String message = "receiving a snapshot from the leader";
     return sent == null
-        ? receives
+        ? message
         : String.format(
             Locale.ROOT,
             "%s: %d of about %d MiB",
-            receives,
+            message,
             sent >> 20,
             Math.max(sent, leader.bytes()) >> 20);
   }
@@ -249,7 +249,7 @@ public record StoreView(
   public String table() {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("REPLICA", "LAG", "DURABLE", "CHECKPOINT", "STATE"));
-    StringBuilder troubles = new StringBuilder();
+    StringBuilder warnings = new StringBuilder();
     for (Replica each : replicas) {
       rows.add(
           List.of(
@@ -258,17 +258,18 @@ public record StoreView(
               Output.orDash(each.durable()),
               Output.orDash(each.checkpoint()),
               Output.orDash(each.state())));
+      // A voter is listed by its id instead of a name if no member has that id any more.
       if (NodeId.parse(each.name()) != null) {
-        troubles.append("the voter ").append(each.name()).append(" no longer exists: ");
-        troubles.append("`dcore voters` prints what to do\n");
+        warnings.append("the voter ").append(each.name()).append(" no longer exists: ");
+        warnings.append("`dcore voters` prints what to do\n");
       }
-      for (String trouble : new @Nullable String[] {each.stopped(), each.notes()}) {
-        if (trouble != null) {
-          troubles.append(each.name()).append(": ").append(trouble).append('\n');
+      for (String warning : new @Nullable String[] {each.stopped(), each.notes()}) {
+        if (warning != null) {
+          warnings.append(each.name()).append(": ").append(warning).append('\n');
         }
       }
     }
-    return Output.table(rows) + troubles;
+    return Output.table(rows) + warnings;
   }
 
   /// The output for `--json`.

@@ -40,10 +40,11 @@ public final class TraceCommand extends AskingCommand {
     if (limit < 1) {
       throw CommandFailed.usage("--limit must be 1 or more, not " + limit);
     }
-    List<Trace> all = new ArrayList<>();
+    List<Trace> traces = new ArrayList<>();
+    // Collect the traces of every agent that the command line selects.
     for (AdminClient agent : agents.meant()) {
       try {
-        all.addAll(Caller.of(agent).call(TracingApi.TRACES).traces());
+        traces.addAll(Caller.of(agent).call(TracingApi.TRACES).traces());
       } catch (IOException e) {
         System.err.println(agent.name() + " did not return its traces: " + e.getMessage());
       }
@@ -51,37 +52,36 @@ public final class TraceCommand extends AskingCommand {
     Comparator<Trace> order =
         slow ? Comparator.comparingDouble(Trace::tookMillis) : Comparator.comparing(Trace::at);
     return output.line(
-        new Shown(all.stream().sorted(order.reversed()).limit(limit).toList()), TraceCommand::text);
+        new TraceList(traces.stream().sorted(order.reversed()).limit(limit).toList()), TraceCommand::text);
   }
 
   /// The traces to print, selected from those of all agents.
-  record Shown(List<Trace> traces) {}
+  record TraceList(List<Trace> traces) {}
 
-  private static String text(Shown shown) {
-    List<Trace> traces = shown.traces();
+  private static String text(TraceList list) {
+    List<Trace> traces = list.traces();
     StringBuilder text = new StringBuilder();
     for (Trace trace : traces) {
-      double all = trace.tookMillis();
+      double totalMillis = trace.tookMillis();
       text.append(
           String.format(
               Locale.ROOT,
               "%.1f ms: write %d, received by %s at %s\n",
-              all,
-              trace.revision(),
+              totalMillis, trace.revision(),
               trace.node(),
               trace.at()));
       List<List<String>> rows = new ArrayList<>();
       for (TracingApi.TracePart part : trace.parts()) {
         double from = part.fromMillis();
-        double took = part.tookMillis();
+        double duration = part.tookMillis();
         rows.add(
             List.of(
                 "  " + part.node() + (part.leads() ? " leads" : ""),
                 part.work(),
-                String.format(Locale.ROOT, part.ended() ? "%.1f ms" : "> %.1f ms", took),
-                bar(from / all, (from + took) / all)));
+                String.format(Locale.ROOT, part.ended() ? "%.1f ms" : "> %.1f ms", duration),
+                bar(from / totalMillis, (from + duration) / totalMillis)));
       }
-      text.append(rows.isEmpty() ? "  no replica still has its timings\n" : Output.table(rows));
+      text.append(rows.isEmpty() ? "  the replicas no longer have timings for this write\n" : Output.table(rows));
     }
     return traces.isEmpty()
         ? "no key writes in the last ten minutes; writes to etcd and ZooKeeper have no traces\n"

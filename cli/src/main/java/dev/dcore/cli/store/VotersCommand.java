@@ -86,10 +86,10 @@ public final class VotersCommand extends AskingCommand {
   public Integer call() throws CommandFailed, InterruptedException {
     AdminClient agent = agents.any();
     try {
-      boolean changes = !add.isEmpty() || !remove.isEmpty();
+      boolean hasChanges = !add.isEmpty() || !remove.isEmpty();
       List<AdminClient> localAgents = agents.known().beside(agent);
-      agent = StoreLeader.find(agent, localAgents, changes);
-      if (changes) {
+      agent = StoreLeader.find(agent, localAgents, hasChanges);
+      if (hasChanges) {
         List<String> ids = change(agent);
         if (!localAgents.isEmpty()) {
           saveVoters(ids);
@@ -98,11 +98,11 @@ public final class VotersCommand extends AskingCommand {
       GroupStatus group = status(agent);
       String leader = group.leader();
       List<Replica> replicas = replicas(group);
-      boolean leads = group.leads();
+      boolean isLeader = group.leads();
       System.out.print(
           output.json()
               ? Output.prettyJson(new Replicas(leader, replicas)) + "\n"
-              : DataDirectory.inCommands(agents.directory(), text(leader, leads, replicas)));
+              : DataDirectory.inCommands(agents.directory(), text(leader, isLeader, replicas)));
       return 0;
     } catch (AdminClient.Refused e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
@@ -122,8 +122,8 @@ public final class VotersCommand extends AskingCommand {
   /// @return the ids of the current voters
   private List<String> change(AdminClient agent)
       throws IOException, CommandFailed, InterruptedException {
-    GroupApi.ChangeVoters wanted = new GroupApi.ChangeVoters(add, remove);
-    GroupApi.ChangeVoters next = wanted;
+    GroupApi.ChangeVoters requested = new GroupApi.ChangeVoters(add, remove);
+    GroupApi.ChangeVoters next = requested;
     Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     for (int attempt = 1; ; attempt++) {
       // Check for a leader again, because the one found earlier may have died.
@@ -134,40 +134,40 @@ public final class VotersCommand extends AskingCommand {
                 + "them, or restore a backup with `dcore restore`");
       }
       try {
-        List<String> ids = await(agent, next).voterIds();
-        if (next.equals(wanted) || rest(wanted, status(agent)).remove().isEmpty()) {
+        List<String> ids = awaitChange(agent, next).voterIds();
+        if (next.equals(requested) || remainingChange(requested, status(agent)).remove().isEmpty()) {
           return ids;
         }
       } catch (AdminClient.Refused e) {
-        if (attempt >= ATTEMPTS_MAX || (attempt == 1 && !isOfLostLeader(e))) {
+        if (attempt >= ATTEMPTS_MAX || (attempt == 1 && !indicatesLostLeader(e))) {
           throw e;
         }
       }
       Thread.sleep(backoff.next());
-      next = rest(wanted, status(agent));
+      next = remainingChange(requested, status(agent));
     }
   }
 
-  static boolean isOfLostLeader(AdminClient.Refused refusal) {
+  static boolean indicatesLostLeader(AdminClient.Refused refusal) {
     return refusal.code() == ErrorCode.INDETERMINATE || refusal.code() == ErrorCode.UNAVAILABLE;
   }
 
   /// Returns the part of a change that should be retried. It omits the voters that are already
   /// removed, because a second removal would be refused. It keeps all additions, because they are
   /// idempotent.
-  static GroupApi.ChangeVoters rest(GroupApi.ChangeVoters wanted, GroupStatus group) {
+  static GroupApi.ChangeVoters remainingChange(GroupApi.ChangeVoters requested, GroupStatus group) {
     return new GroupApi.ChangeVoters(
-        wanted.add(),
-        wanted.remove().stream()
+        requested.add(),
+        requested.remove().stream()
             .filter(each -> group.voters().contains(each) || group.voterIds().contains(each))
             .toList());
   }
 
-  private GroupApi.Voters await(AdminClient agent, GroupApi.ChangeVoters change)
+  private GroupApi.Voters awaitChange(AdminClient agent, GroupApi.ChangeVoters change)
       throws IOException, InterruptedException {
     while (true) {
       try {
-        return post(agent, change);
+        return requestChange(agent, change);
       } catch (AdminClient.Refused e) {
         // A leader that runs release 0.2 abandons the change after 20 seconds. Retry if a new voter
         // is still receiving its snapshot.
@@ -182,7 +182,7 @@ public final class VotersCommand extends AskingCommand {
 
   /// Requests the change and waits for the answer. While waiting, it polls the agent's status in
   /// order to report progress and to detect a hung agent.
-  private GroupApi.Voters post(AdminClient agent, GroupApi.ChangeVoters change)
+  private GroupApi.Voters requestChange(AdminClient agent, GroupApi.ChangeVoters change)
       throws IOException, InterruptedException {
     FutureTask<GroupApi.Voters> answer =
         new FutureTask<>(
@@ -232,13 +232,13 @@ public final class VotersCommand extends AskingCommand {
     }
     List<String> ids = group.voterIds();
     List<String> names = group.voters();
-    boolean leads = group.leads();
+    boolean isLeader = group.leads();
     List<Replica> replicas = new ArrayList<>();
     for (int i = 0; i < ids.size(); i++) {
       String id = ids.get(i);
       String name = names.get(i).equals(id) ? null : names.get(i);
       Follower follower = followers.remove(id);
-      Long lag = leads && group.name().equals(name) ? 0L : null;
+      Long lag = isLeader && group.name().equals(name) ? 0L : null;
       if (follower != null) {
         lag = follower.lag();
       }
@@ -258,8 +258,8 @@ public final class VotersCommand extends AskingCommand {
 
   /// Formats the replicas as a table, followed by any warnings.
   ///
-  /// @param leads whether the contacted agent is the leader. Only the leader knows all replicas
-  static String text(@Nullable String leader, boolean leads, List<Replica> replicas) {
+  /// @param isLeader whether the contacted agent is the leader. Only the leader knows all replicas
+  static String text(@Nullable String leader, boolean isLeader, List<Replica> replicas) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("NAME", "VOTES", "LAG", "ID"));
     for (Replica each : replicas) {
@@ -272,7 +272,7 @@ public final class VotersCommand extends AskingCommand {
               each.id()));
     }
     return Output.table(rows)
-        + lostVoterAdvice(leader, leads, replicas)
+        + lostVoterAdvice(leader, isLeader, replicas)
         + faultToleranceWarning(replicas);
   }
 
@@ -280,32 +280,32 @@ public final class VotersCommand extends AskingCommand {
   /// command that replaces the voter with a learner (a non-voting replica), or that removes the
   /// voter if there is no learner.
   private static String lostVoterAdvice(
-      @Nullable String leader, boolean leads, List<Replica> replicas) {
+      @Nullable String leader, boolean isLeader, List<Replica> replicas) {
     Iterator<Replica> learners = replicas.stream().filter(each -> !each.votes()).iterator();
-    StringBuilder lostVoterAdvice = new StringBuilder();
+    StringBuilder advice = new StringBuilder();
     for (Replica each : replicas) {
       if (each.name() != null) {
         continue;
       }
       String remove = "`dcore voters --remove " + each.id();
-      if (!leads) {
-        lostVoterAdvice.append("the voter " + each.id() + " is not a member: ");
-        lostVoterAdvice.append(
+      if (!isLeader) {
+        advice.append("the voter " + each.id() + " is not a member: ");
+        advice.append(
             leader == null
                 ? "it can be replaced when the store has a leader\n"
                 : "for advice, run this command with the --data-dir of the leader, "
                     + leader
                     + "\n");
       } else if (learners.hasNext()) {
-        lostVoterAdvice.append("the voter " + each.id() + " no longer exists: replace it with ");
-        lostVoterAdvice.append(remove + " --add " + learners.next().name() + "`\n");
+        advice.append("the voter " + each.id() + " no longer exists: replace it with ");
+        advice.append(remove + " --add " + learners.next().name() + "`\n");
       } else {
-        lostVoterAdvice.append(
+        advice.append(
             "the voter " + each.id() + " is not a member: start its agent, or, if it is gone ");
-        lostVoterAdvice.append("for good, remove it with " + remove + "`\n");
+        advice.append("for good, remove it with " + remove + "`\n");
       }
     }
-    return lostVoterAdvice.toString();
+    return advice.toString();
   }
 
   private static String faultToleranceWarning(List<Replica> replicas) {

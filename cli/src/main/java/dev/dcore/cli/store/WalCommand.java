@@ -31,7 +31,7 @@ public final class WalCommand extends CommandGroup {
   }
 
   /// The base class of the `wal` subcommands, which locates and inspects the log.
-  abstract static class Look implements Callable<Integer> {
+  abstract static class Subcommand implements Callable<Integer> {
     @Mixin Output output = new Output();
 
     @Parameters(
@@ -41,22 +41,22 @@ public final class WalCommand extends CommandGroup {
     private Path directory = Path.of(".");
 
     // Finds and inspects the log, and returns a printable report.
-    LogText look() throws CommandFailed, InterruptedException {
+    LogText inspectLog() throws CommandFailed, InterruptedException {
       if (!Files.isDirectory(directory)) {
         throw new CommandFailed(directory + " is not a directory; name one that holds a log");
       }
       Path logSubdirectory = directory.resolve(LogConfig.DEFAULT.directory());
       Path log = Files.isDirectory(logSubdirectory) ? logSubdirectory : directory;
-      LogText text;
+      LogText report;
       try {
-        text = new LogText(log, LogInspector.inspect(log));
+        report = new LogText(log, LogInspector.inspect(log));
       } catch (IOException e) {
         throw new CommandFailed("the log was not read: " + e.getMessage(), e);
       }
-      if (text.nothing()) {
+      if (report.isLogMissing()) {
         throw new CommandFailed("there is no log in " + log);
       }
-      return text;
+      return report;
     }
   }
 
@@ -67,12 +67,12 @@ public final class WalCommand extends CommandGroup {
         "Lists a log's segments, and its torn tail if there is one.",
         "Exits 1 if the log is damaged."
       })
-  static final class Inspect extends Look {
+  static final class Inspect extends Subcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      LogText text = look();
-      System.out.print(output.json() ? Output.prettyJson(text.json()) + "\n" : text.table());
-      return text.damaged() ? 1 : 0;
+      LogText report = inspectLog();
+      System.out.print(output.json() ? Output.prettyJson(report.json()) + "\n" : report.table());
+      return report.damaged() ? 1 : 0;
     }
   }
 
@@ -83,12 +83,12 @@ public final class WalCommand extends CommandGroup {
         "Verifies every header and record in a log.",
         "If one is damaged, prints which and exits 1."
       })
-  static final class Verify extends Look {
+  static final class Verify extends Subcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      LogText text = look();
-      System.out.print(output.json() ? Output.prettyJson(text.json()) + "\n" : text.verdict());
-      return text.intact() ? 0 : 1;
+      LogText report = inspectLog();
+      System.out.print(output.json() ? Output.prettyJson(report.json()) + "\n" : report.verdict());
+      return report.intact() ? 0 : 1;
     }
   }
 
@@ -100,25 +100,24 @@ public final class WalCommand extends CommandGroup {
         "Use it for a program's own log. To recover an agent's intact data, use `dcore "
             + "backup FILE DIR`."
       })
-  static final class Salvage extends Look {
+  static final class Salvage extends Subcommand {
     @Parameters(index = "1", paramLabel = "TO", description = "A new directory for the copy.")
     private Path to = Path.of("");
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      LogText text = look();
+      LogText report = inspectLog();
       Inspection salvagedLog;
       try {
-        Path home = text.directory().toAbsolutePath().normalize().resolveSibling("");
-        if (text.directory().toRealPath().endsWith(LogConfig.DEFAULT.directory())
-            && Node.findIdentity(home).isPresent()) {
+        Path dataDirectory = report.directory().toAbsolutePath().normalize().resolveSibling("");
+        if (report.directory().toRealPath().endsWith(LogConfig.DEFAULT.directory())
+            && Node.findIdentity(dataDirectory).isPresent()) {
           throw new CommandFailed(
-              "this is the log of a node, which must not forget what it has acknowledged: start it"
-                  + " with the other voters, or save its intact data with `dcore backup FILE "
-                  + Output.quoted(home.toString())
+              "a node's log cannot be salvaged, because the node would lose writes that it has" + " acknowledged: start the node with the other voters," + " or save its intact data with `dcore backup FILE "
+                  + Output.quoted(dataDirectory.toString())
                   + "` and restore that");
         }
-        salvagedLog = LogInspector.salvage(text.directory(), to);
+        salvagedLog = LogInspector.salvage(report.directory(), to);
       } catch (IOException e) {
         throw new CommandFailed("nothing was salvaged: " + BackupPlace.describe(e), e);
       }
@@ -127,8 +126,8 @@ public final class WalCommand extends CommandGroup {
               .with("directory", to.toString())
               .with("firstSequence", salvagedLog.firstSequence())
               .with("lastSequence", salvagedLog.lastSequence())
-              .with("knownThrough", text.knownThrough());
-      return output.line(json, _ -> text.salvaged(to, salvagedLog));
+              .with("knownThrough", report.knownThrough());
+      return output.line(json, _ -> report.salvaged(to, salvagedLog));
     }
   }
 }

@@ -42,29 +42,29 @@ final class LessonsTest {
       ```
       """;
 
-  static List<Lesson> shipped() throws CommandFailed {
-    return Lessons.shipped();
+  static List<Lesson> builtIn() throws CommandFailed {
+    return Lessons.builtIn();
   }
 
   @Tag("soak")
   @ParameterizedTest
-  @MethodSource("shipped")
+  @MethodSource("builtIn")
   void itsMistakeIsFoundAndItsAnswerIsRight(Lesson lesson) throws CommandFailed {
     assertTrue(lesson.source().lines().count() <= 100, "a lesson is short");
     assertTrue(lesson.source().lines().allMatch(line -> line.length() <= 100));
     assertFalse(lesson.hints().isEmpty());
 
     ProtocolFile broken = Searches.load(lesson.name(), lesson.source());
-    ProtocolFile mended = Searches.load(lesson.name(), lesson.mended());
+    ProtocolFile fixed = Searches.load(lesson.name(), lesson.fixedSource());
     assertNotNull(Lessons.failure(broken, 1_000));
-    assertNull(Lessons.failure(mended, Soak.size("dcore.lessons.runs", 8, 200)));
+    assertNull(Lessons.failure(fixed, Soak.size("dcore.lessons.runs", 8, 200)));
 
-    assertEquals(broken.bounds(), mended.bounds());
+    assertEquals(broken.bounds(), fixed.bounds());
     Violated found = Searches.violation(broken, broken.bounds());
     assertTrue(found.why().startsWith("it is not true that "), found.why());
     // The short form goes only as deep as the mistake lies.
     int depth = Soak.ON ? Bounds.UNLIMITED : found.run().size() - broken.bounds().nodes();
-    Searches.of(mended, mended.bounds().withDepth(depth)).assertPassed();
+    Searches.of(fixed, fixed.bounds().withDepth(depth)).assertPassed();
   }
 
   @Test
@@ -74,7 +74,7 @@ final class LessonsTest {
     assertEquals("Sum.java", lesson.file());
     assertEquals("It is two.", lesson.promise());
     assertEquals(List.of("Count."), lesson.hints());
-    assertEquals("int sum = 2;\nint other = 1;\n", lesson.mended());
+    assertEquals("int sum = 2;\nint other = 1;\n", lesson.fixedSource());
   }
 
   @Test

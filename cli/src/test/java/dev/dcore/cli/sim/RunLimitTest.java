@@ -35,7 +35,7 @@ class RunLimitTest {
             Duration.ofMillis(100))) {
       FileRun run = limit.run(new Trial(1, 0, FaultChoice.DRAWN, _ -> {}));
 
-      assertTrue(run.endless());
+      assertTrue(run.timedOut());
       assertEquals(
           "Spin.java:2: the run is stuck: no virtual time has passed for 100ms", run.why());
     }
@@ -43,20 +43,20 @@ class RunLimitTest {
 
   @Test
   void aRunThatWaitsForAProcessorIsNotBlamed() {
-    assertFalse(RunLimit.isStuck(RunLimit.STANDSTILL, ofSeconds(30), ofSeconds(1), RUNNABLE));
+    assertFalse(RunLimit.isStuck(RunLimit.STALL_TIMEOUT, ofSeconds(30), ofSeconds(1), RUNNABLE));
   }
 
   @Test
   void aRunThatLoopsOrSleepsIsStoppedAfterFiveSeconds() {
-    assertFalse(RunLimit.isStuck(RunLimit.STANDSTILL, ofSeconds(4), ofSeconds(4), RUNNABLE));
-    assertTrue(RunLimit.isStuck(RunLimit.STANDSTILL, ofSeconds(6), ofSeconds(3), RUNNABLE));
-    assertFalse(RunLimit.isStuck(RunLimit.STANDSTILL, ofSeconds(4), ZERO, TIMED_WAITING));
-    assertTrue(RunLimit.isStuck(RunLimit.STANDSTILL, ofSeconds(6), ZERO, TIMED_WAITING));
+    assertFalse(RunLimit.isStuck(RunLimit.STALL_TIMEOUT, ofSeconds(4), ofSeconds(4), RUNNABLE));
+    assertTrue(RunLimit.isStuck(RunLimit.STALL_TIMEOUT, ofSeconds(6), ofSeconds(3), RUNNABLE));
+    assertFalse(RunLimit.isStuck(RunLimit.STALL_TIMEOUT, ofSeconds(4), ZERO, TIMED_WAITING));
+    assertTrue(RunLimit.isStuck(RunLimit.STALL_TIMEOUT, ofSeconds(6), ZERO, TIMED_WAITING));
   }
 
   @Test
   void aRunThatWaitsInNativeCodeIsStoppedAfterAMinute() {
-    assertTrue(RunLimit.isStuck(RunLimit.STANDSTILL, ofSeconds(61), ZERO, RUNNABLE));
+    assertTrue(RunLimit.isStuck(RunLimit.STALL_TIMEOUT, ofSeconds(61), ZERO, RUNNABLE));
   }
 
   @Test

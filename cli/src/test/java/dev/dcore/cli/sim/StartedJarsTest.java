@@ -32,7 +32,7 @@ final class StartedJarsTest {
     Origin base = Origin.parse("25:00000000");
     Origin first = jars.addTo(base);
 
-    assertTrue(jars.any());
+    assertTrue(jars.callsStartJar());
     for (String each : List.of("App", "Library")) {
       build(each, "changed");
       assertNotEquals(first, jars.addTo(base), each);
