@@ -39,7 +39,7 @@ final class Libraries {
   /// Returns a class loader that loads a new copy of the user's libraries, and shares dcore's
   /// classes with the caller. It is meant for code that does not use simulated threads.
   ClassLoader newLoader() {
-    return userClassPath == null ? DCORE_LOADER : userClassPath.besideProduct();
+    return userClassPath == null ? DCORE_LOADER : userClassPath.forUnthreadedCode();
   }
 
   /// Returns a loader for the current run's `main`, isolated from the static state of other runs.

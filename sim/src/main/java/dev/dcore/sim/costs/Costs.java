@@ -3,11 +3,13 @@ package dev.dcore.sim.costs;
 import dev.dcore.kernel.annotations.Internal;
 import java.time.Duration;
 
-/// The cost model of a simulated performance measurement: its regions and its machines' speed.
+/// The cost model of a simulated performance measurement: where the machines are, and how fast they
+/// are.
 ///
+/// @param regions the machines' locations and the latencies between them
 /// @param sync the duration of one `fsync`
-/// @param message the CPU time to send a message, and again to receive it
-/// @param byteNanos the additional CPU time per byte, on both sides
+/// @param message the CPU time per message, which both the sender and the receiver spend
+/// @param byteNanos the additional CPU time per byte, also for both sender and receiver
 /// @param bitsPerSecond the outgoing bandwidth; may be infinite
 @Internal
 public record Costs(
@@ -16,16 +18,16 @@ public record Costs(
 
   public Costs {
     if (sync.isNegative() || sync.compareTo(TIME_MAX) > 0) {
-      throw new IllegalArgumentException("the time of a sync must be between 0 and 1 minute");
+      throw new IllegalArgumentException("the time per sync must be between 0 and 1 minute");
     }
     if (message.isNegative() || message.compareTo(TIME_MAX) > 0) {
-      throw new IllegalArgumentException("the time of a message must be between 0 and 1 minute");
+      throw new IllegalArgumentException("the time per message must be between 0 and 1 minute");
     }
     if (!(byteNanos >= 0 && byteNanos <= 1e6)) {
-      throw new IllegalArgumentException("the time of a byte must be between 0 and 1 ms");
+      throw new IllegalArgumentException("the time per byte must be between 0 and 1 ms");
     }
     if (!(bitsPerSecond >= 1_000)) {
-      throw new IllegalArgumentException("the bandwidth must be at least 1,000 bits a second");
+      throw new IllegalArgumentException("the bandwidth must be at least 1,000 bits per second");
     }
   }
 
@@ -40,24 +42,24 @@ public record Costs(
     return new Costs(regions, Duration.ZERO, Duration.ZERO, 0, Double.POSITIVE_INFINITY);
   }
 
-  public Costs withRegions(Regions next) {
-    return new Costs(next, sync, message, byteNanos, bitsPerSecond);
+  public Costs withRegions(Regions value) {
+    return new Costs(value, sync, message, byteNanos, bitsPerSecond);
   }
 
-  public Costs withSync(Duration next) {
-    return new Costs(regions, next, message, byteNanos, bitsPerSecond);
+  public Costs withSync(Duration value) {
+    return new Costs(regions, value, message, byteNanos, bitsPerSecond);
   }
 
-  public Costs withMessage(Duration next) {
-    return new Costs(regions, sync, next, byteNanos, bitsPerSecond);
+  public Costs withMessage(Duration value) {
+    return new Costs(regions, sync, value, byteNanos, bitsPerSecond);
   }
 
-  public Costs withByteNanos(double next) {
-    return new Costs(regions, sync, message, next, bitsPerSecond);
+  public Costs withByteNanos(double value) {
+    return new Costs(regions, sync, message, value, bitsPerSecond);
   }
 
-  public Costs withBandwidth(double nextBitsPerSecond) {
-    return new Costs(regions, sync, message, byteNanos, nextBitsPerSecond);
+  public Costs withBandwidth(double newBitsPerSecond) {
+    return new Costs(regions, sync, message, byteNanos, newBitsPerSecond);
   }
 
   long processorNanos(int bytes) {

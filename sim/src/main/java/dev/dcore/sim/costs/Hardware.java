@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /// A queueing model of the machines in a simulated performance measurement. Each machine has a
-/// region, and a queue each for its processor, outgoing network interface and disk.
+/// region and three queues: for its processor, its outgoing network interface and its disk.
 ///
-/// Code takes no virtual time. Instead, every message costs processor time on both sides. A process
-/// handles its inputs once that time has elapsed, and its sends and writes also queue for the
-/// processor. Inputs that arrive meanwhile form the next batch, as on a real event loop.
+/// Running code takes no virtual time. Instead, the model charges processor time for every message,
+/// to both the sender and the receiver. A process handles its inputs only after the charged time
+/// has elapsed, and its sends and disk writes wait for the processor too. Inputs that arrive
+/// meanwhile form the next batch, as on a real event loop.
 ///
-/// A machine is identified by its index in the simulation. Confined to the thread of the run.
+/// A machine is identified by its index in the simulation. Confined to the simulation's thread.
 @Internal
 public final class Hardware {
   /// The machine index for a test program's `main` method, which runs outside all machines and is
@@ -167,10 +168,10 @@ public final class Hardware {
     return machine(machine).network.freeNanos() - ready > costs.wireNanos(QUEUE_BYTES_MAX);
   }
 
-  /// Returns when a disk operation ends. Only a sync waits for the device; other operations use the
-  /// page cache. The device runs one sync at a time, and merges queued syncs.
+  /// Returns the time at which a disk operation ends. Only a sync waits for the device; other
+  /// operations use the page cache. The device runs one sync at a time, and merges queued syncs.
   ///
-  /// @param readyNanos when the earlier operations on the same file end
+  /// @param readyNanos the time at which the earlier operations on the same file end
   public long diskEndNanos(int machine, long readyNanos, boolean sync) {
     long now = clock.getAsLong();
     long ready = Math.max(readyNanos, now + backlogNanos(machine));
@@ -179,6 +180,7 @@ public final class Hardware {
       return ready;
     }
     if (disk.lastStartNanos() >= ready) {
+      // A queued sync has not started yet, so it also covers this one.
       return disk.freeNanos();
     }
     syncs++;
@@ -210,15 +212,15 @@ public final class Hardware {
   /// Returns the usage of every resource since the last reset, machine by machine.
   public List<Usage> usage() {
     long now = clock.getAsLong();
-    List<Usage> all = new ArrayList<>();
+    List<Usage> usages = new ArrayList<>();
     for (int index = 0; index < machines.size(); index++) {
       Machine machine = machines.get(index);
       for (Resource resource : Resource.values()) {
         long busy = machine.queue(resource).busyNanos(now);
-        all.add(new Usage(index, resource, (double) busy / Math.max(1, now - resetNanos)));
+        usages.add(new Usage(index, resource, (double) busy / Math.max(1, now - resetNanos)));
       }
     }
-    return all;
+    return usages;
   }
 
   /// Returns the resource with the highest usage, unless all were idle.

@@ -35,18 +35,19 @@ final class Heading {
   private static final Pattern WORD_BREAK =
       Pattern.compile("(?<=\\pL\\p{Ll})(?=\\p{Lu})|(?<=(?i:rtt))(?=\\pL\\w)");
 
-  /// Matches a unit, unless it follows a number. In "60 s average", the unit is not that of the
-  /// column.
+  /// Matches a unit, unless it follows a number. For example, the "s" in "60 s average" describes
+  /// the averaging period, not the column's values.
   private static final Pattern UNIT =
       Pattern.compile("(?iu)(?<![\\pL'’])(?<!\\b\\d{1,3}[ -]?)(" + UNITS + ")(?![\\pL\\d])");
 
+  /// Matches a unit that a title states explicitly, as in "in seconds", "(ms)" or "unit: µs".
   private static final Pattern DECLARED_UNIT =
       Pattern.compile("(?iu)(^|\\bin |[(\\[:,=#]) *(" + UNITS + ")(?!\\pL)|[µμ]s|\\bms\\b");
 
-  private enum Reading {
+  private enum WordKind {
     UNIT,
     NAME,
-    EITHER
+    AMBIGUOUS
   }
 
   private final String text;
@@ -72,15 +73,16 @@ final class Heading {
             .replaceFirst("(±|\\+/?-|\\b\\d+[ -](?!way)|\\w+ ?=).*", "")
             .replaceAll("[^\\pL\\d]+", " ")
             .strip();
+    // Headings such as "RTT/2" and "half round trip" mean one-way times.
     boolean halved = lower.matches(".*((rtt|trip) ?/ ?2\\b|(half|½).{0,8}(rtt|round)).*");
-    this.oneWay = halved || key.contains("oneway") || has("1 ?way|owd");
+    this.oneWay = halved || key.contains("oneway") || hasWord("1 ?way|owd");
     this.roundTrip = !halved && (lower.contains("rtt") || key.contains("roundtrip"));
     for (MatchResult unit : UNIT.matcher(spaced).results().toList()) {
-      Reading reading =
-          reading(spaced.substring(0, unit.start()), unit.group(), spaced.substring(unit.end()));
-      if (reading == Reading.UNIT) {
-        units.add(digits(unit.group()));
-      } else if (reading == Reading.EITHER) {
+      WordKind kind =
+          classifyWord(spaced.substring(0, unit.start()), unit.group(), spaced.substring(unit.end()));
+      if (kind == WordKind.UNIT) {
+        units.add(exponent(unit.group()));
+      } else if (kind == WordKind.AMBIGUOUS) {
         ambiguousUnits.add(unit.group());
       }
     }
@@ -89,16 +91,16 @@ final class Heading {
   /// Decides from the surrounding text whether a word is a unit, is part of a name, or could be
   /// either. This matters for "s", "us" and "ns", which can occur in names such as "EU & US",
   /// "us-east", "U.S." and "Region(s)".
-  private static Reading reading(String textBefore, String word, String textAfter) {
+  private static WordKind classifyWord(String textBefore, String word, String textAfter) {
     if (!word.matches("(?i)[un]?s")) {
-      return Reading.UNIT;
+      return WordKind.UNIT;
     }
     boolean followsMeasure = textBefore.matches("(?i)((.*\\PL)?(" + MEASURES + "))?\\PL*");
     boolean isWordSuffix =
         !followsMeasure && word.length() == 1 && textBefore.matches(".*\\pL[(.]");
     if (isWordSuffix
         || textAfter.matches("(?i)[ _-](east|west|central|north|south|gov|region).*")) {
-      return Reading.NAME;
+      return WordKind.NAME;
     }
     boolean followsSeparator =
         textBefore.matches(".*([(\\[_]|[,:/] )") && !textBefore.matches("(?i)(.*\\PL)?eu\\PL+");
@@ -106,15 +108,15 @@ final class Heading {
         textAfter.matches(
             "(?i)\\PL*| ?[()\\[\\],;:].*|[ _](between|from|" + MEASURES + ")(\\PL.*)?");
     if ((followsMeasure || followsSeparator) && endsPhrase) {
-      return word.equals("US") && !textBefore.endsWith("_") ? Reading.EITHER : Reading.UNIT;
+      return word.equals("US") && !textBefore.endsWith("_") ? WordKind.AMBIGUOUS : WordKind.UNIT;
     }
-    return Character.isUpperCase(word.charAt(0)) ? Reading.NAME : Reading.EITHER;
+    return Character.isUpperCase(word.charAt(0)) ? WordKind.NAME : WordKind.AMBIGUOUS;
   }
 
   /// Returns the power of ten that converts a unit to nanoseconds.
   ///
   /// @param unit a match of [#UNITS]
-  static int digits(String unit) {
+  static int exponent(String unit) {
     String lower = unit.toLowerCase(Locale.ROOT);
     return switch (lower.charAt(0)) {
       case 's' -> 9;
@@ -130,7 +132,7 @@ final class Heading {
 
   OptionalInt unit() {
     if (units.size() > 1) {
-      throw new IllegalArgumentException("'" + text + "' names two units: keep one");
+      throw new IllegalArgumentException("'" + text + "' names two units: keep only one");
     }
     if (units.isEmpty() && !ambiguousUnits.isEmpty()) {
       throw new IllegalArgumentException(
@@ -155,30 +157,31 @@ final class Heading {
   }
 
   /// Returns the factor that converts this column's times to round trips.
-  int ways() {
+  int roundTripFactor() {
     if (oneWay && roundTrip) {
       throw new IllegalArgumentException(
-          "'" + text + "' names both one-way times and round trips: keep one");
+          "'" + text + "' names both one-way times and round trips: keep only one");
     }
     return oneWay ? 2 : 1;
   }
 
+  /// Returns whether the column holds latencies, rather than counts, jitter or packet loss.
   boolean isTime() {
-    boolean counts =
-        has(COUNTS) || text.contains("#") || (units.isEmpty() && has("pings") && !has(MEANS));
-    return (beginsWithMeasure() || has(TIMES))
-        && !counts
+    boolean isCount =
+        hasWord(COUNTS) || text.contains("#") || (units.isEmpty() && hasWord("pings") && !hasWord(MEANS));
+    return (beginsWithMeasure() || hasWord(TIMES))
+        && !isCount
         && !isJitter()
         && !isLoss()
-        && !has(SPREADS + "|lost");
+        && !hasWord(SPREADS + "|lost");
   }
 
   boolean isJitter() {
-    return key.startsWith("jitter") || has("jitter");
+    return key.startsWith("jitter") || hasWord("jitter");
   }
 
   boolean isLoss() {
-    return (key.matches("(packet)?loss.*") || has("loss")) && !has(COUNTS);
+    return (key.matches("(packet)?loss.*") || hasWord("loss")) && !hasWord(COUNTS);
   }
 
   /// Rates how well this column represents the quantity `name`, for choosing among several columns.
@@ -188,10 +191,10 @@ final class Heading {
     if (key.matches(name + "(" + UNITS + ")?")) {
       return 0;
     }
-    if (!has(MEANS) && has(MEDIANS + "|" + EXTREMES)) {
-      return has(MEDIANS) ? 3 : 4;
+    if (!hasWord(MEANS) && hasWord(MEDIANS + "|" + EXTREMES)) {
+      return hasWord(MEDIANS) ? 3 : 4;
     }
-    return !oneWay && (beginsWithMeasure() || has(MEANS)) ? 1 : 2;
+    return !oneWay && (beginsWithMeasure() || hasWord(MEANS)) ? 1 : 2;
   }
 
   private boolean beginsWithMeasure() {
@@ -199,7 +202,7 @@ final class Heading {
         "(%s)?(%s|jitter|(packet)?loss).*|(%1$s)(%s)?|ms".formatted(MEANS, TIMES, UNITS));
   }
 
-  private boolean has(String alternatives) {
+  private boolean hasWord(String alternatives) {
     return words.matches("(.* )?(" + alternatives + ")( .*)?");
   }
 }

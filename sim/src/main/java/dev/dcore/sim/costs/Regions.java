@@ -64,9 +64,9 @@ public final class Regions {
       if (text.indexOf(0) >= 0) {
         throw new IllegalArgumentException("this is not a text file: save the table as CSV");
       }
-      // A result of 0 means that every line was decoded without errors.
-      boolean unicode = TypedText.firstSpoiltLine(text) == 0;
-      return parse(unicode ? text : new String(bytes, Charset.forName("windows-1252")));
+      // `firstSpoiltLine` returns the first line with a decoding error, or 0 if there is none.
+      boolean isUnicode = TypedText.firstSpoiltLine(text) == 0;
+      return parse(isUnicode ? text : new String(bytes, Charset.forName("windows-1252")));
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("there is no file " + file, e);
     } catch (IOException e) {
@@ -106,17 +106,17 @@ public final class Regions {
     if (wanted.isEmpty()) {
       throw new IllegalArgumentException("name at least one region of " + String.join(", ", names));
     }
-    List<Integer> kept = new ArrayList<>();
+    List<Integer> indexes = new ArrayList<>();
     for (String name : wanted) {
       int index = find(name);
-      if (kept.contains(index)) {
+      if (indexes.contains(index)) {
         throw new IllegalArgumentException("name the region " + names.get(index) + " only once");
       }
-      kept.add(index);
+      indexes.add(index);
     }
     return new Regions(
-        kept.stream().map(names::get).toList(),
-        kept.stream().flatMap(from -> kept.stream().map(to -> link(from, to))).toList());
+        indexes.stream().map(names::get).toList(),
+        indexes.stream().flatMap(from -> indexes.stream().map(to -> link(from, to))).toList());
   }
 
   /// Returns a copy in which every link has this jitter, capped at the link's round-trip time.

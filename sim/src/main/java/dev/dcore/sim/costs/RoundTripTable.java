@@ -68,7 +68,7 @@ final class RoundTripTable {
   /// none.
   private int unitColumn = -1;
 
-  /// Whether any round trip had no unit, and was assumed to be in milliseconds.
+  /// Whether some round-trip time had no unit, so that milliseconds were assumed.
   private boolean assumedMillis;
 
   private RoundTripTable(String csv) {
@@ -85,12 +85,12 @@ final class RoundTripTable {
       Row header = rows.get(i);
       List<Row> body = rows.subList(i + 1, rows.size());
       if (column(header, FROM) >= 0 && column(header, TO) >= 0) {
-        readList(header, withoutRepeats(header, body));
+        readList(header, withoutRepeatedHeaders(header, body));
         return regions();
       }
       int labels = labelColumn(header, body);
       if (labels >= 0) {
-        readMatrix(header, labels, withoutRepeats(header, body));
+        readMatrix(header, labels, withoutRepeatedHeaders(header, body));
         return regions();
       }
     }
@@ -99,23 +99,23 @@ final class RoundTripTable {
             + " or a list with the columns from, to and rtt");
   }
 
-  private static List<Row> withoutRepeats(Row header, List<Row> body) {
+  private static List<Row> withoutRepeatedHeaders(Row header, List<Row> body) {
     return body.stream().filter(row -> !row.cells().equals(header.cells())).toList();
   }
 
   private void readList(Row header, List<Row> body) {
     unitColumn = column(header, UNIT);
-    List<Row> data = body.stream().filter(row -> row.filled() > 1).toList();
+    List<Row> data = body.stream().filter(row -> row.nonEmptyCells() > 1).toList();
     Column time =
-        choose(header, data, "rtt", Heading::isTime, (row, it) -> link(row, it.cell(row), it));
+        chooseColumn(header, data, "rtt", Heading::isTime, (row, it) -> link(row, it.cell(row), it));
     if (time.index < 0) {
       throw error(header, "there is no column rtt: give that name to the column of round trips");
     }
     int from = column(header, FROM);
     int to = column(header, TO);
     Column jitter =
-        choose(header, data, "jitter", Heading::isJitter, (row, it) -> jitterNanos(row, it, time));
-    Column loss = choose(header, data, "loss", Heading::isLoss, this::share);
+        chooseColumn(header, data, "jitter", Heading::isJitter, (row, it) -> jitterNanos(row, it, time));
+    Column loss = chooseColumn(header, data, "loss", Heading::isLoss, this::lossFraction);
     for (Row row : data) {
       for (int column = header.cells().size(); column < row.cells().size(); column++) {
         if (isQuantity(row.cell(column))) {
@@ -123,26 +123,26 @@ final class RoundTripTable {
         }
       }
       long nanos = link(row, time.cell(row), time).roundTripNanos();
-      Link link = checked(row, nanos, jitterNanos(row, jitter, time), share(row, loss));
-      add(row, region(row, row.cell(from)), region(row, row.cell(to)), link);
+      Link link = validatedLink(row, nanos, jitterNanos(row, jitter, time), lossFraction(row, loss));
+      add(row, registerRegion(row, row.cell(from)), registerRegion(row, row.cell(to)), link);
     }
     checkNotes(
-        time, sheet.rows().stream().filter(row -> row.line() < header.line() || row.filled() == 1));
+        time, sheet.rows().stream().filter(row -> row.line() < header.line() || row.nonEmptyCells() == 1));
   }
 
   /// Returns the column whose heading best matches `name`, according to [Heading#rank]. Throws if
   /// several columns match equally well but have different values.
-  private static Column choose(
+  private static Column chooseColumn(
       Row header,
       List<Row> data,
       String name,
-      Predicate<Heading> fits,
+      Predicate<Heading> isCandidate,
       BiFunction<Row, Column, Object> value) {
     TreeMap<Integer, List<Column>> ranked = new TreeMap<>();
     for (int index = 0; index < header.cells().size(); index++) {
       Column column = new Column(header, index);
       int rank = column.heading.rank(name);
-      if (fits.test(column.heading)
+      if (isCandidate.test(column.heading)
           && (rank == 0 || data.stream().map(column::cell).anyMatch(RoundTripTable::hasDigit))) {
         ranked.computeIfAbsent(rank, _ -> new ArrayList<>()).add(column);
       }
@@ -158,15 +158,16 @@ final class RoundTripTable {
           .anyMatch(row -> !value.apply(row, first).equals(value.apply(row, other)))) {
         throw error(
             header,
-            "both '%s' and '%s' could be the %s: name only the right column %3$s"
+            "both '%s' and '%s' could be the %s: rename only the correct one to %3$s"
                 .formatted(first.heading.text(), other.heading.text(), name));
       }
     }
     return first;
   }
 
-  /// Rejects a table whose title contradicts the defaults. A title such as "One-way times in µs"
-  /// may or may not describe the numbers, so the heading must be explicit.
+  /// Rejects the table if a title or note suggests that the defaults (round trips, in milliseconds)
+  /// are wrong. A title such as "One-way times in µs" may or may not describe the numbers, so the
+  /// user is asked to make the column heading explicit.
   private void checkNotes(Column time, Stream<Row> rows) {
     List<Column> notes = new ArrayList<>();
     for (Row row : Stream.concat(rows, sheet.comments().stream()).toList()) {
@@ -180,7 +181,7 @@ final class RoundTripTable {
     boolean unitKnown =
         !assumedMillis
             || notes.stream().anyMatch(it -> it.heading.declaredUnits().contains(Heading.MILLIS));
-    boolean waysKnown =
+    boolean factorKnown =
         time.heading.saysOneWay()
             || time.heading.saysRoundTrip()
             || notes.stream().anyMatch(it -> it.heading.saysRoundTrip());
@@ -190,7 +191,7 @@ final class RoundTripTable {
       if (!unitKnown && !note.heading.declaredUnits().isEmpty()) {
         throw error(note.header, quoted + " suggests a unit other than ms: write the unit" + place);
       }
-      if (!waysKnown && note.heading.saysOneWay()) {
+      if (!factorKnown && note.heading.saysOneWay()) {
         throw error(note.header, quoted + " suggests one-way times: write one-way or rtt" + place);
       }
     }
@@ -226,7 +227,7 @@ final class RoundTripTable {
       String key = Regions.key(row.cell(labels));
       if (!key.isEmpty() && columns.contains(key)) {
         rows.add(row);
-        String _ = region(row, row.cell(labels));
+        String _ = registerRegion(row, row.cell(labels));
       } else if (row.cells().stream().skip(1).anyMatch(RoundTripTable::isQuantity)) {
         throw error(row, "the row '" + row.cell(labels) + "' has no column of that name");
       }
@@ -251,7 +252,7 @@ final class RoundTripTable {
     checkNotes(corner, sheet.rows().stream());
   }
 
-  private String region(Row row, String name) {
+  private String registerRegion(Row row, String name) {
     String key = Regions.key(name);
     if (key.isEmpty()) {
       throw error(row, "the name of a region is missing");
@@ -274,7 +275,7 @@ final class RoundTripTable {
     if (names.isEmpty()) {
       throw new IllegalArgumentException("the table has no rows below its header");
     }
-    List<Link> all = new ArrayList<>();
+    List<Link> matrix = new ArrayList<>();
     for (String from : names.keySet()) {
       for (String to : names.keySet()) {
         Link link = links.getOrDefault(List.of(from, to), links.get(List.of(to, from)));
@@ -282,38 +283,38 @@ final class RoundTripTable {
           throw new IllegalArgumentException(
               "add the round trip between " + names.get(from) + " and " + names.get(to));
         }
-        all.add(link == null ? Presets.IN_RACK : link);
+        matrix.add(link == null ? Presets.IN_RACK : link);
       }
     }
-    return new Regions(List.copyOf(names.values()), all);
+    return new Regions(List.copyOf(names.values()), matrix);
   }
 
   // ----------------------------------------------------------------------------------------- cells
 
   private Link link(Row row, String cell, Column column) {
     String[] parts = PLUS_MINUS.split(cell, 2);
-    OptionalInt stated = unit(row, cell, column);
-    int unit = stated.orElse(Heading.MILLIS);
+    OptionalInt explicitUnit = unit(row, cell, column);
+    int unit = explicitUnit.orElse(Heading.MILLIS);
     // The factor is 2 for one-way times, and 1 for round trips.
-    int ways = at(column.header, column.heading::ways);
+    int factor = withLineNumber(column.header, column.heading::roundTripFactor);
     long nanos = nanos(row, parts[0], unit);
-    assumedMillis |= stated.isEmpty() && nanos > 0;
+    assumedMillis |= explicitUnit.isEmpty() && nanos > 0;
     long jitterNanos = parts.length == 1 ? 0 : nanos(row, parts[1], unit);
-    return checked(row, ways * nanos, ways * jitterNanos, 0);
+    return validatedLink(row, factor * nanos, factor * jitterNanos, 0);
   }
 
   private long jitterNanos(Row row, Column jitter, Column time) {
-    Link timed = link(row, time.cell(row), time);
+    Link rttLink = link(row, time.cell(row), time);
     String cell = jitter.cell(row);
     if (isAbsent(cell)) {
-      return timed.jitterNanos();
+      return rttLink.jitterNanos();
     }
-    OptionalInt stated = unit(row, cell, jitter);
-    long nanos = nanos(row, cell, stated.orElse(Heading.MILLIS));
-    if (stated.isEmpty()) {
+    OptionalInt explicitUnit = unit(row, cell, jitter);
+    long nanos = nanos(row, cell, explicitUnit.orElse(Heading.MILLIS));
+    if (explicitUnit.isEmpty()) {
       long nanosInRttUnit =
           nanos(row, cell, unit(row, time.cell(row), time).orElse(Heading.MILLIS));
-      if (nanosInRttUnit != nanos && nanosInRttUnit <= timed.roundTripNanos()) {
+      if (nanosInRttUnit != nanos && nanosInRttUnit <= rttLink.roundTripNanos()) {
         throw error(
             row, "the jitter " + cell + " can be in ms or in the round trip's unit: add its unit");
       }
@@ -324,30 +325,31 @@ final class RoundTripTable {
   /// Returns a cell's unit, if stated. In "280 ± 20 µs", the unit applies to both numbers.
   private OptionalInt unit(Row row, String cell, Column column) {
     OptionalInt cellUnit =
-        PLUS_MINUS.splitAsStream(cell).flatMapToInt(part -> suffix(part).stream()).findFirst();
+        PLUS_MINUS.splitAsStream(cell).flatMapToInt(part -> unitSuffix(part).stream()).findFirst();
     if (cellUnit.isPresent()) {
       return cellUnit;
     }
-    OptionalInt headingUnit = at(column.header, column.heading::unit);
-    return headingUnit.isPresent() ? headingUnit : suffix("1" + row.cell(unitColumn));
+    OptionalInt headingUnit = withLineNumber(column.header, column.heading::unit);
+    // The unit column holds a bare unit. Prefixing "1" lets it be parsed as a quantity.
+    return headingUnit.isPresent() ? headingUnit : unitSuffix("1" + row.cell(unitColumn));
   }
 
-  private static OptionalInt suffix(String cell) {
+  private static OptionalInt unitSuffix(String cell) {
     Matcher quantity = QUANTITY.matcher(cell);
     String unit = quantity.matches() ? quantity.group(2) : null;
     return unit == null || unit.equals("%")
         ? OptionalInt.empty()
-        : OptionalInt.of(Heading.digits(unit));
+        : OptionalInt.of(Heading.exponent(unit));
   }
 
-  private static Link checked(Row row, long roundTripNanos, long jitterNanos, double loss) {
-    return at(row, () -> new Link(roundTripNanos, jitterNanos, loss));
+  private static Link validatedLink(Row row, long roundTripNanos, long jitterNanos, double loss) {
+    return withLineNumber(row, () -> new Link(roundTripNanos, jitterNanos, loss));
   }
 
   /// Adds the row's line number to any parse error.
-  private static <T> T at(Row row, Supplier<T> reading) {
+  private static <T> T withLineNumber(Row row, Supplier<T> parser) {
     try {
-      return reading.get();
+      return parser.get();
     } catch (IllegalArgumentException e) {
       throw error(row, String.valueOf(e.getMessage()));
     }
@@ -357,13 +359,13 @@ final class RoundTripTable {
     if (cell.endsWith("%")) {
       throw error(row, "'" + cell + "' is not a time");
     }
-    int digits = suffix(cell).orElse(unit);
-    BigDecimal number = number(row, cell, digits < Heading.MILLIS);
+    int exponent = unitSuffix(cell).orElse(unit);
+    BigDecimal number = number(row, cell, exponent < Heading.MILLIS);
     // Cap the result, so that a huge value fails validation later instead of overflowing.
-    return Math.round(Math.min(number.movePointRight(digits).doubleValue(), 1e18));
+    return Math.round(Math.min(number.movePointRight(exponent).doubleValue(), 1e18));
   }
 
-  private double share(Row row, Column loss) {
+  private double lossFraction(Row row, Column loss) {
     String cell = loss.cell(row);
     boolean percent = (cell + loss.heading.text()).matches("(?is).*(%|percent|pct).*");
     return isAbsent(cell)
@@ -408,7 +410,7 @@ final class RoundTripTable {
         .orElse(-1);
   }
 
-  private static IllegalArgumentException error(Row row, String what) {
-    return new IllegalArgumentException("line " + row.line() + ": " + what);
+  private static IllegalArgumentException error(Row row, String message) {
+    return new IllegalArgumentException("line " + row.line() + ": " + message);
   }
 }

@@ -16,9 +16,9 @@ final class Sheet {
   /// separator.
   private static final Pattern AMBIGUOUS = Pattern.compile("[1-9][.,]\\d{3}");
 
-  /// Like [#AMBIGUOUS], but for *fine* units, those smaller than a millisecond. More numbers are
-  /// ambiguous in such units: 92,000 µs could plausibly mean either 92 µs or 92 ms.
-  private static final Pattern AMBIGUOUS_IF_FINE = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
+  /// Replaces [#AMBIGUOUS] for units smaller than a millisecond. More numbers are ambiguous in such
+  /// units: 92,000 µs could plausibly mean either 92 µs or 92 ms.
+  private static final Pattern AMBIGUOUS_SUB_MILLISECOND = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
 
   private static final Pattern NUMBER = Pattern.compile("\\d*[.,]\\d+");
 
@@ -35,7 +35,7 @@ final class Sheet {
     }
 
     // Returns the number of non-empty cells.
-    long filled() {
+    long nonEmptyCells() {
       return cells.stream().filter(cell -> !cell.isEmpty()).count();
     }
   }
@@ -45,9 +45,9 @@ final class Sheet {
 
   /// The decimal marks found in the file's unambiguous numbers. They determine how the ambiguous
   /// numbers are read.
-  private final List<Character> marks;
+  private final List<Character> decimalMarks;
 
-  private final List<Character> marksIfFine;
+  private final List<Character> subMillisecondDecimalMarks;
 
   Sheet(String text) {
     String lines = text.replace("\r\n", "\n").replace('\r', '\n');
@@ -57,13 +57,13 @@ final class Sheet {
     }
     this.rows = split.stream().filter(row -> !row.isComment()).toList();
     this.comments = split.stream().filter(Row::isComment).toList();
-    this.marks = marks(rows, AMBIGUOUS);
-    this.marksIfFine = marks(rows, AMBIGUOUS_IF_FINE);
+    this.decimalMarks = decimalMarks(rows, AMBIGUOUS);
+    this.subMillisecondDecimalMarks = decimalMarks(rows, AMBIGUOUS_SUB_MILLISECOND);
   }
 
-  private static List<Character> marks(List<Row> rows, Pattern ambiguous) {
+  private static List<Character> decimalMarks(List<Row> rows, Pattern ambiguous) {
     return rows.stream()
-        .filter(row -> row.filled() > 1)
+        .filter(row -> row.nonEmptyCells() > 1)
         .flatMap(row -> row.cells.stream())
         .flatMap(cell -> NUMBER.matcher(cell).results())
         .filter(number -> !ambiguous.matcher(number.group()).matches())
@@ -83,12 +83,12 @@ final class Sheet {
   /// Parses a number. If its separator is ambiguous, the rest of the file decides what it means.
   ///
   /// @param digits the text, which may have a decimal mark, group separators and an exponent
-  /// @param fine whether the number's unit is smaller than a millisecond
-  BigDecimal number(String digits, boolean fine) {
+  /// @param subMillisecond whether the number's unit is smaller than a millisecond
+  BigDecimal number(String digits, boolean subMillisecond) {
     String plain = digits.replaceAll("[\\h'’]", "");
     char mark = plain.lastIndexOf(',') > plain.lastIndexOf('.') ? ',' : '.';
-    if ((fine ? AMBIGUOUS_IF_FINE : AMBIGUOUS).matcher(plain).matches()) {
-      List<Character> known = fine ? marksIfFine : marks;
+    if ((subMillisecond ? AMBIGUOUS_SUB_MILLISECOND : AMBIGUOUS).matcher(plain).matches()) {
+      List<Character> known = subMillisecond ? subMillisecondDecimalMarks : decimalMarks;
       if (known.size() == 1) {
         mark = known.getFirst();
       } else if (mark == ',') {
@@ -124,7 +124,7 @@ final class Sheet {
         cell.setLength(0);
         if (c == '\n') {
           Row row = new Row(rowStartLine, List.copyOf(cells));
-          if (row.filled() > 0) {
+          if (row.nonEmptyCells() > 0) {
             rows.add(row);
           }
           cells.clear();

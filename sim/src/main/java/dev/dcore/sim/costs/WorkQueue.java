@@ -8,11 +8,12 @@ import java.util.Deque;
 final class WorkQueue {
   private record Period(long startNanos, long endNanos) {}
 
-  /// The busy periods that had not ended when [#busyNanos] was last called. They are disjoint.
+  /// The current and future busy periods, in order and without overlap. [#busyNanos] removes the
+  /// periods that have ended.
   private final Deque<Period> periods = new ArrayDeque<>();
 
-  /// The total length of the busy periods that have ended, minus the busy time before the last
-  /// reset.
+  /// The total length of the periods removed from `periods`. A reset subtracts all busy time so
+  /// far, so this can be negative while a period is in progress.
   private long pastNanos;
 
   private long lastStartNanos = -1;
@@ -25,10 +26,10 @@ final class WorkQueue {
     // Remove the periods that have ended.
     long _ = busyNanos(nowNanos);
     lastStartNanos = Math.max(readyNanos, freeNanos);
-    boolean continues = !periods.isEmpty() && lastStartNanos == freeNanos;
+    boolean extendsLastPeriod = !periods.isEmpty() && lastStartNanos == freeNanos;
     freeNanos = lastStartNanos + nanos;
     periods.add(
-        new Period(continues ? periods.removeLast().startNanos : lastStartNanos, freeNanos));
+        new Period(extendsLastPeriod ? periods.removeLast().startNanos : lastStartNanos, freeNanos));
     return freeNanos;
   }
 

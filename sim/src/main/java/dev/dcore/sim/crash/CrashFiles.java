@@ -59,7 +59,7 @@ public final class CrashFiles {
 
   /// Makes the creations, renames and deletions in a directory survive a power loss.
   ///
-  /// @param directory empty for the root
+  /// @param directory the directory's path, or an empty string for the root
   public void syncDirectory(String directory) throws IOException {
     run((port, id) -> port.syncDirectory(id, directory));
   }

@@ -32,6 +32,8 @@ public final class CrashMachine {
   /// Counts process restarts, so that the timers of a dead process do not fire.
   private int incarnation;
 
+  /// Creates a machine with an empty disk.
+  ///
   /// @param choices the disk's source of randomness
   /// @param sectorBytes the disk's sector size
   /// @hidden
@@ -115,11 +117,11 @@ public final class CrashMachine {
     crashAt = disk.completed() + operations;
   }
 
-  /// Ends the process and cuts the power immediately. `fate` determines what happens to writes that
+  /// Ends the process and cuts the power immediately. `loss` determines what happens to writes that
   /// were not synced.
-  public void losePower(PowerLoss fate) {
+  public void losePower(PowerLoss loss) {
     endProcess();
-    disk.losePower(fate);
+    disk.losePower(loss);
   }
 
   /// Ends the process and cuts the power. Which of the unsynced writes survive is chosen at random.

@@ -14,25 +14,25 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// Tests every crash point of a workload: after each disk operation, at each byte of the last
-/// write, and again at each operation of the recovery. It can also corrupt each byte of each file.
+/// Tests that a storage system recovers from a crash at any point of a workload. The test crashes
+/// the machine after each disk operation, tears the last write at each byte, and crashes again
+/// after each operation of the recovery. It can also corrupt each byte of each file.
 ///
 /// ```java
 /// CrashMatrix.of(new MySubject()).run().assertPassed();
 /// ```
 ///
-/// The seed determines the order in which operations complete, and all other random choices.
-///
-/// @param <H> the history, which records what the storage under test (a [CrashSubject]) has
-///   acknowledged, and outlives each crash
-/// @param seed the seed of the disk's random choices
+/// @param <H> the type of the subject's history, a record of what the storage has acknowledged. The
+///   history survives each crash
+/// @param subject the storage under test and its workload
+/// @param seed the seed of all random choices, such as the order in which disk operations complete
 /// @param sectorBytes the disk's sector size
-/// @param randomLosses the number of random power losses per crash point. In each, chance decides
-///   which unsynced sectors, file lengths and file names survive
+/// @param randomLosses the number of random power losses per crash point. Each keeps a random
+///   subset of the unsynced sectors, file lengths and file names
 /// @param stride the distance between crash points: 1 for every operation, 2 for every other one,
 ///   and so on
-/// @param byteStride the distance between the bytes at which the last write is torn or a file is
-///   corrupted. The seed selects the first corrupted byte
+/// @param byteStride the distance between the offsets at which a write is torn or a file is
+///   corrupted. The seed selects the first corrupted offset
 /// @param recoveryStride the distance between crash points during recovery; 0 for none
 @Api
 public record CrashMatrix<H>(
@@ -57,9 +57,9 @@ public record CrashMatrix<H>(
 
   /// Returns a copy with another seed. The seed changes the order in which disk operations
   /// complete, and which data the random power losses destroy.
-  public CrashMatrix<H> withSeed(long other) {
+  public CrashMatrix<H> withSeed(long newSeed) {
     return new CrashMatrix<>(
-        subject, other, sectorBytes, randomLosses, stride, byteStride, recoveryStride);
+        subject, newSeed, sectorBytes, randomLosses, stride, byteStride, recoveryStride);
   }
 
   /// Returns a copy with another sector size, the unit in which a power loss keeps or drops writes.
@@ -79,8 +79,8 @@ public record CrashMatrix<H>(
   /// Receives progress reports, on any thread.
   @FunctionalInterface
   public interface Progress {
-    /// Reports that `cases` of `all` cases have been checked.
-    void ended(int cases, int all);
+    /// Reports that `cases` out of `total` cases have been checked.
+    void ended(int cases, int total);
   }
 
   /// One way to crash the machine.
@@ -131,13 +131,13 @@ public record CrashMatrix<H>(
     for (long point = 0; point <= operations; point += stride) {
       points.add(point);
     }
-    AtomicInteger ended = new AtomicInteger();
+    AtomicInteger completed = new AtomicInteger();
     ParallelSeeds.run(
             points,
             point -> {
-              CrashReport found = crashAfter(point);
-              progress.ended(ended.incrementAndGet(), points.size());
-              return found;
+              CrashReport result = crashAfter(point);
+              progress.ended(completed.incrementAndGet(), points.size());
+              return result;
             })
         .forEach(report::add);
     return report;
@@ -168,27 +168,30 @@ public record CrashMatrix<H>(
     for (int i = 1; i <= randomLosses; i++) {
       crash(report, point, RANDOM, i);
     }
-    for (int at = byteStride; at < lastWriteBytes; at += byteStride) {
-      int kept = at;
+    for (int offset = byteStride; offset < lastWriteBytes; offset += byteStride) {
+      int survivingBytes = offset;
       crash(
           report,
           point,
           new CrashMode(
               "power lost, last write torn",
-              "power loss that keeps only " + kept + " bytes of the last write",
+              "power loss that keeps only " + survivingBytes + " bytes of the last write",
               true,
-              machine -> machine.losePower(PowerLoss.inLastWrite(kept))),
+              machine -> machine.losePower(PowerLoss.inLastWrite(survivingBytes))),
           0);
     }
     return report;
   }
 
-  /// Tests one crash and its recovery, and then crashes during that recovery.
+  /// Tests one crash and its recovery. Then repeats the test with a second crash at each point of
+  /// the recovery.
   ///
+  /// @param variant selects the disk's random stream, so that the random power losses at one crash
+  ///   point differ. It is 0 for the other crash modes
   /// @return the length of the last unsynced write at the crash point
   private int crash(CrashReport report, long point, CrashMode mode, int variant) {
     report.add(mode.kind(), 1);
-    String when = "after operation " + point + ", " + mode.description() + variant(variant);
+    String scenario = "after operation " + point + ", " + mode.description() + variant(variant);
     CrashMachine machine = machine(variant);
     H history = subject.begin();
     int lastWriteBytes = 0;
@@ -203,21 +206,21 @@ public record CrashMatrix<H>(
       subject.check(machine, history);
       if (recoveryStride > 0 && !mode.tearsLastWrite()) {
         for (long second = 0; second <= recovery; second += recoveryStride) {
-          crashAgain(report, point, mode, variant, second);
+          crashDuringRecovery(report, point, mode, variant, second);
         }
       }
     } catch (Exception | AssertionError e) {
-      report.fail(when, e);
+      report.fail(scenario, e);
     }
     report.add(machine);
     return lastWriteBytes;
   }
 
-  private void crashAgain(
+  private void crashDuringRecovery(
       CrashReport report, long point, CrashMode first, int variant, long operations) {
     for (CrashMode second : List.of(KILLED, ALL_LOST, RANDOM)) {
       report.add("crashes in recovery", 1);
-      String when =
+      String scenario =
           "after operation "
               + point
               + ", "
@@ -241,7 +244,7 @@ public record CrashMatrix<H>(
         second.inject().accept(machine);
         subject.check(machine, history);
       } catch (Exception | AssertionError e) {
-        report.fail(when, e);
+        report.fail(scenario, e);
       }
       report.add(machine);
     }
@@ -271,8 +274,8 @@ public record CrashMatrix<H>(
     }
     finishedMachine.kill();
     SortedMap<String, byte[]> image = finishedMachine.disk().image();
-    int all = image.values().stream().mapToInt(b -> Math.ceilDiv(b.length, sectorBytes)).sum();
-    AtomicInteger ended = new AtomicInteger();
+    int total = image.values().stream().mapToInt(b -> Math.ceilDiv(b.length, sectorBytes)).sum();
+    AtomicInteger completed = new AtomicInteger();
     image.forEach(
         (file, bytes) -> {
           List<Long> blocks = new ArrayList<>();
@@ -282,9 +285,9 @@ public record CrashMatrix<H>(
           ParallelSeeds.run(
                   blocks,
                   block -> {
-                    CrashReport found = flipBlock(image, history, file, block);
-                    progress.ended(ended.incrementAndGet(), all);
-                    return found;
+                    CrashReport result = flipBlock(image, history, file, block);
+                    progress.ended(completed.incrementAndGet(), total);
+                    return result;
                   })
               .forEach(report::add);
         });
@@ -295,15 +298,15 @@ public record CrashMatrix<H>(
     CrashReport report = new CrashReport();
     int length = image.getOrDefault(file, new byte[0]).length;
     long end = Math.min(block + sectorBytes, length);
-    for (long at = block + seed % byteStride; at < end; at += byteStride) {
+    for (long offset = block + seed % byteStride; offset < end; offset += byteStride) {
       CrashMachine machine = machine(0);
       machine.disk().load(image);
-      DiskDamage.Done damage = machine.disk().damage().flip(file, at, 1 << at % Byte.SIZE);
+      DiskDamage.Done damage = machine.disk().damage().flip(file, offset, 1 << offset % Byte.SIZE);
       report.add("bytes flipped", 1);
       try {
         report.add("flips: " + subject.checkDamaged(machine, history, damage), 1);
       } catch (Exception | AssertionError e) {
-        report.fail("a bit flipped in " + file + " at " + at, e);
+        report.fail("a bit flipped in " + file + " at " + offset, e);
       }
       report.add(machine);
     }

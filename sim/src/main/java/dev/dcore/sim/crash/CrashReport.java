@@ -37,6 +37,14 @@ public final class CrashReport {
   private final List<Failure> failures = new ArrayList<>();
   private long failed;
 
+  /// Creates an empty report.
+  ///
+  /// Counts cases of the given kind.
+  ///
+  /// Records a failed case.
+  ///
+  /// Merges another report into this one.
+  ///
   /// @hidden
   @Internal
   public CrashReport() {}

@@ -40,6 +40,6 @@ public interface CrashSubject<H> {
   /// @throws AssertionError if the storage missed the corruption or reported something else
   default String checkDamaged(CrashMachine machine, H history, DiskDamage.Done damage)
       throws Exception {
-    throw new UnsupportedOperationException("this subject is not tested for damage");
+    throw new UnsupportedOperationException("override checkDamaged to test file corruption");
   }
 }

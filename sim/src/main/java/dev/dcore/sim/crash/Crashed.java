@@ -9,6 +9,6 @@ public final class Crashed extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   Crashed() {
-    super("the process was ended", null, false, false);
+    super("the simulated process crashed", null, false, false);
   }
 }

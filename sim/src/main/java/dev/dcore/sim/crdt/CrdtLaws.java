@@ -42,9 +42,9 @@ public final class CrdtLaws<T extends Crdt<T>> {
     /// Returns a random update of the state, as a delta or as the whole new state.
     ///
     /// @param writer the identity of the replica that makes the update
-    /// @param draw the random generator, which must be the only source of randomness. Choose from a
-    ///   small set of values, so that updates conflict
-    T next(T state, Writer writer, Choice draw);
+    /// @param random the random generator, which must be the only source of randomness. Choose from
+    ///   a small set of values, so that updates conflict
+    T next(T state, Writer writer, Choice random);
   }
 
   private final T initial;
@@ -77,25 +77,25 @@ public final class CrdtLaws<T extends Crdt<T>> {
   public void check() {
     boolean changed = false;
     for (int history = 0; history < HISTORIES; history++) {
-      Choice draw = Choices.seeded(history, "laws").choice("step");
-      changed |= !new History(draw).run(1 + history * STEPS_MAX / HISTORIES).equals(initial);
+      Choice random = Choices.seeded(history, "laws").choice("step");
+      changed |= !new History(random).run(1 + history * STEPS_MAX / HISTORIES).equals(initial);
     }
     require(changed, "no update changes the state, so nothing was tested", "a", initial);
   }
 
   private final class History {
-    private final Choice draw;
+    private final Choice random;
     private final List<T> replicas = new ArrayList<>(Collections.nCopies(REPLICAS, initial));
     private final List<T> deltas = new ArrayList<>();
 
-    /// All states and deltas so far. `originalTexts` has the original text of each, to detect
-    /// mutation.
+    /// All states and deltas so far.
     private final List<T> states = new ArrayList<>();
 
+    /// The result of `toString` for each of `states` when it was recorded, to detect mutation.
     private final List<String> originalTexts = new ArrayList<>();
 
-    History(Choice draw) {
-      this.draw = draw;
+    History(Choice random) {
+      this.random = random;
     }
 
     /// Runs the given number of random steps, checks that the replicas converge, and returns their
@@ -103,9 +103,9 @@ public final class CrdtLaws<T extends Crdt<T>> {
     T run(int steps) {
       recordAndCheck(initial);
       for (int step = 0; step < steps; step++) {
-        int replica = draw.below(REPLICAS);
+        int replica = random.below(REPLICAS);
         T state = replicas.get(replica);
-        T arriving = draw.chance(0.5) ? pickRandom(states) : update(state, replica);
+        T arriving = random.chance(0.5) ? pickRandom(states) : update(state, replica);
         replicas.set(replica, recordAndCheck(state.join(arriving)));
       }
       T expected = deltas.stream().reduce(initial, Crdt::join);
@@ -124,8 +124,9 @@ public final class CrdtLaws<T extends Crdt<T>> {
     }
 
     private T update(T state, int replica) {
-      Writer writer = new Writer(0, 0, (replica + 1L) << Integer.SIZE); // printed as 1, 2 or 3
-      deltas.add(recordAndCheck(updates.next(state, writer, draw)));
+      // Choose the ID so that counterexamples show the writer as 1, 2 or 3.
+      Writer writer = new Writer(0, 0, (replica + 1L) << Integer.SIZE);
+      deltas.add(recordAndCheck(updates.next(state, writer, random)));
       return deltas.getLast();
     }
 
@@ -133,7 +134,7 @@ public final class CrdtLaws<T extends Crdt<T>> {
       List<T> inFlight = new ArrayList<>(deltas);
       T joined = state;
       while (!inFlight.isEmpty()) {
-        joined = joined.join(inFlight.remove(draw.below(inFlight.size())));
+        joined = joined.join(inFlight.remove(random.below(inFlight.size())));
       }
       return joined;
     }
@@ -164,8 +165,8 @@ public final class CrdtLaws<T extends Crdt<T>> {
       }
     }
 
-    private T pickRandom(List<T> all) {
-      return all.get(draw.below(all.size()));
+    private T pickRandom(List<T> candidates) {
+      return candidates.get(random.below(candidates.size()));
     }
   }
 

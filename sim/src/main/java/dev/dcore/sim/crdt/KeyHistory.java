@@ -13,16 +13,18 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The updates of one key in a [ReplicaHistory], and the checks of reads against them. An update
-/// *supersedes* the writes whose values it overwrites or deletes. A set of writes is stored as a
-/// bit set of their indexes.
+/// Records the updates of one key in a [ReplicaHistory], and checks reads against them. An update
+/// *supersedes* the writes whose values it overwrites or deletes. Its `past` is the set of writes
+/// that it is certain to supersede. A set of writes is stored as a bit set of their indexes.
 ///
 /// A read must obey two rules:
 ///
 /// - A write that is known to be superseded must be absent.
-/// - A write that is known to have happened must be present, unless it may have been discarded or
-///   superseded. It may have been superseded if a chain of updates, each possibly superseding the
-///   previous one, ends in a deletion or in a value that the read found.
+/// - A write that is known to have happened must be present, unless its absence can be explained.
+///
+/// There are two valid explanations. The test may have *discarded* the value, which means that it
+/// allowed the store to lose it. Or the write may have been superseded, directly or through a chain
+/// of updates, by a deletion or by a value that the read returned.
 final class KeyHistory<V> {
   /// The writes that are known to have happened, and those that are known to be superseded.
   record Knowledge(BitSet written, BitSet superseded) {
@@ -34,19 +36,22 @@ final class KeyHistory<V> {
       return new Knowledge((BitSet) written.clone(), (BitSet) superseded.clone());
     }
 
-    void learn(int update, boolean writes, BitSet past) {
-      written.set(update, writes);
+    void learn(int update, boolean isWrite, BitSet past) {
+      written.set(update, isWrite);
       superseded.or(past);
     }
 
-    void addTo(BitSet all) {
-      all.or(written);
-      all.or(superseded);
+    void addTo(BitSet target) {
+      target.or(written);
+      target.or(superseded);
     }
   }
 
-  /// What one session knows of the key, from its own updates and from its reads.
-  record View(String session, Knowledge own, Knowledge seen) {}
+  /// What one session knows about the key.
+  ///
+  /// @param fromUpdates what the session has learned from its own updates
+  /// @param fromReads what the session has learned from its reads
+  record View(String session, Knowledge fromUpdates, Knowledge fromReads) {}
 
   private final String key;
   private final boolean lastWriterWins;
@@ -66,7 +71,7 @@ final class KeyHistory<V> {
     Update<V> update = new Update<>(this, view, updates.size(), value, past);
     if (value != null && writes.putIfAbsent(value, update) != null) {
       throw new IllegalArgumentException(
-          value + " is written to " + key + " twice: give each write a value of its own");
+          value + " is written to " + key + " twice: give each write a unique value");
     }
     updates.add(update);
     return update;
@@ -78,10 +83,10 @@ final class KeyHistory<V> {
     return discard;
   }
 
-  /// Returns an index limit for an update that completes now: it can supersede only writes with a
-  /// lower index. Normally an update cannot supersede writes that begin after it completes. With
-  /// last-writer-wins there is no limit, because the update's timestamp may come from a clock that
-  /// is ahead.
+  /// Returns the *horizon* of an update that completes now. The update can supersede only writes
+  /// whose index is below its horizon, which normally means writes that have already begun. With
+  /// last-writer-wins there is no such limit: a fast clock can give the update a higher timestamp
+  /// than later writes.
   int horizon() {
     return lastWriterWins ? Integer.MAX_VALUE : updates.size();
   }
@@ -132,9 +137,9 @@ final class KeyHistory<V> {
   void checkOrder(BitSet found, String reader) {
     for (Update<V> later : updates(found)) {
       for (Update<V> earlier : updates(intersection(found, later.past))) {
-        boolean own = earlier.view().session().equals(later.view().session());
+        boolean sameSession = earlier.view().session().equals(later.view().session());
         report(
-            own ? Kind.MONOTONIC_WRITES : Kind.WRITES_FOLLOW_READS,
+            sameSession ? Kind.MONOTONIC_WRITES : Kind.WRITES_FOLLOW_READS,
             reader
                 + " finds "
                 + earlier.value
@@ -216,7 +221,7 @@ final class KeyHistory<V> {
     return both;
   }
 
-  void report(Kind kind, String what) {
-    anomalies.accept(new Anomaly(kind, "in " + key + ", " + what));
+  void report(Kind kind, String message) {
+    anomalies.accept(new Anomaly(kind, "in " + key + ", " + message));
   }
 }

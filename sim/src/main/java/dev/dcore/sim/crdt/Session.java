@@ -43,9 +43,9 @@ public final class Session<K, V> {
   private final Function<K, KeyHistory<V>> keys;
   private final Map<K, View> views = new LinkedHashMap<>();
 
-  /// This session's recent writes and deletions. Because of the session's guarantees, each is
-  /// assumed to supersede values that the session wrote or read earlier. [#end] drops that
-  /// assumption for the updates that are still in flight.
+  /// This session's recent writes and deletions. The session guarantees imply that each of them
+  /// supersedes the values that the session wrote or read earlier. They are listed here so that
+  /// [#end] can withdraw this assumption from the updates that are still in flight.
   private final List<Update<V>> inferredUpdates = new ArrayList<>();
 
   Session(String name, Set<SessionGuarantee> guarantees, Function<K, KeyHistory<V>> keys) {
@@ -73,8 +73,8 @@ public final class Session<K, V> {
     return keys.apply(key).begin(view(key), value, new BitSet()).replaces(List.of());
   }
 
-  /// Records that the store is allowed to lose this value. Unlike a deletion, this covers only the
-  /// value itself. It does not allow reads to omit the older values that this one replaced.
+  /// Records that the store is allowed to lose this value. The permission covers only this value. A
+  /// deletion, in contrast, would also allow reads to omit the older values that it replaced.
   public Update<V> discard(K key, V value) {
     return keys.apply(key).discard(view(key), value);
   }
@@ -83,13 +83,13 @@ public final class Session<K, V> {
     View view = view(key);
     BitSet past = new BitSet();
     if (guarantees.contains(MONOTONIC_WRITES)) {
-      view.own().addTo(past);
+      view.fromUpdates().addTo(past);
     }
     if (guarantees.contains(WRITES_FOLLOW_READS)) {
-      view.seen().addTo(past);
+      view.fromReads().addTo(past);
     }
     Update<V> update = keys.apply(key).begin(view, value, past);
-    inferredUpdates.removeIf(earlier -> !earlier.isOpen());
+    inferredUpdates.removeIf(earlier -> !earlier.isPending());
     inferredUpdates.add(update);
     return update;
   }
@@ -98,23 +98,24 @@ public final class Session<K, V> {
   public Read<V> read(K key) {
     KeyHistory<V> history = keys.apply(key);
     View view = view(key);
-    Knowledge own = view.own().copy();
-    Knowledge seen = view.seen().copy();
+    Knowledge fromUpdates = view.fromUpdates().copy();
+    Knowledge fromReads = view.fromReads().copy();
     return values -> {
       BitSet found = history.identify(values, name);
       history.checkOrder(found, name);
       BitSet superseded = history.past(found);
       if (guarantees.contains(READ_YOUR_WRITES)) {
-        own.written().andNot(seen.superseded()); // an earlier read has explained their absence
+        // Do not expect writes that an earlier read has already shown to be superseded.
+        fromUpdates.written().andNot(fromReads.superseded());
         Kind kind = Kind.READ_YOUR_WRITES;
-        superseded.or(history.checkReflects(found, own, name, kind, kind));
+        superseded.or(history.checkReflects(found, fromUpdates, name, kind, kind));
       }
       if (guarantees.contains(MONOTONIC_READS)) {
         Kind kind = Kind.MONOTONIC_READS;
-        superseded.or(history.checkReflects(found, seen, name, kind, kind));
+        superseded.or(history.checkReflects(found, fromReads, name, kind, kind));
       }
-      view.seen().written().or(found);
-      view.seen().superseded().or(superseded);
+      view.fromReads().written().or(found);
+      view.fromReads().superseded().or(superseded);
     };
   }
 
@@ -124,7 +125,7 @@ public final class Session<K, V> {
   /// [Update#indeterminate].
   public void end() {
     guarantees.clear();
-    inferredUpdates.stream().filter(Update::isOpen).forEach(Update::presumeNothing);
+    inferredUpdates.stream().filter(Update::isPending).forEach(Update::dropInferredPast);
   }
 
   private View view(K key) {

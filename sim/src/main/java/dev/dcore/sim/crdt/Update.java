@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 @Api
 public final class Update<V> {
   private enum Outcome {
-    OPEN,
+    PENDING,
     ACKNOWLEDGED,
     INDETERMINATE,
     REJECTED
@@ -37,7 +37,7 @@ public final class Update<V> {
   /// session guarantees.
   private final BitSet replaced = new BitSet();
 
-  private Outcome outcome = Outcome.OPEN;
+  private Outcome outcome = Outcome.PENDING;
 
   Update(KeyHistory<V> key, KeyHistory.View view, int index, @Nullable V value, BitSet past) {
     this.key = key;
@@ -70,8 +70,8 @@ public final class Update<V> {
   /// Reports that the update took effect and must never be lost.
   public void acknowledged() {
     end(Outcome.ACKNOWLEDGED);
-    // Record the update as one of the session's own, for checking the session guarantees.
-    view.own().learn(index, value != null, past);
+    // The session's later operations are checked against this update.
+    view.fromUpdates().learn(index, value != null, past);
   }
 
   /// Reports that the outcome is unknown, for example because the node crashed: the update either
@@ -89,7 +89,7 @@ public final class Update<V> {
   }
 
   private void end(Outcome next) {
-    if (outcome != Outcome.OPEN
+    if (outcome != Outcome.PENDING
         && (outcome != Outcome.ACKNOWLEDGED || next != Outcome.INDETERMINATE)) {
       throw new IllegalStateException(this + " already has an outcome");
     }
@@ -98,12 +98,12 @@ public final class Update<V> {
   }
 
   /// Removes from [#past] the writes that were only inferred from session guarantees.
-  void presumeNothing() {
+  void dropInferredPast() {
     past.and(replaced);
   }
 
-  boolean isOpen() {
-    return outcome == Outcome.OPEN;
+  boolean isPending() {
+    return outcome == Outcome.PENDING;
   }
 
   boolean isAcknowledged() {

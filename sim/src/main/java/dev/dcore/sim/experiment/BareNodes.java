@@ -47,13 +47,12 @@ final class BareNodes {
     return simulation;
   }
 
-  /// Wraps a running simulation as the system to be measured. `entrance` passes a request to a
-  /// node.
-  static Subject.Started started(Simulation simulation, Subject.Entrance entrance) {
-    return new Subject.Started(
+  /// Wraps a running simulation as the system to be measured.
+  static Subject.RunningSystem asRunningSystem(Simulation simulation, Subject.Dispatcher dispatcher) {
+    return new Subject.RunningSystem(
         simulation,
         simulation.processes(),
-        entrance,
+        dispatcher,
         (condition, deadlineNanos) -> {
           boolean _ = simulation.queue().runUntil(condition, deadlineNanos);
         });

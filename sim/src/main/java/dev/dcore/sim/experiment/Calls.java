@@ -23,8 +23,8 @@ final class Calls implements Observer {
 
   private final Simulation simulation;
   private final Hardware hardware;
-  private final Subject.Started started;
-  private final List<Call> all = new ArrayList<>();
+  private final Subject.RunningSystem system;
+  private final List<Call> calls = new ArrayList<>();
 
   /// For each region, the running nodes with the shortest round trip. The region's requests go to
   /// these nodes in round-robin order.
@@ -32,16 +32,16 @@ final class Calls implements Observer {
 
   private final int[] roundRobinCounters;
 
-  /// An index into `all`. Every call before this index has ended.
+  /// An index into `calls`. Every call before this index has ended.
   private int oldest;
 
   private int inFlight;
   private String lastFailure = "no node has answered";
 
-  Calls(Hardware hardware, Subject.Started started) {
-    this.simulation = started.simulation();
+  Calls(Hardware hardware, Subject.RunningSystem system) {
+    this.simulation = system.simulation();
     this.hardware = hardware;
-    this.started = started;
+    this.system = system;
     this.roundRobinCounters = new int[hardware.costs().regions().names().size()];
     simulation.observe(Observer.both(simulation.observer(), this));
     findNearest();
@@ -82,7 +82,7 @@ final class Calls implements Observer {
 
     private void arrive() {
       if (node.running()) {
-        started.entrance().ask(node, request, this);
+        system.dispatcher().ask(node, request, this);
       } else {
         isRejected = true;
         fail(node + " is down");
@@ -100,30 +100,30 @@ final class Calls implements Observer {
     }
 
     @Override
-    public void rejected(String why) {
+    public void rejected(String reason) {
       isRejected = true;
-      failed(why);
+      failed(reason);
     }
 
     @Override
-    public void failed(String why) {
-      reply(() -> fail(why));
+    public void failed(String reason) {
+      reply(() -> fail(reason));
     }
 
     private void reply(Runnable onArrival) {
-      Runnable unlessLate =
+      Runnable deliverIfPending =
           () -> {
             if (!ended) {
               onArrival.run();
             }
           };
-      simulation.network().reply(node.index(), region, MESSAGE_BYTES, unlessLate);
+      simulation.network().reply(node.index(), region, MESSAGE_BYTES, deliverIfPending);
     }
 
-    private void fail(String why) {
+    private void fail(String reason) {
       if (!ended) {
-        failure = why;
-        lastFailure = why;
+        failure = reason;
+        lastFailure = reason;
         end();
       }
     }
@@ -137,18 +137,20 @@ final class Calls implements Observer {
 
   /// Sends a request from a client in the given region.
   ///
-  /// @param onEnd is called once, when the client has received an answer or has given up
+  /// @param onEnd a callback that runs once, when the client has received a response or has given
+  ///   up
   void send(Request request, int region, Consumer<Call> onEnd) {
-    if (all.size() == Load.OPERATIONS_MAX) {
+    if (calls.size() == Load.OPERATIONS_MAX) {
       throw new AssertionError(
           "the run has more than 2,000,000 operations: lower the load, or measure for less time");
     }
     List<SimProcess> near = nearest.get(region);
     Call call =
         new Call(request, region, near.get(roundRobinCounters[region]++ % near.size()), onEnd);
-    all.add(call);
+    calls.add(call);
     inFlight++;
-    if (oldest == all.size() - 1) {
+    // If there is no older call to watch, the timeout timer is not running. Start it.
+    if (oldest == calls.size() - 1) {
       simulation.queue().in(TIMEOUT_NANOS, this::expire);
     }
     simulation.network().request(region, call.node.index(), MESSAGE_BYTES, call::arrive);
@@ -157,11 +159,11 @@ final class Calls implements Observer {
   /// Fails the calls that have timed out. One timer serves all calls, because they time out in the
   /// order in which they were sent.
   private void expire() {
-    for (; oldest < all.size(); oldest++) {
-      Call call = all.get(oldest);
-      long leftNanos = call.sentNanos + TIMEOUT_NANOS - simulation.queue().nowNanos();
-      if (!call.ended && leftNanos > 0) {
-        simulation.queue().in(leftNanos, this::expire);
+    for (; oldest < calls.size(); oldest++) {
+      Call call = calls.get(oldest);
+      long remainingNanos = call.sentNanos + TIMEOUT_NANOS - simulation.queue().nowNanos();
+      if (!call.ended && remainingNanos > 0) {
+        simulation.queue().in(remainingNanos, this::expire);
         return;
       }
       call.fail(call.node + " did not answer");
@@ -177,7 +179,7 @@ final class Calls implements Observer {
   @Override
   public void stopped(SimProcess process) {
     findNearest();
-    for (Call call : all.subList(oldest, all.size())) {
+    for (Call call : calls.subList(oldest, calls.size())) {
       if (!call.ended && call.node.equals(process)) {
         simulation.queue().in(0, () -> call.fail(process + " has stopped"));
       }
@@ -185,8 +187,8 @@ final class Calls implements Observer {
   }
 
   private void findNearest() {
-    List<SimProcess> running = started.nodes().stream().filter(SimProcess::running).toList();
-    List<SimProcess> candidates = running.isEmpty() ? started.nodes() : running;
+    List<SimProcess> running = system.nodes().stream().filter(SimProcess::running).toList();
+    List<SimProcess> candidates = running.isEmpty() ? system.nodes() : running;
     nearest.clear();
     for (int region = 0; region < roundRobinCounters.length; region++) {
       int from = region;
@@ -201,13 +203,13 @@ final class Calls implements Observer {
     return hardware.costs().regions().link(region, nodeRegion).roundTripNanos();
   }
 
-  boolean haveEnded() {
+  boolean allEnded() {
     return inFlight == 0;
   }
 
   /// How long the oldest request in flight has waited, or 0 if there is none.
   long longestWaitNanos() {
-    return all.subList(oldest, all.size()).stream()
+    return calls.subList(oldest, calls.size()).stream()
         .filter(call -> !call.ended)
         .mapToLong(call -> simulation.queue().nowNanos() - call.sentNanos)
         .findFirst()
@@ -221,8 +223,8 @@ final class Calls implements Observer {
 
   /// Returns all calls except rejected ones. An operation's client id is the number of its node.
   List<Operation<Request, Long>> history() {
-    List<Operation<Request, Long>> history = new ArrayList<>(all.size());
-    for (Call call : all) {
+    List<Operation<Request, Long>> history = new ArrayList<>(calls.size());
+    for (Call call : calls) {
       if (!call.isRejected) {
         Long answer = call.succeeded() ? call.answer : null;
         int node = call.node.index() + 1;

@@ -33,17 +33,17 @@ public final class Experiment {
   /// Sends the load test's requests to a program that was declared with [Experiment#processes].
   @FunctionalInterface
   public interface Client {
-    /// Performs a request, on a new thread of the node's machine. It may block.
+    /// Performs a request. This method runs on a new thread on the node's machine, and may block.
     ///
     /// @param node the name of that machine, such as `n2`
-    /// @return the value that a read has found; ignored for a write
-    /// @throws Exception if the request has failed, in which case a write may still take effect
+    /// @return the value that was read; ignored for a write
+    /// @throws Exception if the request failed, in which case a write may still take effect
     long call(String node, Request request) throws Exception;
   }
 
   private final int nodes;
   private final Map<String, String> parameters;
-  private final Set<String> asked = new TreeSet<>();
+  private final Set<String> usedParameters = new TreeSet<>();
   private @Nullable Subject subject;
   private boolean oneKey;
 
@@ -58,7 +58,8 @@ public final class Experiment {
   }
 
   /// Returns the number of nodes, which are named n1 to nN. If the protocol has a fixed leader,
-  /// make it n1, because `--vary leader=each` places n1 in each region in turn.
+  /// make n1 the leader. The option `--vary leader=each` assumes this: it places n1 in each region
+  /// in turn.
   public int nodes() {
     return nodes;
   }
@@ -72,7 +73,7 @@ public final class Experiment {
       return rawValue == null ? defaultValue : Long.parseLong(rawValue);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          name + " takes whole numbers, not \"" + rawValue + "\"", e);
+          name + " must be an integer, not \"" + rawValue + "\"", e);
     }
   }
 
@@ -87,7 +88,7 @@ public final class Experiment {
   }
 
   private @Nullable String rawValue(String name) {
-    asked.add(name);
+    usedParameters.add(name);
     return parameters.get(name);
   }
 
@@ -107,7 +108,7 @@ public final class Experiment {
 
   /// Measures a program.
   ///
-  /// @param start starts a process on each of the [machines][Simulated#machine] n1 to nN
+  /// @param start code that starts a process on each of the [machines][Simulated#machine] n1 to nN
   public void processes(Simulated.Program start, Client client) {
     declare(new ProcessSubject(start, client));
   }
@@ -122,7 +123,7 @@ public final class Experiment {
 
   private void declare(Subject declared) {
     if (subject != null) {
-      throw new IllegalArgumentException("measure must call service or processes only once");
+      throw new IllegalArgumentException("measure() must call service() or processes() only once");
     }
     subject = declared;
   }
@@ -132,13 +133,13 @@ public final class Experiment {
   /// @hidden
   @Internal
   public Set<String> asked() {
-    return asked;
+    return usedParameters;
   }
 
   Subject subject() {
     if (subject == null) {
       throw new IllegalArgumentException(
-          "measure starts nothing: call experiment.service or experiment.processes");
+          "measure() starts nothing: call experiment.service or experiment.processes");
     }
     return subject;
   }

@@ -7,10 +7,11 @@ import java.util.List;
 /// The workload of a simulated load test, and the faults injected during it.
 ///
 /// @param regions the indexes of the regions that have clients
-/// @param reads the share of reads, from 0 to 1
+/// @param reads the fraction of requests that are reads, from 0 to 1
+/// @param keys the number of distinct keys
 /// @param skew the exponent of the keys' Zipf distribution; 0 is uniform
-/// @param operations the minimum number of operations to measure, unless there is a `window`
-/// @param window how long to measure; zero chooses automatically
+/// @param operations the minimum number of operations to measure; ignored if `window` is not zero
+/// @param window how long to measure, or zero to choose the duration automatically
 @Internal
 public record Load(
     Arrivals arrivals,
@@ -31,7 +32,7 @@ public record Load(
   private static final int SKEW_MAX = 10;
   private static final Duration WINDOW_MAX = Duration.ofHours(1);
 
-  /// When requests are sent.
+  /// Determines when clients send their requests.
   public sealed interface Arrivals {}
 
   /// An open loop: requests arrive as a Poisson process, regardless of responses.
@@ -39,7 +40,7 @@ public record Load(
   /// @param rate requests per second, from all regions together
   public record Open(double rate) implements Arrivals {
     public Open {
-      require(rate >= 1 && rate <= RATE_MAX, "load takes 1 to 10,000,000 requests a second");
+      require(rate >= 1 && rate <= RATE_MAX, "load must be between 1 and 10,000,000 requests per second");
     }
   }
 
@@ -48,7 +49,7 @@ public record Load(
   /// @param clients the number of clients in each region
   public record Closed(int clients) implements Arrivals {
     public Closed {
-      require(clients >= 1 && clients <= CLIENTS_MAX, "clients takes 1 to 100,000");
+      require(clients >= 1 && clients <= CLIENTS_MAX, "clients must be between 1 and 100,000");
     }
   }
 
@@ -56,12 +57,12 @@ public record Load(
   public Load {
     regions = List.copyOf(regions);
     faults = List.copyOf(faults);
-    require(!regions.isEmpty(), "some region must have clients");
-    require(reads >= 0 && reads <= 1, "reads takes a share from 0 to 1, or from 0% to 100%");
-    require(keys >= 1 && keys <= KEYS_MAX, "keys takes 1 to 1,000,000");
-    require(skew >= 0 && skew <= SKEW_MAX, "skew takes 0 to 10");
-    require(operations >= 1 && operations <= OPERATIONS_MAX / 2, "operations takes 1 to 1,000,000");
-    require(window.compareTo(WINDOW_MAX) <= 0, "a run can be measured for an hour at most");
+    require(!regions.isEmpty(), "at least one region must have clients");
+    require(reads >= 0 && reads <= 1, "reads must be between 0 and 1 (0% and 100%)");
+    require(keys >= 1 && keys <= KEYS_MAX, "keys must be between 1 and 1,000,000");
+    require(skew >= 0 && skew <= SKEW_MAX, "skew must be between 0 and 10");
+    require(operations >= 1 && operations <= OPERATIONS_MAX / 2, "operations must be between 1 and 1,000,000");
+    require(window.compareTo(WINDOW_MAX) <= 0, "a measurement must not last more than an hour");
     for (TimedFault fault : faults) {
       require(
           window.isZero() || fault.from().compareTo(window) < 0,

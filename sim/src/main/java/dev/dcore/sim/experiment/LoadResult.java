@@ -33,10 +33,10 @@ public record LoadResult(Measurement figures, Map<String, Double> failedByRegion
           watch.accept(simulation);
         };
     int keys = experiment.hasOneKey() ? 1 : setup.load().keys();
-    Consumer<Subject.Started> body =
-        started ->
+    Consumer<Subject.RunningSystem> body =
+        system ->
             result.set(
-                new LoadRun(setup.load(), keys, requireNonNull(hardware.get()), started).run());
+                new LoadRun(setup.load(), keys, requireNonNull(hardware.get()), system).run());
     experiment.subject().run(seed, experiment.nodes(), prepare, body);
     LoadRun.Result runResult = requireNonNull(result.get());
     String violation = Registers.violation(runResult.history());

@@ -29,18 +29,18 @@ final class LoadRun {
 
   /// The minimum length of the warm-up, as a multiple of the idle latency. In a closed loop, the
   /// warm-up also continues until this many requests per client have ended.
-  private static final int WARM_UP = 2;
+  private static final int WARM_UP_ROUNDS = 2;
 
-  /// Maximum factor by which an open-loop window is extended while the backlog is still changing. A
-  /// backlog that has not stabilized by then never will.
-  private static final int STRETCH_MAX = 3;
+  /// An open-loop window is extended while the backlog is still changing, but at most by this
+  /// factor. A backlog that has not stabilized by then is assumed to grow forever.
+  private static final int EXTENSION_FACTOR_MAX = 3;
 
   /// Minimum number of requests to measure per closed-loop client. Batching makes such clients move
   /// in lockstep, so the window must span several rounds.
   private static final int ROUNDS = 10;
 
   /// A request is overdue after this many idle latencies.
-  private static final int OVERDUE = 2;
+  private static final int OVERDUE_FACTOR = 2;
 
   private final Load load;
   private final Simulation simulation;
@@ -49,22 +49,22 @@ final class LoadRun {
   private final Subject.Time time;
   private final Calls calls;
   private final Requests requests;
-  private final Choice gaps;
-  private final Choice origins;
+  private final Choice arrivalGaps;
+  private final Choice regionChoice;
   private Window window;
   private boolean finished;
 
-  LoadRun(Load load, int keys, Hardware hardware, Subject.Started started) {
+  LoadRun(Load load, int keys, Hardware hardware, Subject.RunningSystem system) {
     this.load = load;
-    this.simulation = started.simulation();
+    this.simulation = system.simulation();
     Choices choices = simulation.choices("load");
     this.queue = simulation.queue();
     this.hardware = hardware;
-    this.time = started.time();
-    this.calls = new Calls(hardware, started);
+    this.time = system.time();
+    this.calls = new Calls(hardware, system);
     this.requests = new Requests(load.reads(), keys, load.skew(), choices);
-    this.gaps = choices.choice("gap");
-    this.origins = choices.choice("region");
+    this.arrivalGaps = choices.choice("gap");
+    this.regionChoice = choices.choice("region");
     this.window = new Window(load, hardware, queue.nowNanos(), 0);
   }
 
@@ -72,6 +72,8 @@ final class LoadRun {
   /// linearizability yet.
   record Result(LoadResult figures, List<Operation<Request, Long>> history) {}
 
+  /// Runs all phases of the test.
+  ///
   /// @throws AssertionError if no write succeeds even without load
   Result run() {
     long _ = probe(); // The first writes open connections and sessions.
@@ -81,8 +83,8 @@ final class LoadRun {
       case Load.Closed(int clients) -> runClosed(clients, idleNanos);
     }
     finished = true;
-    boolean overdue = calls.longestWaitNanos() > OVERDUE * idleNanos;
-    Runnable drain = () -> runFor(Calls.TIMEOUT_NANOS + 1, calls::haveEnded);
+    boolean overdue = calls.longestWaitNanos() > OVERDUE_FACTOR * idleNanos;
+    Runnable drain = () -> runFor(Calls.TIMEOUT_NANOS + 1, calls::allEnded);
     return new Result(window.close(queue.nowNanos(), overdue, drain), calls.history());
   }
 
@@ -119,36 +121,36 @@ final class LoadRun {
 
   private void runOpen(double rate, long idleNanos) {
     long minNanos = Math.max(idleNanos, (long) (load.operations() / rate * 1e9));
-    arrive(Math.round(1e9 / rate));
-    runFor(Math.max(WARM_UP * idleNanos, minNanos / 10), () -> false);
-    long maxNanos = Math.max(STRETCH_MAX * minNanos, Window.SPAN * idleNanos);
+    sendOpenLoop(Math.round(1e9 / rate));
+    runFor(Math.max(WARM_UP_ROUNDS * idleNanos, minNanos / 10), () -> false);
+    long maxNanos = Math.max(EXTENSION_FACTOR_MAX * minNanos, Window.LATENCIES_PER_WINDOW_MIN * idleNanos);
     measure(idleNanos, minNanos, maxNanos, () -> window.isBalanced(queue.nowNanos(), idleNanos));
   }
 
-  private void arrive(long gapMeanNanos) {
+  private void sendOpenLoop(long gapMeanNanos) {
     if (!finished) {
       window.onSent();
-      int region = load.regions().get(origins.below(load.regions().size()));
+      int region = load.regions().get(regionChoice.below(load.regions().size()));
       calls.send(requests.next(), region, call -> window.onEnded(call, queue.nowNanos()));
-      queue.in(gaps.exponential(gapMeanNanos), () -> arrive(gapMeanNanos));
+      queue.in(arrivalGaps.exponential(gapMeanNanos), () -> sendOpenLoop(gapMeanNanos));
     }
   }
 
   private void runClosed(int clients, long idleNanos) {
     for (int region : load.regions()) {
       for (int client = 0; client < clients; client++) {
-        queue.in(gaps.between(0, idleNanos), () -> loop(region));
+        queue.in(arrivalGaps.between(0, idleNanos), () -> sendClosedLoop(region));
       }
     }
     long totalClients = (long) clients * load.regions().size();
-    runFor(WARM_UP * idleNanos, () -> false);
-    runFor(CLOSED_NANOS_MAX, () -> window.ended() >= WARM_UP * totalClients);
+    runFor(WARM_UP_ROUNDS * idleNanos, () -> false);
+    runFor(CLOSED_NANOS_MAX, () -> window.ended() >= WARM_UP_ROUNDS * totalClients);
     long minOperations = Math.max(load.operations(), ROUNDS * totalClients);
     measure(
-        idleNanos, WARM_UP * idleNanos, CLOSED_NANOS_MAX, () -> window.ended() >= minOperations);
+        idleNanos, WARM_UP_ROUNDS * idleNanos, CLOSED_NANOS_MAX, () -> window.ended() >= minOperations);
   }
 
-  private void loop(int region) {
+  private void sendClosedLoop(int region) {
     if (!finished) {
       window.onSent();
       calls.send(
@@ -156,7 +158,7 @@ final class LoadRun {
           region,
           call -> {
             window.onEnded(call, queue.nowNanos());
-            queue.in(call.succeeded() ? 0 : BACKOFF_NANOS, () -> loop(region));
+            queue.in(call.succeeded() ? 0 : BACKOFF_NANOS, () -> sendClosedLoop(region));
           });
     }
   }
@@ -165,16 +167,16 @@ final class LoadRun {
   /// how long it lasts. Otherwise it lasts at least `minNanos`, and then until `isComplete` returns
   /// true or `maxNanos` have passed in total.
   private void measure(long idleNanos, long minNanos, long maxNanos, BooleanSupplier isComplete) {
-    window = new Window(load, hardware, queue.nowNanos(), OVERDUE * idleNanos);
-    long lastNanos = 0;
+    window = new Window(load, hardware, queue.nowNanos(), OVERDUE_FACTOR * idleNanos);
+    long lastFaultNanos = 0;
     for (TimedFault fault : load.faults()) {
       fault.schedule(simulation);
-      lastNanos = Math.max(lastNanos, Math.max(fault.from().toNanos(), fault.until().toNanos()));
+      lastFaultNanos = Math.max(lastFaultNanos, Math.max(fault.from().toNanos(), fault.until().toNanos()));
     }
     if (!load.window().isZero()) {
       runFor(load.window().toNanos(), () -> false);
     } else if (!load.faults().isEmpty()) {
-      runFor(lastNanos + RECOVERY_NANOS, () -> false);
+      runFor(lastFaultNanos + RECOVERY_NANOS, () -> false);
     } else {
       runFor(minNanos, () -> false);
       runFor(maxNanos - minNanos, isComplete);
@@ -182,6 +184,6 @@ final class LoadRun {
   }
 
   private void runFor(long nanos, BooleanSupplier until) {
-    time.passUntil(until, queue.nowNanos() + Math.max(0, nanos));
+    time.advanceUntil(until, queue.nowNanos() + Math.max(0, nanos));
   }
 }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param seconds the length of the measurement, in virtual time
 /// @param throughput successful operations per second
-/// @param failed the share of the operations that failed or timed out, even if they did so after
-///   the measurement ended
+/// @param failed the fraction of operations that failed or timed out, including those that were
+///   still in flight when the measurement ended
 /// @param firstFailure the reason for the first failure, or null if there was none
 /// @param saturated whether an open-loop load exceeded what the nodes could serve. Latencies then
 ///   grow with the length of the run
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// @param messages the number of messages between nodes per successful operation, including
 ///   heartbeats and gossip
 /// @param bytes the size of those messages, per successful operation
-/// @param outageMillis the longest time without a successful write, from the first fault on
+/// @param busiest the resource that is most likely the bottleneck
+/// @param outageMillis the longest period without a successful write after the first fault began
 /// @param recovered whether that outage was over by the end of the run
 @Internal
 public record Measurement(

@@ -20,35 +20,37 @@ record ProcessSubject(Simulated.Program start, Experiment.Client client) impleme
       new FaultChoice(List.of(), FaultChoice.Strength.NONE);
 
   @Override
-  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<Started> body) {
+  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
     Trial trial = new Trial(seed, nodes, NO_FAULTS, prepare);
-    String why = Simulated.attempt(trial, new Main(this, nodes, body)).why();
-    if (!why.isEmpty()) {
-      throw new AssertionError(why);
+    String failure = Simulated.attempt(trial, new Main(this, nodes, body)).why();
+    if (!failure.isEmpty()) {
+      throw new AssertionError(failure);
     }
   }
 
-  private record Main(ProcessSubject subject, int count, Consumer<Started> body)
+  /// The simulated main program. It runs the user's startup code and then the load test.
+  private record Main(ProcessSubject subject, int nodeCount, Consumer<RunningSystem> body)
       implements Simulated.Program, Delegating {
     @Override
     public void run() throws Exception {
       World world = World.current();
       world.preempt(Preemption.NONE);
-      for (int number = 1; number <= count; number++) {
-        var _ = world.machine("n" + number); // before any other, so that n1 has the index 0
+      // Create these machines before the program can create others, so that n1 gets index 0.
+      for (int number = 1; number <= nodeCount; number++) {
+        var _ = world.machine("n" + number);
       }
       List<SimProcess> nodes = new ArrayList<>(world.simulation().processes());
       subject.start.run();
       for (SimProcess node : nodes) {
         if (!node.running()) {
           throw new AssertionError(
-              "no process runs on " + node + ": start one on each of n1 to n" + count);
+              "no process runs on " + node + ": start one on each of n1 to n" + nodeCount);
         }
       }
-      Entrance entrance =
+      Dispatcher dispatcher =
           (node, request, reply) ->
               world.machine(node.name()).spawn("client", () -> subject.call(node, request, reply));
-      body.accept(new Started(world.simulation(), nodes, entrance, ProcessSubject::sleepUntil));
+      body.accept(new RunningSystem(world.simulation(), nodes, dispatcher, ProcessSubject::sleepUntil));
     }
 
     @Override

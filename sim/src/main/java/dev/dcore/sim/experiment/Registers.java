@@ -21,7 +21,7 @@ final class Registers {
 
   private Registers() {}
 
-  /// A write and its reads.
+  /// A write and the reads that returned its value.
   private static final class Group {
     final Operation<Request, Long> write;
     Operation<Request, Long> firstReturned;
@@ -46,13 +46,13 @@ final class Registers {
   /// Returns why the history is not linearizable, or an empty string if it is linearizable.
   static String violation(List<Operation<Request, Long>> history) {
     Map<Long, List<Operation<Request, Long>>> keys = new LinkedHashMap<>();
-    for (Operation<Request, Long> each : history) {
-      keys.computeIfAbsent(each.input().key(), _ -> new ArrayList<>()).add(each);
+    for (Operation<Request, Long> operation : history) {
+      keys.computeIfAbsent(operation.input().key(), _ -> new ArrayList<>()).add(operation);
     }
     for (var key : keys.entrySet()) {
-      String why = violation(key.getKey(), key.getValue());
-      if (!why.isEmpty()) {
-        return "the history of key " + key.getKey() + " is not linearizable: " + why;
+      String reason = violation(key.getKey(), key.getValue());
+      if (!reason.isEmpty()) {
+        return "the history of key " + key.getKey() + " is not linearizable: " + reason;
       }
     }
     return "";
@@ -62,21 +62,21 @@ final class Registers {
     Map<Long, Group> groups = new LinkedHashMap<>();
     // Model the initial value, 0, as a write that precedes all operations.
     groups.put(0L, new Group(new Operation<>(0, new Request(key, 0), 0L, BEFORE_ALL, BEFORE_ALL)));
-    for (Operation<Request, Long> each : operations) {
-      if (!each.input().isRead()) {
-        groups.put(each.input().value(), new Group(each));
+    for (Operation<Request, Long> operation : operations) {
+      if (!operation.input().isRead()) {
+        groups.put(operation.input().value(), new Group(operation));
       }
     }
-    for (Operation<Request, Long> each : operations) {
-      if (each.input().isRead() && each.returned()) {
-        Group group = groups.get(each.output());
-        if (group == null || each.returnedNanos() < group.write.invokedNanos()) {
-          return "no client had written the value of this read" + line(each);
+    for (Operation<Request, Long> operation : operations) {
+      if (operation.input().isRead() && operation.returned()) {
+        Group group = groups.get(operation.output());
+        if (group == null || operation.returnedNanos() < group.write.invokedNanos()) {
+          return "no client had written the value of this read" + formatLine(operation);
         }
-        group.add(each);
+        group.add(operation);
       }
     }
-    return cycle(new ArrayList<>(groups.values()));
+    return findCycle(new ArrayList<>(groups.values()));
   }
 
   /// Looks for two groups that must each precede the other, and describes them. Returns an empty
@@ -86,9 +86,10 @@ final class Registers {
   /// precede a group G form a prefix of the list. Only one group in that prefix needs checking: the
   /// one with the latest invocation. If G must precede any group in the prefix, it must also
   /// precede that one.
-  private static String cycle(List<Group> groups) {
+  private static String findCycle(List<Group> groups) {
     groups.sort(Comparator.comparingLong(group -> group.firstReturned.returnedNanos()));
-    List<Group> latest = new ArrayList<>(); // of each prefix
+    // Element i is the group with the latest invocation among groups 0 to i.
+    List<Group> latest = new ArrayList<>();
     for (Group group : groups) {
       int low = 0;
       int high = latest.size();
@@ -116,14 +117,14 @@ final class Registers {
     text.append("the value ").append(older.write.input().value());
     text.append(" is both older and newer than ").append(newer.write.input().value());
     List.of(older.firstReturned, newer.lastInvoked, newer.firstReturned, older.lastInvoked).stream()
-        .filter(each -> each.invokedNanos() != BEFORE_ALL)
+        .filter(operation -> operation.invokedNanos() != BEFORE_ALL)
         .distinct()
         .sorted(Comparator.comparingLong(Operation::invokedNanos))
-        .forEach(each -> text.append(line(each)));
+        .forEach(operation -> text.append(formatLine(operation)));
     return text.toString();
   }
 
-  private static String line(Operation<Request, Long> operation) {
+  private static String formatLine(Operation<Request, Long> operation) {
     Request request = operation.input();
     return String.format(
         Locale.ROOT,

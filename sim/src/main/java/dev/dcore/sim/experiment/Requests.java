@@ -8,8 +8,8 @@ import java.util.Arrays;
 /// is proportional to 1 / (k + 1)^skew.
 final class Requests {
   private final double readFraction;
-  private final Choice kind;
-  private final Choice key;
+  private final Choice kindChoice;
+  private final Choice keyChoice;
 
   /// The cumulative weights of the keys.
   private final double[] weights;
@@ -18,15 +18,15 @@ final class Requests {
 
   Requests(double readFraction, int keys, double skew, Choices choices) {
     this.readFraction = readFraction;
-    this.kind = choices.choice("kind");
-    this.key = choices.choice("key");
+    this.kindChoice = choices.choice("kind");
+    this.keyChoice = choices.choice("key");
     this.weights = new double[keys];
     Arrays.setAll(weights, k -> (k == 0 ? 0 : weights[k - 1]) + StrictMath.pow(k + 1.0, -skew));
   }
 
   Request next() {
     // A request with the value 0 is a read. Each write gets a unique positive value.
-    return kind.chance(readFraction) ? new Request(nextKey(), 0) : nextWrite();
+    return kindChoice.chance(readFraction) ? new Request(nextKey(), 0) : nextWrite();
   }
 
   Request nextWrite() {
@@ -35,7 +35,7 @@ final class Requests {
 
   private int nextKey() {
     // Turn 53 random bits into a fraction below 1, and scale it to the total weight.
-    double point = (key.bits() >>> 11) * 0x1.0p-53 * weights[weights.length - 1];
+    double point = (keyChoice.bits() >>> 11) * 0x1.0p-53 * weights[weights.length - 1];
     int found = Arrays.binarySearch(weights, point);
     return found < 0 ? -found - 1 : found;
   }

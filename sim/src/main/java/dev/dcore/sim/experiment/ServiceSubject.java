@@ -12,11 +12,11 @@ record ServiceSubject(
     Service.Factory service, Function<Request, ? extends Question<Long>> questions)
     implements Subject {
   @Override
-  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<Started> body) {
+  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
     Simulation simulation =
         BareNodes.start(seed, nodes, prepare, node -> node.services(List.of(service)));
     body.accept(
-        BareNodes.started(
+        BareNodes.asRunningSystem(
             simulation,
             (node, request, reply) -> node.ask(questions.apply(request), reply::answered)));
   }

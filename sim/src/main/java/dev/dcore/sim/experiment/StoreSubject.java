@@ -45,13 +45,13 @@ record StoreSubject(int voters, RaftConfig raft) implements Subject {
     long voters = experiment.parameter("voters", Math.min(experiment.nodes(), DEFAULT_VOTERS_MAX));
     int maxVoters = Math.min(experiment.nodes(), Configuration.VOTERS_MAX);
     if (voters < 1 || voters > maxVoters) {
-      throw new IllegalArgumentException("voters takes 1 to " + maxVoters + ", not " + voters);
+      throw new IllegalArgumentException("voters must be between 1 and " + maxVoters + ", not " + voters);
     }
     Duration election =
         experiment.parameter(
             "election-timeout", Duration.ofNanos(RaftConfig.DEFAULT.electionNanos()));
     if (election.compareTo(ELECTION_MIN) < 0 || election.compareTo(ELECTION_MAX) > 0) {
-      throw new IllegalArgumentException("election-timeout takes 10ms to 1m");
+      throw new IllegalArgumentException("election-timeout must be between 10ms and 1m");
     }
     return new StoreSubject(
         (int) voters,
@@ -59,7 +59,7 @@ record StoreSubject(int voters, RaftConfig raft) implements Subject {
   }
 
   @Override
-  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<Started> body) {
+  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
     GroupConfig group =
         GroupConfig.of(IntStream.range(0, voters).mapToObj(BareNodes::id).toList()).withRaft(raft);
     Simulation simulation =
@@ -71,31 +71,31 @@ record StoreSubject(int voters, RaftConfig raft) implements Subject {
                 node.configure(
                     node.config()
                         .withGroup(node.index() < voters ? group : group.withoutReplica())));
-    makeFirstLead(simulation);
-    body.accept(BareNodes.started(simulation, StoreSubject::ask));
+    transferLeadershipToFirstNode(simulation);
+    body.accept(BareNodes.asRunningSystem(simulation, StoreSubject::ask));
   }
 
-  private void makeFirstLead(Simulation simulation) {
+  private void transferLeadershipToFirstNode(Simulation simulation) {
     GroupRequest transfer = new GroupRequest.TransferLeadership(BareNodes.id(0));
-    List<SimProcess> all = simulation.processes();
-    AtomicBoolean leads = new AtomicBoolean();
-    for (int attempt = 0; attempt < TRANSFERS_MAX && !leads.get(); attempt++) {
-      for (SimProcess other : all.subList(1, voters)) {
+    List<SimProcess> processes = simulation.processes();
+    AtomicBoolean isLeader = new AtomicBoolean();
+    for (int attempt = 0; attempt < TRANSFERS_MAX && !isLeader.get(); attempt++) {
+      for (SimProcess other : processes.subList(1, voters)) {
         other.ask(requestId -> new Command.UseGroup(requestId, transfer), _ -> {});
       }
       simulation.runFor(raft.electionNanos());
-      all.getFirst()
+      processes.getFirst()
           .ask(
               requestId -> new Command.UseGroup(requestId, new GroupRequest.AskStatus()),
               answer ->
-                  leads.set(
+                  isLeader.set(
                       answer instanceof Delivery.GroupAnswered(long _, GroupAnswer.Status status)
                           && status.raft().role() == Role.LEADER));
       simulation.runFor(TRANSFER_NANOS);
     }
-    if (!leads.get()) {
+    if (!isLeader.get()) {
       throw new AssertionError(
-          "n1 does not become the leader: choose an election-timeout well above the round trips");
+          "n1 did not become the leader: choose an election-timeout well above the round trips");
     }
   }
 

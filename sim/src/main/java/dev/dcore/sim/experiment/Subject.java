@@ -13,31 +13,31 @@ interface Subject {
     void answered(long value);
 
     /// The request has had no effect, and will have none.
-    void rejected(String why);
+    void rejected(String reason);
 
     /// The outcome is unknown: the request may or may not take effect.
-    void failed(String why);
+    void failed(String reason);
   }
 
   /// Passes a request to a running node.
   @FunctionalInterface
-  interface Entrance {
+  interface Dispatcher {
     void ask(SimProcess node, Request request, Reply reply);
   }
 
   /// Advances virtual time until the condition holds, or until the deadline.
   @FunctionalInterface
   interface Time {
-    void passUntil(BooleanSupplier condition, long deadlineNanos);
+    void advanceUntil(BooleanSupplier condition, long deadlineNanos);
   }
 
   /// The running system: its simulation, its nodes in order starting with n1, and the functions
   /// that send requests and advance time.
-  record Started(Simulation simulation, List<SimProcess> nodes, Entrance entrance, Time time) {}
+  record RunningSystem(Simulation simulation, List<SimProcess> nodes, Dispatcher dispatcher, Time time) {}
 
   /// Creates a simulation, starts the nodes, and calls `body` with them.
   ///
   /// @param prepare a callback that can configure the simulation before any machine is added to it
   /// @throws AssertionError if the run fails
-  void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<Started> body);
+  void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body);
 }

@@ -30,7 +30,7 @@ public record TimedFault(FaultKind kind, List<Integer> nodes, Duration from, Dur
       throw new IllegalArgumentException("a fault must end after it begins");
     }
     if (from.compareTo(TIME_MAX) > 0 || until.compareTo(TIME_MAX) > 0) {
-      throw new IllegalArgumentException("the times of a fault can be an hour at most");
+      throw new IllegalArgumentException("a fault's start and end must be within one hour");
     }
   }
 
@@ -38,18 +38,18 @@ public record TimedFault(FaultKind kind, List<Integer> nodes, Duration from, Dur
     BitSet side = new BitSet();
     nodes.forEach(side::set);
     List<SimProcess> victims = nodes.stream().map(simulation.processes()::get).toList();
-    boolean splits = kind == FaultKind.PARTITION;
+    boolean isPartition = kind == FaultKind.PARTITION;
     Runnable begin =
-        splits ? () -> simulation.network().split(side) : () -> victims.forEach(this::strike);
+        isPartition ? () -> simulation.network().split(side) : () -> victims.forEach(this::inject);
     Runnable end =
-        splits ? () -> simulation.network().rejoin(side) : () -> victims.forEach(this::heal);
+        isPartition ? () -> simulation.network().rejoin(side) : () -> victims.forEach(this::heal);
     simulation.queue().in(from.toNanos(), begin);
     if (!until.isZero()) {
       simulation.queue().in(until.toNanos(), end);
     }
   }
 
-  private void strike(SimProcess node) {
+  private void inject(SimProcess node) {
     if (!node.running()) {
       return;
     }

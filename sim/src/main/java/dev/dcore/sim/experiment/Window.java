@@ -11,8 +11,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Collects throughput, latency and failures during the measurement window of a [LoadRun]. The
-/// *idle latency* is that of a write without load.
+/// Collects throughput, latency and failures during the measurement window of a [LoadRun].
+///
+/// The *idle latency* is the latency of a write without load. In an *open-loop* load, requests
+/// arrive at a fixed average rate, whether or not earlier requests have been answered.
 final class Window {
   /// The number of requests in flight counts as unchanged if it differs by at most this fraction of
   /// the requests sent.
@@ -20,23 +22,23 @@ final class Window {
 
   /// Requests are considered to be queueing if their mean latency exceeds the idle latency by this
   /// factor.
-  private static final double QUEUEING = 1.25;
+  private static final double QUEUEING_FACTOR = 1.25;
 
   /// If requests are queueing, the window must last at least this many times their mean latency.
-  static final int SPAN = 5;
+  static final int LATENCIES_PER_WINDOW_MIN = 5;
 
   /// The system is saturated if it serves less than this fraction of the requests in an open-loop
   /// load.
   private static final double SERVED_FRACTION_MIN = 0.95;
 
-  /// Caps the disk's utilization when the bottleneck is chosen. A disk that merges syncs is always
-  /// busy long before it limits throughput.
+  /// When the bottleneck is chosen, a disk counts as at most this busy. A disk merges queued syncs,
+  /// so it reaches 100% utilization long before it limits throughput.
   private static final double DISK_SHARE_MAX = 0.9;
 
   private final Load load;
   private final Hardware hardware;
-  private final long beganNanos;
-  private final long faultNanos;
+  private final long startNanos;
+  private final long firstFaultNanos;
   private final Map<Integer, LongStream.Builder> latencies = new LinkedHashMap<>();
   private final LongStream.Builder reads = LongStream.builder();
   private final LongStream.Builder writes = LongStream.builder();
@@ -56,18 +58,18 @@ final class Window {
   private long failed;
   private @Nullable String firstFailure;
 
-  /// When the last write succeeded, or the last read if there are only reads.
-  private long servedNanos;
+  /// The time of the last successful write. In a read-only load, reads count instead.
+  private long lastSuccessNanos;
 
-  private boolean failedSinceServed;
+  private boolean failedSinceLastSuccess;
   private long gapNanosMax;
 
   Window(Load load, Hardware hardware, long nowNanos, long overdueNanos) {
     this.load = load;
     this.hardware = hardware;
-    this.beganNanos = nowNanos;
-    this.servedNanos = nowNanos;
-    this.faultNanos =
+    this.startNanos = nowNanos;
+    this.lastSuccessNanos = nowNanos;
+    this.firstFaultNanos =
         nowNanos + load.faults().stream().mapToLong(it -> it.from().toNanos()).min().orElse(0);
     this.countedFromNanos = load.arrivals() instanceof Load.Open ? nowNanos - overdueNanos : 0;
     this.outcomes = new int[hardware.costs().regions().names().size()];
@@ -93,7 +95,7 @@ final class Window {
     }
     if (!call.succeeded()) {
       failed++;
-      failedSinceServed = true;
+      failedSinceLastSuccess = true;
       return;
     }
     succeeded++;
@@ -102,13 +104,13 @@ final class Window {
     latencies.computeIfAbsent(call.region, _ -> LongStream.builder()).add(call.latencyNanos());
     if (!call.request.isRead() || load.reads() == 1) {
       gapNanosMax = Math.max(gapNanosMax, gapNanos(nowNanos));
-      servedNanos = nowNanos;
-      failedSinceServed = false;
+      lastSuccessNanos = nowNanos;
+      failedSinceLastSuccess = false;
     }
   }
 
   private long gapNanos(long nowNanos) {
-    return nowNanos - Math.max(servedNanos, faultNanos);
+    return nowNanos - Math.max(lastSuccessNanos, firstFaultNanos);
   }
 
   long ended() {
@@ -123,16 +125,17 @@ final class Window {
   boolean isBalanced(long nowNanos, long idleNanos) {
     double meanNanos = latencyNanosSum / (double) Math.max(1, succeeded);
     return Math.abs(sent - ended()) <= BACKLOG_TOLERANCE * sent
-        && (meanNanos <= QUEUEING * idleNanos || nowNanos - beganNanos >= SPAN * meanNanos);
+        && (meanNanos <= QUEUEING_FACTOR * idleNanos || nowNanos - startNanos >= LATENCIES_PER_WINDOW_MIN * meanNanos);
   }
 
   /// Ends the window and computes its results.
   ///
-  /// The results include the longest gap between successful writes. If the longest gap is the one
-  /// since the last write, the system may still be down. At a low load, however, that can also
-  /// happen by chance. So it counts as an ongoing outage only if a request has failed or is
-  /// overdue.
+  /// The *outage* is the longest gap between successful writes. If that gap extends to the end of
+  /// the window, either the system is still down, or the load is so low that no write happened to
+  /// arrive. To tell these cases apart, the system counts as still down only if a request has
+  /// failed during the gap or is overdue.
   ///
+  /// @param overdue whether a request in flight has waited much longer than the idle latency
   /// @param drain a callback that waits until each request in flight is answered or has timed out.
   ///   These requests affect only the failure rates
   LoadResult close(long nowNanos, boolean overdue, Runnable drain) {
@@ -149,7 +152,7 @@ final class Window {
     latencies.forEach((region, each) -> samples.put(names.get(region), each.build().toArray()));
     Map<String, Measurement.Latency> regions = new LinkedHashMap<>();
     samples.forEach((name, nanos) -> regions.put(name, latency(Stream.of(nanos))));
-    double seconds = (nowNanos - beganNanos) / 1e9;
+    double seconds = (nowNanos - startNanos) / 1e9;
     boolean noFaults = load.faults().isEmpty();
     Measurement figures =
         new Measurement(
@@ -168,7 +171,7 @@ final class Window {
             bytes,
             busiest,
             noFaults ? Double.NaN : Math.max(gapNanosMax, gapNanos(nowNanos)) / 1e6,
-            noFaults || gapNanos(nowNanos) < gapNanosMax || !(failedSinceServed || overdue));
+            noFaults || gapNanos(nowNanos) < gapNanosMax || !(failedSinceLastSuccess || overdue));
     Map<String, Double> failureRates = new LinkedHashMap<>();
     load.regions()
         .forEach(it -> failureRates.put(names.get(it), failures[it] / (double) outcomes[it]));

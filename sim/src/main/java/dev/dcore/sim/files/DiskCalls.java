@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// between any two operations.
 ///
 /// Only a sync waits for the disk. Other changes go to the page cache and take only a short time,
-/// during which all threads of the process are paused. The pause is needed because the simulator
-/// cannot suspend a thread inside a static initializer. A logger, for example, holds its lock while
-/// it writes. If other threads ran meanwhile, an initializer that logs would have to wait for that
-/// lock.
+/// during which all threads of the process are paused.
+///
+/// The pause prevents the following problem. A thread may hold a lock while it writes, as loggers
+/// do. If another thread ran during the write, it could block on that lock inside a static
+/// initializer, where the simulator cannot suspend a thread.
 final class DiskCalls {
   private static final long CHANGE_NANOS = 20_000;
 
@@ -38,7 +39,7 @@ final class DiskCalls {
   /// own node code, whose simulated disk already injects them.
   boolean faultsApply() {
     DiskUser user = caller();
-    return user != null && user.feelsDisk();
+    return user != null && user.diskFaultsApply();
   }
 
   FileTime now() {
@@ -49,7 +50,7 @@ final class DiskCalls {
   /// Records a sync or a failure for the run's report.
   void note(String message, boolean failure) {
     DiskUser user = caller();
-    if (user != null && user.feelsDisk()) {
+    if (user != null && user.diskFaultsApply()) {
       user.note(message, failure);
     }
   }
@@ -94,7 +95,7 @@ final class DiskCalls {
   private boolean begin() throws IOException {
     requireAlive();
     DiskUser user = caller();
-    if (user != null && user.feelsDisk()) {
+    if (user != null && user.diskFaultsApply()) {
       user.onOperation();
       return true;
     }
@@ -108,8 +109,9 @@ final class DiskCalls {
     }
   }
 
-  private static boolean delay(long nanos, boolean exclusive) {
+  /// Delays the calling thread in virtual time. Returns false if the thread cannot be delayed.
+  private static boolean delay(long nanos, boolean pauseOtherThreads) {
     Carrier carrier = Carrier.current();
-    return carrier != null && carrier.delay(nanos, exclusive);
+    return carrier != null && carrier.delay(nanos, pauseOtherThreads);
   }
 }

@@ -3,11 +3,12 @@ package dev.dcore.sim.files;
 /// What the simulated file system needs to know about the calling process. Every `Home` (a
 /// simulated process) also implements this interface.
 public interface DiskUser {
-  /// The file system in which the process resolves paths. Class loaders call this, so it must not
-  /// load a class.
+  /// Returns the file system in which the process resolves paths. This method is called during
+  /// class loading, so it must not load a class itself.
   SimFiles files();
 
-  /// Returns the file system that the test's `main` shares with the nodes of a `LocalCluster`.
+  /// Returns the file system for code that does not run on a simulated machine of its own: the
+  /// test's `main` method and the nodes of a `LocalCluster`.
   SimFileSystem sharedFiles();
 
   boolean isAlive();
@@ -17,7 +18,7 @@ public interface DiskUser {
   /// Returns whether the file system should add latency and disk faults to the calling thread's
   /// operations. This is false for dcore's own node code, because its simulated `Disk` already
   /// injects them.
-  boolean feelsDisk();
+  boolean diskFaultsApply();
 
   /// Called before the process changes or syncs a file, which is a good moment to inject a crash.
   void onOperation();

@@ -41,12 +41,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Hooks that redirect `Files` and `java.io.File` to the simulated file system ([SimFiles]) of the
 /// calling process. Each hook intercepts the JDK method named in its [Patch] annotation. If the
-/// hook returns null, the JDK's own code runs.
+/// hook returns null, the JDK's own code runs. If it returns `Patch.DONE`, the JDK method returns
+/// null or nothing.
 ///
 /// The `carrier` parameter is the real thread that executes the simulation. Its `home()` is the
 /// simulated process of the calling thread, and its `really(...)` runs code with the simulation
-/// suspended.
-// Only generated code calls hooks. A hook must declare all parameters up to the last that it uses.
+/// suspended. `Jvm.current(carrier)` is null unless the caller runs on its own simulated machine.
+// Hooks are called only by generated code, which passes the JDK method's arguments by position. A
+// hook may therefore have to declare parameters that it does not use.
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"})
 public final class FileHooks {
   private static final String IO = "java/io/FileSystem.";
@@ -107,8 +109,8 @@ public final class FileHooks {
       return null;
     }
     SimFiles files = ((DiskUser) carrier.home()).files();
-    if (isSetting(name) && Jvm.current(carrier) != null) {
-      onSetting(carrier, files, name);
+    if (isUserConfigFile(name) && Jvm.current(carrier) != null) {
+      warnIfRealConfigFile(carrier, files, name);
     }
     if (carrier.really(new Covers(files, name, changes))) {
       return carrier.home().jvm() == null || SharedState.isSimulated(carrier) ? files : null;
@@ -119,13 +121,14 @@ public final class FileHooks {
     return null;
   }
 
-  /// Like [#filesOf], for a read. If the process runs on its own simulated machine, this returns
-  /// its [SimFiles] even for a real file.
+  /// Like [#filesOf], but for reading. A process on its own simulated machine reads even real files
+  /// through its [SimFiles]. To get that result, the lookup treats such a read as a modification.
   private static @Nullable SimFiles filesForReading(Carrier carrier, String name) {
     return filesOf(carrier, name, Jvm.current(carrier) != null);
   }
 
-  /// Calls `SimFiles.covers`. This is a record because linking a lambda would load classes.
+  /// Asks whether a file is simulated. This is a record instead of a lambda, because linking a
+  /// lambda would load classes.
   public record Covers(SimFiles files, String name, boolean changes) implements Supplier<Boolean> {
     @Override
     public Boolean get() {
@@ -140,7 +143,7 @@ public final class FileHooks {
   /// Returns whether the file looks like one of the user's configuration files. Such a file is
   /// directly in the real home directory or below a hidden directory there, and is not part of the
   /// program.
-  private static boolean isSetting(String file) {
+  private static boolean isUserConfigFile(String file) {
     return file.startsWith(HOME)
         && (file.startsWith(".", HOME.length()) || file.indexOf(File.separator, HOME.length()) < 0)
         && !file.endsWith(".jar")
@@ -149,7 +152,7 @@ public final class FileHooks {
         && !file.startsWith(JDK);
   }
 
-  private static void onSetting(Carrier carrier, SimFiles files, String name) {
+  private static void warnIfRealConfigFile(Carrier carrier, SimFiles files, String name) {
     if (carrier.really(() -> new File(name).isFile() && !files.covers(name, false))) {
       carrier
           .home()
@@ -163,7 +166,7 @@ public final class FileHooks {
   private static void onRealChange(Carrier carrier, String name) {
     if (Jvm.current(carrier) != null) {
       throw carrier.refuse("changes the real file " + name + " in a way that cannot be simulated");
-    } else if (carrier.hasHome() && ((DiskUser) carrier.home()).feelsDisk()) {
+    } else if (carrier.hasHome() && ((DiskUser) carrier.home()).diskFaultsApply()) {
       carrier
           .home()
           .warn(
@@ -236,7 +239,7 @@ public final class FileHooks {
       "java/nio/channels/AsynchronousFileChannel.open(Ljava/nio/file/Path;Ljava/util/Set;Ljava/util/concurrent/ExecutorService;"
           + ATTRIBUTES
           + ")")
-  public static void asynchronously(Carrier carrier, Path path) {
+  public static void openAsynchronousChannel(Carrier carrier, Path path) {
     if (provider(carrier, path) != null) {
       throw carrier.refuse("opens " + path + " asynchronously, which cannot be simulated");
     }
@@ -309,16 +312,16 @@ public final class FileHooks {
 
   /// Catches writes to real files that have bypassed the hooks above.
   @Patch(UNIX_CALL + "open(" + PATH + "II)")
-  public static void openReally(Carrier carrier, Path path, int flags) {
+  public static void openRealFile(Carrier carrier, Path path, int flags) {
     if ((flags & WRITING) != 0) {
-      changeReally(carrier, path);
+      changeRealFile(carrier, path);
     }
   }
 
   @Patch(WINDOWS_CALL + "CreateFile(" + NAME + "IIJII)")
-  public static void createReally(Carrier carrier, String name, int access) {
+  public static void createRealFile(Carrier carrier, String name, int access) {
     if ((access & GENERIC_WRITE) != 0) {
-      changeReally(carrier, name);
+      changeRealFile(carrier, name);
     }
   }
 
@@ -333,7 +336,7 @@ public final class FileHooks {
     WINDOWS_CALL + "MoveFileEx(" + NAME + NAME + "I)",
     WINDOWS_CALL + "CopyFileEx(" + NAME + NAME + "IJ)"
   })
-  public static void changeReally(Carrier carrier, Object path) {
+  public static void changeRealFile(Carrier carrier, Object path) {
     onRealChange(carrier, path.toString());
   }
 
@@ -369,8 +372,8 @@ public final class FileHooks {
   public static @Nullable File temporaryIoFile(
       Carrier carrier, String prefix, @Nullable String suffix, @Nullable File directory)
       throws IOException {
-    Path made = directory == null ? temporaryFile(carrier, prefix, suffix) : null;
-    return made == null ? null : made.toFile();
+    Path created = directory == null ? temporaryFile(carrier, prefix, suffix) : null;
+    return created == null ? null : created.toFile();
   }
 
   // ---------------------------------------------------------------------------------- java.io.File
@@ -430,7 +433,7 @@ public final class FileHooks {
   }
 
   @Patch(value = IO + "setPermission(" + FILE + "IZZ)", callsIn = CALLER)
-  public static @Nullable Boolean permit(
+  public static @Nullable Boolean setPermission(
       Carrier carrier, Object system, File file, int access, boolean grants, boolean ownerOnly) {
     SimFiles files = filesOf(carrier, file.getPath(), true);
     if (files == null) {
@@ -439,12 +442,12 @@ public final class FileHooks {
     int bits = access * (ownerOnly ? 0100 : 0111);
     SimAttributeView view = files.view(file.toPath(), "posix");
     return succeeds(
-        () -> view.change(own -> own.mode = grants ? own.mode | bits : own.mode & ~bits));
+        () -> view.change(metadata -> metadata.mode = grants ? metadata.mode | bits : metadata.mode & ~bits));
   }
 
   @Patch(value = IO + "setReadOnly(" + FILE + ")", callsIn = CALLER)
   public static @Nullable Boolean makeReadOnly(Carrier carrier, Object system, File file) {
-    return permit(carrier, system, file, WRITABLE, false, false);
+    return setPermission(carrier, system, file, WRITABLE, false, false);
   }
 
   @Patch(value = IO + "getLength(" + FILE + ")", callsIn = CALLER)

@@ -13,8 +13,8 @@ interface FileTree {
   /// Converts a path, as the simulated program wrote it, to a key.
   String key(String name);
 
-  /// Returns whether an access to this path through Java's default file system is redirected to
-  /// this tree. Otherwise the access goes to the real file system.
+  /// Returns whether this tree handles the path when a program accesses it through Java's default
+  /// file system. If not, the access goes to the real file system.
   ///
   /// @param changes whether the caller is about to change the file
   boolean covers(String key, boolean changes);

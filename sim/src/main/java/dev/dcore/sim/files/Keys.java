@@ -12,12 +12,13 @@ import java.util.regex.Pattern;
 /// directory, because Windows resolves a path such as `/data` against that drive. The key of a real
 /// file on another drive includes the drive: `D:/data`.
 ///
-/// This class is initialized together with the hooks that intercept file access. It cannot be
-/// loaded lazily, because class loading itself goes through those hooks, and they call this class.
+/// This class is initialized eagerly, together with the hooks that intercept file access. Loading
+/// it lazily would recurse: reading its class file runs those hooks, which need this class.
 public final class Keys {
   static final boolean ON_WINDOWS = File.separatorChar != '/';
   private static final Path ROOT = Path.of("/");
   private static final Path WORKING_ROOT = ROOT.toAbsolutePath();
+  /// Matches the start of a key on another Windows drive or on a network share.
   private static final Pattern OTHER_ROOT = Pattern.compile("[A-Z]:|/");
 
   private Keys() {}
@@ -30,18 +31,18 @@ public final class Keys {
     if (absolute.startsWith(WORKING_ROOT)) {
       return key;
     }
-    String root = text(String.valueOf(absolute.getRoot())).toUpperCase(Locale.ROOT);
+    String root = withForwardSlashes(String.valueOf(absolute.getRoot())).toUpperCase(Locale.ROOT);
     return key.isEmpty() ? root.substring(0, root.length() - 1) : root.concat(key);
   }
 
   /// Returns the path's key, ignoring any drive letter. A relative path is resolved against the
   /// tree's root.
   static String withoutDrive(Path path) {
-    return text(ROOT.resolve(onOneRoot(path)).normalize().toString()).substring(1);
+    return withForwardSlashes(ROOT.resolve(withUnixRoot(path)).normalize().toString()).substring(1);
   }
 
   /// Replaces the path's root, if it has one, with `/`.
-  static Path onOneRoot(Path path) {
+  static Path withUnixRoot(Path path) {
     Path root = path.getRoot();
     return root == null || root.equals(ROOT)
         ? path
@@ -57,7 +58,7 @@ public final class Keys {
   }
 
   /// Replaces the host's separator with slashes.
-  static String text(String path) {
+  static String withForwardSlashes(String path) {
     return path.replace(File.separatorChar, '/');
   }
 }

@@ -65,10 +65,11 @@ final class MapMemory {
   /// that the JDK's `load` and `unload` do nothing. A real `unload` would discard the modified
   /// pages.
   ///
-  /// @param identity a descriptor by which the simulator recognizes this mapping when `force` is
-  ///   called on the buffer or on a view of it
-  @SuppressWarnings("ReachabilityFenceUsage") // The buffer keeps the action, and so the memory.
+  /// @param identity a descriptor that identifies the mapping. The simulator uses it to find the
+  ///   file when the program calls `force` on the buffer or on a view of it
+  @SuppressWarnings("ReachabilityFenceUsage") // The fence makes the lambda retain the memory.
   static MappedByteBuffer buffer(MemorySegment memory, FileDescriptor identity) {
+    // The buffer holds on to this action, which prevents the memory from being collected.
     Runnable keepMemoryAlive = () -> Reference.reachabilityFence(memory);
     String factory = memory.isReadOnly() ? "newMappedByteBufferR" : "newMappedByteBuffer";
     int size = Math.toIntExact(memory.byteSize());
@@ -93,10 +94,10 @@ final class MapMemory {
         call("jdk.internal.foreign.SegmentFactories", "mapSegment", null, arguments);
   }
 
-  private static Object call(String type, String name, @Nullable Object owner, Object... values) {
+  private static Object call(String type, String name, @Nullable Object receiver, Object... values) {
     return Carrier.outside(
         () ->
             Objects.requireNonNull(
-                Privates.call(Privates.method(type, name, values.length), owner, values)));
+                Privates.call(Privates.method(type, name, values.length), receiver, values)));
   }
 }

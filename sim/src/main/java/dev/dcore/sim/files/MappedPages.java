@@ -10,7 +10,7 @@ import java.util.BitSet;
 /// The memory that backs all shared memory mappings (`mmap`) of one simulated file. Memory offsets
 /// equal file offsets.
 ///
-/// The simulator cannot intercept a program's writes to this memory. Instead, [#collect] finds them
+/// The simulator cannot intercept a program's writes to this memory. Instead, [#flush] finds them
 /// later by comparing the memory with the file, and applies them to the file as unsynced writes.
 /// Call it before each read, change or sync of the file. After each change of the file, call
 /// [#refresh] to update the memory.
@@ -40,16 +40,16 @@ final class MappedPages {
     return offset <= memory.byteSize();
   }
 
-  /// Maps a range. The caller must [#collect] that range first.
+  /// Maps a range. The caller must [#flush] that range first.
   MemorySegment map(long from, long to, boolean forWriting) {
-    for (int page = firstPage(from), end = end(to); page < end; page++) {
+    for (int page = firstPage(from), end = endPage(to); page < end; page++) {
       if (mapped.get(page) || !file.isBlank(offset(page), PAGE_BYTES)) {
         load(page);
       }
     }
-    mapped.set(firstPage(from), end(to));
+    mapped.set(firstPage(from), endPage(to));
     if (forWriting) {
-      writable.set(firstPage(from), end(to));
+      writable.set(firstPage(from), endPage(to));
     }
     MemorySegment view = memory.asSlice(from, to - from);
     return forWriting ? view : view.asReadOnly();
@@ -59,32 +59,32 @@ final class MappedPages {
   /// file are ignored.
   ///
   /// @return whether anything was written
-  boolean collect(long from, long to) {
-    boolean found = false;
-    int end = end(Math.min(to, file.length()));
+  boolean flush(long from, long to) {
+    boolean modified = false;
+    int end = endPage(Math.min(to, file.length()));
     for (int page = writable.nextSetBit(firstPage(from));
         page >= 0 && page < end;
         page = writable.nextSetBit(page + 1)) {
-      found |= collectPage(page);
+      modified |= flushPage(page);
     }
-    return found;
+    return modified;
   }
 
-  private boolean collectPage(int page) {
+  private boolean flushPage(int page) {
     byte[] old = content(page);
     int from = mismatch(page, old);
     int to = (int) Math.min(PAGE_BYTES, file.length() - offset(page));
     if (from < 0 || from >= to) {
       return false;
     }
-    byte[] stored = memory.asSlice(offset(page), to).toArray(ValueLayout.JAVA_BYTE);
-    while (stored[to - 1] == old[to - 1]) {
+    byte[] current = memory.asSlice(offset(page), to).toArray(ValueLayout.JAVA_BYTE);
+    while (current[to - 1] == old[to - 1]) {
       to--;
     }
     try {
-      file.write(offset(page) + from, Arrays.copyOfRange(stored, from, to));
+      file.write(offset(page) + from, Arrays.copyOfRange(current, from, to));
     } catch (IOException e) {
-      throw new IllegalStateException("a write within a file needs no space", e);
+      throw new IllegalStateException("overwriting a mapped page failed unexpectedly", e);
     }
     tree.onChanged(file);
     return true;
@@ -92,7 +92,7 @@ final class MappedPages {
 
   /// Copies the pages of this range from the file.
   void refresh(long from, long to) {
-    int end = end(to);
+    int end = endPage(to);
     for (int page = mapped.nextSetBit(firstPage(from));
         page >= 0 && page < end;
         page = mapped.nextSetBit(page + 1)) {
@@ -119,7 +119,7 @@ final class MappedPages {
     return (int) (Math.min(from, memory.byteSize()) / PAGE_BYTES);
   }
 
-  private int end(long to) {
+  private int endPage(long to) {
     return (int) Math.ceilDiv(Math.min(to, memory.byteSize()), PAGE_BYTES);
   }
 

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The memory-mapped files of a simulated file system. Shared mappings are views of their file's
-/// [MappedPages], and a private mapping is a copy. A mapping ends with its process or its arena, or
-/// when it is unmapped. Garbage collection never ends it, because that would be nondeterministic.
+/// The memory-mapped files of a simulated file system. All shared mappings of a file are views of
+/// the same [MappedPages], whereas a private mapping has its own copy.
+///
+/// A mapping is removed when it is unmapped, when its arena is closed, or when its process ends.
+/// Garbage collection never removes a mapping, because that would be nondeterministic.
 final class MemoryMaps {
   private final FileTree tree;
   private final List<Mapping> live = new ArrayList<>();
@@ -55,16 +57,16 @@ final class MemoryMaps {
       return mode.equals(MapMode.READ_WRITE);
     }
 
-    void collect() {
+    void flush() {
       if (changesFile()) {
-        collect(offset, offset + memory.byteSize());
+        flush(offset, offset + memory.byteSize());
       }
     }
 
     /// Writes modified pages to the file and updates its timestamps. As on Linux, this triggers no
     /// watch event.
-    void collect(long from, long to) {
-      if (pages.collect(from, to) && owner != null) {
+    void flush(long from, long to) {
+      if (pages.flush(from, to) && owner != null) {
         file.metadata.modified = FileTime.fromMillis(owner.wallMillis());
         file.metadata.changed = file.metadata.modified;
       }
@@ -100,13 +102,13 @@ final class MemoryMaps {
     Mapping mapping = new Mapping(file, mode, offset, end, pages, arena);
     live.add(mapping);
     if (mapping.changesFile()) {
-      awaitWriteBack();
+      scheduleWriteBack();
     }
     return mapping;
   }
 
   private MappedPages sharedPages(OpenFile file, long end) throws IOException {
-    Mapping other = anyShared(file.metadata);
+    Mapping other = findSharedMapping(file.metadata);
     if (other == null) {
       return new MappedPages(tree, file.file(), file.size() + MappedPages.GROWTH_BYTES_MAX);
     } else if (!other.pages.reaches(end)) {
@@ -119,10 +121,10 @@ final class MemoryMaps {
     return other.pages;
   }
 
-  private @Nullable Mapping anyShared(Metadata file) {
-    for (Mapping each : live) {
-      if (each.file.metadata.equals(file) && !each.mode.equals(MapMode.PRIVATE)) {
-        return each;
+  private @Nullable Mapping findSharedMapping(Metadata file) {
+    for (Mapping mapping : live) {
+      if (mapping.file.metadata.equals(file) && !mapping.mode.equals(MapMode.PRIVATE)) {
+        return mapping;
       }
     }
     return null;
@@ -131,26 +133,26 @@ final class MemoryMaps {
   /// Whether the file has a shared, writable mapping.
   boolean isWritable(Metadata file) {
     return !live.isEmpty()
-        && live.stream().anyMatch(each -> each.file.metadata.equals(file) && each.changesFile());
+        && live.stream().anyMatch(mapping -> mapping.file.metadata.equals(file) && mapping.changesFile());
   }
 
   /// Writes to the file whatever the program has stored into mapped memory in this range.
-  void collect(Metadata file, long from, long to) {
-    Mapping any = anyShared(file);
-    if (any != null) {
-      any.collect(from, to);
+  void flush(Metadata file, long from, long to) {
+    Mapping mapping = findSharedMapping(file);
+    if (mapping != null) {
+      mapping.flush(from, to);
     }
   }
 
   /// Makes a change of the file visible in its mappings.
   void refresh(Metadata file, long from, long to) {
-    Mapping any = anyShared(file);
-    if (any != null) {
-      any.pages.refresh(from, to);
+    Mapping mapping = findSharedMapping(file);
+    if (mapping != null) {
+      mapping.pages.refresh(from, to);
     }
   }
 
-  private void awaitWriteBack() {
+  private void scheduleWriteBack() {
     if (!writeBackScheduled) {
       writeBackScheduled = true;
       tree.beforeNextWriteBack(this::onWriteBack);
@@ -160,10 +162,10 @@ final class MemoryMaps {
   private void onWriteBack() {
     writeBackScheduled = false;
     removeEnded();
-    for (Mapping each : live) {
-      if (each.changesFile()) {
-        each.collect();
-        awaitWriteBack();
+    for (Mapping mapping : live) {
+      if (mapping.changesFile()) {
+        mapping.flush();
+        scheduleWriteBack();
       }
     }
   }
@@ -172,11 +174,11 @@ final class MemoryMaps {
   ///
   /// @return whether the descriptor identifies a live mapping
   boolean force(FileDescriptor identity, long address, long length) throws IOException {
-    for (Mapping each : live) {
-      if (each.identity.equals(identity)) {
-        if (length > 0 && each.file.writes && !each.mode.equals(MapMode.PRIVATE)) {
-          long from = each.offset + address - each.memory.address();
-          each.file.force(from, from + length);
+    for (Mapping mapping : live) {
+      if (mapping.identity.equals(identity)) {
+        if (length > 0 && mapping.file.writable && !mapping.mode.equals(MapMode.PRIVATE)) {
+          long from = mapping.offset + address - mapping.memory.address();
+          mapping.file.force(from, from + length);
         }
         return true;
       }
@@ -188,9 +190,9 @@ final class MemoryMaps {
   ///
   /// @return whether the buffer belonged to a live mapping
   boolean unmap(ByteBuffer buffer) {
-    for (Mapping each : live) {
-      if (each.buffer.refersTo(buffer)) {
-        remove(each);
+    for (Mapping mapping : live) {
+      if (mapping.buffer.refersTo(buffer)) {
+        remove(mapping);
         return true;
       }
     }
@@ -206,7 +208,7 @@ final class MemoryMaps {
   }
 
   private void remove(Mapping ended) {
-    ended.collect();
+    ended.flush();
     live.remove(ended);
   }
 }

@@ -69,8 +69,8 @@ final class Metadata {
   /// The watches of a directory.
   final List<SimWatchService.Key> watches = new ArrayList<>();
 
-  /// The directory that contains this file. When the file changes, the directory's watchers receive
-  /// an event for `name`.
+  /// The directory that contains this file, and the file's name in it. When the file changes, that
+  /// directory's watchers receive an event with this name.
   private @Nullable Metadata parent;
 
   private @Nullable String name;

@@ -16,25 +16,27 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The file tree that a simulated program's `main` shares with the nodes of a `LocalCluster`. It
-/// holds temporary files, and mounts each node's disk at its data directory. Disks store only
-/// files, so this class tracks empty directories, which survive any crash. A *key* is an absolute
-/// path without its leading slash.
+/// The file tree that a simulated program's `main` method shares with the nodes of a
+/// `LocalCluster`. It holds temporary files, and mounts each node's disk at the node's data
+/// directory.
+///
+/// A simulated disk stores only files, so this class keeps track of empty directories itself. They
+/// therefore survive any crash. A *key* is an absolute path without its leading slash.
 final class Mounts implements FileTree {
   /// Maps mount points to disks. The root's mount point is empty, and all others end with a slash.
   private final NavigableMap<String, DirectFiles> disks = new TreeMap<>();
 
   private final SortedSet<String> directories = new TreeSet<>(List.of("", "tmp"));
 
-  /// The keys that shadow real files: data directories and temporary files. The root is excluded,
-  /// because it also contains the real class path.
+  /// The data directories and temporary files. Paths at or below these keys are simulated instead
+  /// of real. The root is never in this set, because that would hide the real class path.
   private final Set<String> simulated = new TreeSet<>();
 
   /// Maps a file's handle, or a directory's key, to its metadata.
   private final Map<Object, Metadata> metadata = new LinkedHashMap<>();
 
   /// Where a file is stored: a disk, and the file's name relative to that disk's mount point.
-  private record Place(DirectFiles disk, String name) {
+  private record Location(DirectFiles disk, String name) {
     DirectFiles.@Nullable Open find() {
       return disk.find(name);
     }
@@ -48,7 +50,7 @@ final class Mounts implements FileTree {
     String prefix = prefix(directory);
     for (String key : files(directory)) {
       disk.load(key.substring(prefix.length()), read(key));
-      place(key).disk.delete(place(key).name);
+      locate(key).disk.delete(locate(key).name);
     }
     disks.put(prefix, disk);
     simulate(directory);
@@ -67,8 +69,8 @@ final class Mounts implements FileTree {
 
   @Override
   public boolean covers(String key, boolean changes) {
-    for (String each = key; !each.isEmpty(); each = parent(each)) {
-      if (simulated.contains(each)) {
+    for (String ancestor = key; !ancestor.isEmpty(); ancestor = parent(ancestor)) {
+      if (simulated.contains(ancestor)) {
         return true;
       }
     }
@@ -77,7 +79,7 @@ final class Mounts implements FileTree {
 
   @Override
   public DirectFiles.@Nullable Open find(String key) {
-    return place(key).find();
+    return locate(key).find();
   }
 
   @Override
@@ -90,37 +92,37 @@ final class Mounts implements FileTree {
 
   @Override
   public DirectFiles disk(String key) {
-    return place(key).disk;
+    return locate(key).disk;
   }
 
   @Override
   public void createFile(String key) {
-    var _ = disk(key).findOrCreate(place(key).name);
+    var _ = disk(key).findOrCreate(locate(key).name);
   }
 
   @Override
   public void syncDirectory(String key) {
-    disk(key).syncDirectory(place(key).name);
+    disk(key).syncDirectory(locate(key).name);
   }
 
-  private Place place(String key) {
+  private Location locate(String key) {
     for (Map.Entry<String, DirectFiles> disk : disks.descendingMap().entrySet()) {
       if (prefix(key).startsWith(disk.getKey())) {
-        return new Place(
+        return new Location(
             disk.getValue(), key.substring(Math.min(key.length(), disk.getKey().length())));
       }
     }
-    throw new IllegalStateException("the root holds every path");
+    throw new IllegalStateException("no disk is mounted at the root");
   }
 
   private byte[] read(String key) {
-    DirectFiles.Open file = Objects.requireNonNull(place(key).find());
+    DirectFiles.Open file = Objects.requireNonNull(locate(key).find());
     return file.read(0, Math.toIntExact(file.length()));
   }
 
   @Override
   public boolean isFile(String key) {
-    return place(key).find() != null;
+    return locate(key).find() != null;
   }
 
   @Override
@@ -130,13 +132,13 @@ final class Mounts implements FileTree {
 
   @Override
   public void createDirectory(String key) {
-    place(key).disk.createDirectory(place(key).name);
+    locate(key).disk.createDirectory(locate(key).name);
     directories.add(key);
   }
 
   @Override
   public void delete(String key) {
-    place(key).disk.delete(place(key).name);
+    locate(key).disk.delete(locate(key).name);
     directories.remove(key);
     metadata.remove(key);
     directories.add(parent(key));
@@ -145,8 +147,8 @@ final class Mounts implements FileTree {
   @Override
   public void move(String from, String to) {
     for (String file : isFile(from) ? List.of(from) : files(from)) {
-      Place source = place(file);
-      Place target = place(to + file.substring(from.length()));
+      Location source = locate(file);
+      Location target = locate(to + file.substring(from.length()));
       if (source.disk.equals(target.disk)) {
         source.disk.rename(source.name, target.name);
       } else {
@@ -183,14 +185,14 @@ final class Mounts implements FileTree {
   /// The keys of all files below a directory.
   private SortedSet<String> files(String directory) {
     String prefix = prefix(directory);
-    SortedSet<String> all = new TreeSet<>();
+    SortedSet<String> keys = new TreeSet<>();
     disks.forEach(
         (mount, disk) -> {
           if (mount.startsWith(prefix) || prefix.startsWith(mount)) {
             String inside = prefix.substring(Math.min(prefix.length(), mount.length()));
-            disk.names(inside).forEach(name -> all.add(mount + name));
+            disk.names(inside).forEach(name -> keys.add(mount + name));
           }
         });
-    return all;
+    return keys;
   }
 }

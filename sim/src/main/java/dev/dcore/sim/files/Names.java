@@ -28,7 +28,8 @@ final class Names {
 
   private final FileTree tree;
   private final DiskCalls calls;
-  private long inodeNumbers;
+  private long lastInodeNumber;
+  /// Counts creations and deletions, so that an open directory stream can detect that it is stale.
   private long entryChanges;
 
   Names(FileTree tree, DiskCalls calls) {
@@ -45,12 +46,12 @@ final class Names {
   /// @param followLastLink whether a symbolic link at the end of the path is resolved too
   String key(Path path, boolean followLastLink) throws IOException {
     String text = path.toString();
-    requireShort(path, text);
+    checkLength(path, text);
     if (!tree.needsWalk(text)) {
       return tree.key(text);
     }
     Deque<String> rest = new ArrayDeque<>();
-    String key = enter("", Path.of(text).toAbsolutePath(), rest);
+    String key = pushComponents("", Path.of(text).toAbsolutePath(), rest);
     for (int links = 0; !rest.isEmpty(); ) {
       String name = rest.pop();
       if (name.equals(".") || name.equals("..")) {
@@ -65,13 +66,13 @@ final class Names {
       if (target != null && ++links > LINKS_MAX) {
         throw failure(path, LOOP);
       }
-      key = target == null ? next : enter(key, Path.of(target), rest);
+      key = target == null ? next : pushComponents(key, Path.of(target), rest);
     }
     return key;
   }
 
   /// Pushes the path's components onto `rest`, and returns the directory to resolve them against.
-  private String enter(String directory, Path path, Deque<String> rest) {
+  private String pushComponents(String directory, Path path, Deque<String> rest) {
     for (int i = path.getNameCount() - 1; i >= 0; i--) {
       rest.push(path.getName(i).toString());
     }
@@ -79,7 +80,7 @@ final class Names {
     return root == null ? directory : tree.key(root.toString());
   }
 
-  private static void requireShort(Path path, String text) throws IOException {
+  private static void checkLength(Path path, String text) throws IOException {
     int bytes = text.getBytes(UTF_8).length;
     for (int i = 0; bytes > NAME_BYTES_MAX && i < path.getNameCount(); i++) {
       if (bytes > PATH_BYTES_MAX
@@ -100,7 +101,7 @@ final class Names {
 
   /// Like [#existing], but reports "Not a directory" as a missing file, because some JDK methods do
   /// so.
-  String visible(Path path, boolean followLastLink) throws IOException {
+  String existingOrNoSuchFile(Path path, boolean followLastLink) throws IOException {
     try {
       return existing(path, followLastLink);
     } catch (FileSystemException e) {
@@ -127,7 +128,7 @@ final class Names {
   }
 
   /// Like [#creatable], but the name must be unused.
-  String fresh(Path path) throws IOException {
+  String requireUnused(Path path) throws IOException {
     String key = creatable(path, false);
     if (tree.exists(key)) {
       throw new FileAlreadyExistsException(path.toString());
@@ -185,7 +186,7 @@ final class Names {
 
   long inodeNumber(Metadata file) {
     if (file.inodeNumber == 0) {
-      file.inodeNumber = ++inodeNumbers;
+      file.inodeNumber = ++lastInodeNumber;
     }
     return file.inodeNumber;
   }

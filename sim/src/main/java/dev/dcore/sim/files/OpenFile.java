@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// The state behind a simulated file descriptor: access mode, position and file. Its reads, writes
 /// and syncs are subject to disk faults. A directory is opened only to be synced.
 final class OpenFile {
-  final boolean reads;
-  final boolean writes;
+  final boolean readable;
+  final boolean writable;
   final boolean appends;
   final Metadata metadata;
   final DiskCalls calls;
@@ -29,10 +29,10 @@ final class OpenFile {
   private final String key;
   private final DirectFiles disk;
   private final DirectFiles.@Nullable Open file;
-  private final boolean syncs;
+  private final boolean syncEveryWrite;
   private boolean closed;
   private long position;
-  private LongConsumer moved = _ -> {};
+  private LongConsumer positionListener = _ -> {};
 
   OpenFile(
       FileTree tree,
@@ -50,9 +50,9 @@ final class OpenFile {
     this.disk = tree.disk(key);
     this.file = tree.find(key);
     this.appends = options.contains(APPEND);
-    this.writes = appends || options.contains(WRITE);
-    this.reads = options.contains(READ) || !writes;
-    this.syncs = options.contains(SYNC) || options.contains(DSYNC);
+    this.writable = appends || options.contains(WRITE);
+    this.readable = options.contains(READ) || !writable;
+    this.syncEveryWrite = options.contains(SYNC) || options.contains(DSYNC);
   }
 
   DirectFiles.Open file() throws IOException {
@@ -70,11 +70,11 @@ final class OpenFile {
 
   void position(long next) {
     position = metadata.device == null ? next : 0;
-    moved.accept(position);
+    positionListener.accept(position);
   }
 
   void onMoved(LongConsumer action) {
-    moved = action;
+    positionListener = action;
   }
 
   long size() throws IOException {
@@ -84,7 +84,7 @@ final class OpenFile {
   /// Reads up to `maxBytes` bytes at this offset. Returns an empty array at the end of the file.
   byte[] read(long offset, int maxBytes) throws IOException {
     int count = Math.clamp(size() - offset, 0, maxBytes);
-    if (!reads) {
+    if (!readable) {
       throw new IOException("Bad file descriptor");
     } else if (metadata.device != null) {
       return metadata.device.apply(maxBytes);
@@ -104,7 +104,7 @@ final class OpenFile {
 
   /// Copies to the file whatever the program has written to mapped memory in this range.
   private void flushMappedWrites(long from, long to) {
-    maps.collect(metadata, from, to);
+    maps.flush(metadata, from, to);
   }
 
   byte[] read(int maxBytes) throws IOException {
@@ -117,37 +117,38 @@ final class OpenFile {
   /// mode, they always go to the end of the file.
   void write(long offset, byte[] bytes) throws IOException {
     DirectFiles.Open target = file();
-    if (!writes) {
+    if (!writable) {
       throw new IOException("Bad file descriptor");
     } else if (bytes.length == 0 || metadata.device != null) {
       return;
     }
     boolean mayFail = calls.beforeChange();
+    // Report the bytes as output of the calling process.
     Home.onEmitted("writes", bytes, 0, bytes.length);
-    long at = appends ? target.length() : offset < 0 ? position : offset;
-    long from = Math.min(at, target.length());
-    onChange(target, from, at + bytes.length);
+    long start = appends ? target.length() : offset < 0 ? position : offset;
+    long from = Math.min(start, target.length());
+    onChange(target, from, start + bytes.length);
     try {
       if (mayFail) {
-        target.writeOrFail(at, bytes);
+        target.writeOrFail(start, bytes);
       } else {
-        target.write(at, bytes);
+        target.write(start, bytes);
       }
     } catch (IOException e) {
       calls.note("cannot write " + Keys.name(key) + ": " + e.getMessage(), true);
       throw e;
     } finally {
-      maps.refresh(metadata, from, at + bytes.length);
+      maps.refresh(metadata, from, start + bytes.length);
     }
-    position(offset < 0 ? at + bytes.length : position);
-    if (syncs) {
+    position(offset < 0 ? start + bytes.length : position);
+    if (syncEveryWrite) {
       sync();
     }
   }
 
   void resize(long length) throws IOException {
     DirectFiles.Open target = file();
-    if (!writes) {
+    if (!writable) {
       throw new IOException("Invalid argument");
     } else if (length != target.length() && metadata.device == null) {
       calls.change(disk, Keys.name(key));
@@ -207,9 +208,9 @@ final class OpenFile {
     if (mayFail && !maps.isWritable(metadata)) {
       target.syncOrFail();
     } else if (mayFail && disk.fails(DiskFault.SYNC_FAILED)) {
-      // Fail the sync, but keep the unsynced changes. Writes to mapped memory are detected by
-      // comparing the memory with the file. If the changes were dropped, a retry that stores the
-      // same bytes would go undetected.
+      // For a mapped file, fail the sync but keep the unsynced changes. The simulator detects a
+      // write to mapped memory only if the memory differs from the cached file. It would therefore
+      // miss a retry that stores the same bytes, and dropped changes could never be made durable.
       throw new IOException("Input/output error");
     } else {
       target.sync();

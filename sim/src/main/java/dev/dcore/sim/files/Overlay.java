@@ -61,7 +61,7 @@ public final class Overlay implements FileTree {
     final String number;
     final DirectFiles.Open content;
     final Metadata metadata;
-    int durableNames;
+    int durableLinkCount;
 
     Inode(String number, DirectFiles.Open content, Metadata metadata) {
       this.metadata = metadata;
@@ -73,7 +73,9 @@ public final class Overlay implements FileTree {
   private final EventQueue queue;
   private final DirectFiles disk;
   final Choices choices;
+  /// The entries that processes currently see.
   private final NavigableMap<String, Entry> visible = new TreeMap<>();
+  /// The entries that are certain to survive a power loss.
   private final NavigableMap<String, Entry> durable = new TreeMap<>();
 
   /// The directory changes that are not durable yet. Each element is applied atomically.
@@ -87,7 +89,7 @@ public final class Overlay implements FileTree {
 
   private boolean hasSymbolicLinks;
   private boolean writeBackScheduled;
-  private long inodes;
+  private long lastInodeNumber;
 
   public Overlay(EventQueue queue, SimDisk disk, Choices choices) {
     this.queue = queue;
@@ -137,7 +139,7 @@ public final class Overlay implements FileTree {
   }
 
   private Inode newInode(byte[] content, Metadata metadata) {
-    String number = String.valueOf(++inodes);
+    String number = String.valueOf(++lastInodeNumber);
     disk.load(number, content);
     return new Inode(number, disk.findOrCreate(number), metadata);
   }
@@ -296,10 +298,12 @@ public final class Overlay implements FileTree {
   }
 
   void createLink(String key, String existing) throws IOException {
-    change(Collections.singletonMap(key, ownEntry(existing)));
+    change(Collections.singletonMap(key, copyUp(existing)));
   }
 
-  private Entry ownEntry(String key) throws IOException {
+  /// Returns an overlay entry for an existing key, copying it from the real file system if
+  /// necessary.
+  private Entry copyUp(String key) throws IOException {
     return find(key) == null ? new Directory(metadata(key)) : Objects.requireNonNull(entry(key));
   }
 
@@ -321,7 +325,7 @@ public final class Overlay implements FileTree {
   }
 
   private void collectMove(String from, String to, Map<String, Entry> changes) throws IOException {
-    changes.put(to, ownEntry(from));
+    changes.put(to, copyUp(from));
     for (String child : children(from)) {
       collectMove(prefix(from) + child, prefix(to) + child, changes);
     }
@@ -331,8 +335,8 @@ public final class Overlay implements FileTree {
   private void change(Map<String, Entry> changes) {
     visible.putAll(changes);
     for (String key : changes.keySet()) {
-      // The parent already hides the real files, so a deletion marker would only slow down
-      // listings.
+      // Below a simulated directory, real files are already hidden. A deletion marker is not needed
+      // there, and would only slow down listings.
       if (visible.containsKey(parent(key))) {
         visible.remove(key, Marker.DELETED);
       }
@@ -390,12 +394,12 @@ public final class Overlay implements FileTree {
   private void persist(Map<String, Entry> changes) {
     for (Entry entry : changes.values()) {
       if (entry instanceof Inode file) {
-        file.durableNames++;
+        file.durableLinkCount++;
       }
     }
     changes.forEach(
         (key, entry) -> {
-          if (durable.put(key, entry) instanceof Inode replaced && --replaced.durableNames == 0) {
+          if (durable.put(key, entry) instanceof Inode replaced && --replaced.durableLinkCount == 0) {
             free(replaced);
           }
         });
@@ -416,7 +420,7 @@ public final class Overlay implements FileTree {
     journal.subList(0, survivingCount).forEach(this::persist);
     for (Map<String, Entry> lost : journal.subList(survivingCount, journal.size())) {
       for (Entry entry : lost.values()) {
-        if (entry instanceof Inode file && file.durableNames == 0) {
+        if (entry instanceof Inode file && file.durableLinkCount == 0) {
           free(file);
         }
       }
@@ -424,7 +428,7 @@ public final class Overlay implements FileTree {
     if (survivingCount < journal.size()) {
       int furtherLosses = journal.size() - survivingCount - 1;
       String rest =
-          furtherLosses == 0 ? "" : ", and later changes of names (" + furtherLosses + ")";
+          furtherLosses == 0 ? "" : ", and later directory changes (" + furtherLosses + ")";
       losses.accept("loses the unsynced " + describe(journal.get(survivingCount)) + rest);
     }
     journal.clear();

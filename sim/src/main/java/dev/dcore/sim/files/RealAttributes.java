@@ -56,8 +56,9 @@ sealed class RealAttributes<A extends BasicFileAttributes> implements BasicFileA
     return normalized;
   }
 
-  /// Clears the group's write bit, unless the file is world-writable. Common umasks differ only in
-  /// that bit. The other bits are kept, because programs check them.
+  /// Normalizes a mode by clearing the group's write bit, the only bit in which the common umasks
+  /// 002 and 022 differ. A world-writable file keeps its mode. The other bits are preserved,
+  /// because programs check them.
   static int mode(int real) {
     return (real & 02) == 0 ? real & ~Metadata.UMASK : real;
   }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name the name of the view, one of [#NAMES]
 /// @param names the path resolver of the simulated file system
-/// @param follows whether to follow a symbolic link
-record SimAttributeView(String name, Names names, Path path, boolean follows)
+/// @param followLinks whether to follow a symbolic link
+record SimAttributeView(String name, Names names, Path path, boolean followLinks)
     implements PosixFileAttributeView, DosFileAttributeView, UserDefinedFileAttributeView {
   static final List<String> NAMES = List.of("basic", "owner", "posix", "dos", "user", "unix");
 
@@ -43,11 +43,11 @@ record SimAttributeView(String name, Names names, Path path, boolean follows)
 
   @Override
   public Stat readAttributes() throws IOException {
-    return names.stat(names.visible(path, follows));
+    return names.stat(names.existingOrNoSuchFile(path, followLinks));
   }
 
   void change(Consumer<Metadata> change) throws IOException {
-    Metadata metadata = names.locate(names.existing(path, follows));
+    Metadata metadata = names.locate(names.existing(path, followLinks));
     change.accept(metadata);
     metadata.onChanged(names.now());
   }
@@ -58,58 +58,58 @@ record SimAttributeView(String name, Names names, Path path, boolean follows)
   ///
   /// @param list comma-separated attribute names without a view prefix, or `*` for all
   Map<String, Object> get(String list) throws IOException {
-    Map<String, Object> all = all();
+    Map<String, Object> values = readAll();
     List<String> wanted = List.of(list.split(",", -1));
     for (String each : wanted) {
       if (name.equals("user") && !each.equals("*")) {
-        all.put(each, extended(each).clone());
-      } else if (!each.equals("*") && !all.containsKey(each)) {
+        values.put(each, extended(each).clone());
+      } else if (!each.equals("*") && !values.containsKey(each)) {
         throw new IllegalArgumentException("'" + each + "' not recognized");
       }
     }
     if (!wanted.contains("*")) {
-      all.keySet().retainAll(wanted);
+      values.keySet().retainAll(wanted);
     }
-    return all;
+    return values;
   }
 
-  private Map<String, Object> all() throws IOException {
+  private Map<String, Object> readAll() throws IOException {
     Stat stat = readAttributes();
     Metadata metadata = stat.fileKey();
-    Map<String, Object> all = new TreeMap<>();
+    Map<String, Object> values = new TreeMap<>();
     switch (name) {
-      case "user" -> metadata.extended.forEach((key, value) -> all.put(key, value.clone()));
-      case "owner" -> all.put("owner", stat.owner());
+      case "user" -> metadata.extended.forEach((key, value) -> values.put(key, value.clone()));
+      case "owner" -> values.put("owner", stat.owner());
       default -> {
-        all.put("size", stat.size());
-        all.put("lastModifiedTime", stat.lastModifiedTime());
-        all.put("lastAccessTime", stat.lastAccessTime());
-        all.put("creationTime", stat.creationTime());
-        all.put("isRegularFile", stat.isRegularFile());
-        all.put("isDirectory", stat.isDirectory());
-        all.put("isSymbolicLink", stat.isSymbolicLink());
-        all.put("isOther", stat.isOther());
-        all.put("fileKey", stat.fileKey());
+        values.put("size", stat.size());
+        values.put("lastModifiedTime", stat.lastModifiedTime());
+        values.put("lastAccessTime", stat.lastAccessTime());
+        values.put("creationTime", stat.creationTime());
+        values.put("isRegularFile", stat.isRegularFile());
+        values.put("isDirectory", stat.isDirectory());
+        values.put("isSymbolicLink", stat.isSymbolicLink());
+        values.put("isOther", stat.isOther());
+        values.put("fileKey", stat.fileKey());
       }
     }
     if (name.equals("dos")) {
-      DOS_FLAGS.forEach(flag -> all.put(flag, metadata.dosFlags.contains(flag)));
+      DOS_FLAGS.forEach(flag -> values.put(flag, metadata.dosFlags.contains(flag)));
     } else if (name.equals("posix") || name.equals("unix")) {
-      all.put("permissions", stat.permissions());
-      all.put("owner", stat.owner());
-      all.put("group", stat.group());
+      values.put("permissions", stat.permissions());
+      values.put("owner", stat.owner());
+      values.put("group", stat.group());
     }
     if (name.equals("unix")) {
-      all.put("uid", metadata.userId);
-      all.put("gid", metadata.groupId);
-      all.put("nlink", names.linkCount(metadata));
-      all.put("ino", names.inodeNumber(metadata));
-      all.put("dev", 1L);
-      all.put("rdev", 0L);
-      all.put("ctime", metadata.changed);
-      all.put("mode", metadata.type | metadata.mode);
+      values.put("uid", metadata.userId);
+      values.put("gid", metadata.groupId);
+      values.put("nlink", names.linkCount(metadata));
+      values.put("ino", names.inodeNumber(metadata));
+      values.put("dev", 1L);
+      values.put("rdev", 0L);
+      values.put("ctime", metadata.changed);
+      values.put("mode", metadata.type | metadata.mode);
     }
-    return all;
+    return values;
   }
 
   void set(String attribute, Object value) throws IOException {
@@ -120,7 +120,7 @@ record SimAttributeView(String name, Names names, Path path, boolean follows)
               value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : (ByteBuffer) value);
       return;
     }
-    switch (all().containsKey(attribute) ? attribute : "") {
+    switch (readAll().containsKey(attribute) ? attribute : "") {
       case "lastModifiedTime" -> setTimes((FileTime) value, null, null);
       case "lastAccessTime" -> setTimes(null, (FileTime) value, null);
       case "creationTime" -> setTimes(null, null, (FileTime) value);

@@ -30,6 +30,8 @@ final class SimChannel extends FileChannel {
   /// A stream to close when this channel is closed, or null if there is none.
   @Nullable Closeable stream;
 
+  /// Creates a channel for an open file.
+  ///
   /// @param interruptible whether an interrupt closes the channel. Pass false for channels that
   ///   `Files` opens, because the JDK makes those uninterruptible
   SimChannel(OpenFile file, boolean interruptible) {
@@ -41,6 +43,7 @@ final class SimChannel extends FileChannel {
     if (!isOpen() || file.isClosed()) {
       throw new ClosedChannelException();
     }
+    // `faultsApply` is false for dcore's own node code, whose channels ignore interrupts.
     if (interruptible && Thread.currentThread().isInterrupted() && file.calls.faultsApply()) {
       close();
       throw new ClosedByInterruptException();
@@ -49,14 +52,14 @@ final class SimChannel extends FileChannel {
   }
 
   private OpenFile requireReadable() throws IOException {
-    if (!file().reads) {
+    if (!file().readable) {
       throw new NonReadableChannelException();
     }
     return file;
   }
 
   private OpenFile requireWritable() throws IOException {
-    if (!file().writes) {
+    if (!file().writable) {
       throw new NonWritableChannelException();
     }
     return file;
@@ -87,9 +90,9 @@ final class SimChannel extends FileChannel {
   }
 
   private static int put(byte[] bytes, ByteBuffer into) {
-    boolean ended = bytes.length == 0 && into.hasRemaining();
+    boolean endOfFile = bytes.length == 0 && into.hasRemaining();
     into.put(bytes);
-    return ended ? -1 : bytes.length;
+    return endOfFile ? -1 : bytes.length;
   }
 
   @Override
@@ -206,12 +209,12 @@ final class SimChannel extends FileChannel {
   private void prepareMap(MapMode mode, long offset, long size) throws IOException {
     if (nonNegative(offset) + nonNegative(size) < 0) {
       throw new IllegalArgumentException("Position + size overflow");
-    } else if (!mode.equals(MapMode.READ_ONLY) && !file().writes) {
+    } else if (!mode.equals(MapMode.READ_ONLY) && !file().writable) {
       throw new NonWritableChannelException();
     } else if (!List.of(MapMode.READ_ONLY, MapMode.READ_WRITE, MapMode.PRIVATE).contains(mode)) {
       throw new IOException("map with mode MAP_SYNC unsupported");
     } else if (offset + size > requireReadable().size()) {
-      if (!file.writes) {
+      if (!file.writable) {
         throw new IOException("Channel not open for writing - cannot extend file to required size");
       }
       long position = file.position();
@@ -224,7 +227,7 @@ final class SimChannel extends FileChannel {
   public FileLock lock(long offset, long size, boolean shared) throws IOException {
     FileLock lock = tryLock(offset, size, shared);
     if (lock == null) {
-      throw SimFiles.lacks("waiting for a lock");
+      throw SimFiles.unsupported("waiting for a lock");
     }
     return lock;
   }
@@ -241,6 +244,8 @@ final class SimChannel extends FileChannel {
       if (!each.getKey().overlaps(offset, size)) {
         continue;
       }
+      // As in the JDK, an overlap within one process throws. For dcore's own node code
+      // (`faultsApply` is false), it is treated like a conflict with another process.
       if (file.calls.faultsApply() && Objects.equals(each.getValue(), file.calls.caller())) {
         throw new OverlappingFileLockException();
       } else if (!shared || !each.getKey().isShared()) {

@@ -34,7 +34,7 @@ public final class SimFileSystem extends FileSystem {
   }
 
   /// Converts a path to an absolute path of this file system.
-  public Path own(Path source) {
+  public Path toSimulatedPath(Path source) {
     return getPath(source.toString()).toAbsolutePath().normalize();
   }
 
@@ -99,7 +99,7 @@ public final class SimFileSystem extends FileSystem {
 
   @Override
   public UserPrincipalLookupService getUserPrincipalLookupService() {
-    throw SimFiles.lacks("owners");
+    throw SimFiles.unsupported("owners");
   }
 
   @Override

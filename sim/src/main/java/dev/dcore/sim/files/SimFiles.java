@@ -56,7 +56,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The `java.nio.file` provider for a simulated [FileTree]. It also accepts paths of the default
-/// file system. If the tree does not contain or hide such a path, reads go to the real provider.
+/// file system. Reads of such a path go to the real provider, unless the simulation has created,
+/// changed or deleted the file.
 ///
 /// The tree identifies a file by its *key*, which is its absolute, normalized path without the
 /// leading slash.
@@ -99,7 +100,7 @@ public final class SimFiles extends FileSystemProvider {
     maps.removeEnded();
   }
 
-  static UnsupportedOperationException lacks(String what) {
+  static UnsupportedOperationException unsupported(String what) {
     return new UnsupportedOperationException("simulated files do not support " + what);
   }
 
@@ -107,7 +108,7 @@ public final class SimFiles extends FileSystemProvider {
   boolean covers(String name, boolean changes) {
     if (tree.needsWalk(name)) {
       // Treat `dir/..` as simulated if `dir` is, because the real file system cannot resolve it.
-      String text = Keys.text(name).concat("/");
+      String text = Keys.withForwardSlashes(name).concat("/");
       for (int at = text.indexOf("/../"); at >= 0; at = text.indexOf("/../", at + 1)) {
         if (tree.covers(tree.key(name.substring(0, at)), false)) {
           return true;
@@ -129,7 +130,7 @@ public final class SimFiles extends FileSystemProvider {
         "links are simulated only in a process: start the code with Simulated.machine");
   }
 
-  private static boolean follows(CopyOption[] options) {
+  private static boolean followLinks(CopyOption[] options) {
     return !List.of(options).contains(NOFOLLOW_LINKS);
   }
 
@@ -152,7 +153,8 @@ public final class SimFiles extends FileSystemProvider {
     names.onEntry(ENTRY_CREATE, key);
   }
 
-  /// Like [Overlay#load], but a process that watches or polls the file notices the change.
+  /// Creates a durable file and its parent directories, like [Overlay#load]. In addition, this
+  /// updates timestamps and sends watch events, so that a running process notices the change.
   public void load(String name, byte[] content) {
     try {
       String key = names.key(Path.of(name).normalize(), true);
@@ -183,19 +185,19 @@ public final class SimFiles extends FileSystemProvider {
     int mode = initialMode(0666, attributes);
     boolean writes = options.contains(WRITE) || options.contains(APPEND);
     boolean exclusive = writes && options.contains(CREATE_NEW);
-    boolean follows =
+    boolean followLinks =
         !exclusive && !options.contains(NOFOLLOW_LINKS) && !options.contains(DELETE_ON_CLOSE);
-    String key = names.key(path, follows);
+    String key = names.key(path, followLinks);
     boolean creates = exclusive || (writes && options.contains(CREATE) && !tree.exists(key));
     if (creates) {
       calls.change(tree.disk(key), path.toString());
-      key = exclusive ? names.fresh(path) : names.creatable(path, follows);
+      key = exclusive ? names.requireUnused(path) : names.creatable(path, followLinks);
       if (!tree.exists(key)) {
         tree.createFile(key);
         onCreated(key, mode);
       }
     }
-    if (!tree.isFile(names.existing(path, follows)) && writes) {
+    if (!tree.isFile(names.existing(path, followLinks)) && writes) {
       throw Names.failure(path, "Is a directory");
     } else if (tree.target(key) != null) {
       throw new IOException(Names.LOOP + " (NOFOLLOW_LINKS specified)");
@@ -255,20 +257,20 @@ public final class SimFiles extends FileSystemProvider {
 
   @Override
   public OutputStream newOutputStream(Path path, OpenOption... options) throws IOException {
-    List<OpenOption> all =
+    List<OpenOption> openOptions =
         new ArrayList<>(
             options.length == 0 ? List.of(CREATE, TRUNCATE_EXISTING) : List.of(options));
-    if (all.contains(READ)) {
+    if (openOptions.contains(READ)) {
       throw new IllegalArgumentException("READ not allowed");
     }
-    all.add(WRITE);
-    return Channels.newOutputStream(new SimChannel(open(path, all), false));
+    openOptions.add(WRITE);
+    return Channels.newOutputStream(new SimChannel(open(path, openOptions), false));
   }
 
   @Override
   public void copy(Path source, Path target, CopyOption... options) throws IOException {
     reject(ATOMIC_MOVE, options);
-    String from = names.visible(source, follows(options));
+    String from = names.existingOrNoSuchFile(source, followLinks(options));
     String to = names.creatable(target, false);
     if (isSame(from, to)) {
       return;
@@ -280,7 +282,7 @@ public final class SimFiles extends FileSystemProvider {
     if (tree.exists(to) && List.of(options).contains(REPLACE_EXISTING)) {
       delete(target);
     }
-    String _ = names.fresh(target);
+    String _ = names.requireUnused(target);
     if (original.target != null) {
       createSymbolicLink(target, Path.of(original.target));
       return;
@@ -312,7 +314,8 @@ public final class SimFiles extends FileSystemProvider {
     String key = names.directory(directory);
     List<Path> whenOpened = entries(directory, key);
     long changes = names.entryChanges();
-    // If the directory was renamed after it was opened, return the entries that it had then.
+    // List the directory again if entries have changed since the stream was opened. If the
+    // directory no longer exists under this key, use the original entries.
     return new Listing(
         () ->
             changes == names.entryChanges() || !tree.isDirectory(key)
@@ -321,8 +324,8 @@ public final class SimFiles extends FileSystemProvider {
         filter);
   }
 
-  /// Lists a directory in pseudo-random order. Only dcore's own code in a `LocalCluster` gets
-  /// alphabetical order.
+  /// Lists a directory in pseudo-random order, as a real file system would. As an exception,
+  /// dcore's own code in a `LocalCluster` gets alphabetical order.
   private List<Path> entries(Path directory, String key) {
     List<String> entries = new ArrayList<>(tree.children(key));
     if (entries.size() > 1
@@ -340,8 +343,8 @@ public final class SimFiles extends FileSystemProvider {
   /// Waits for the simulated disk latency of creating a file, and returns the file's key. Checks
   /// that the name is unused both before and after the wait.
   private String beforeCreation(Path path) throws IOException {
-    calls.change(tree.disk(names.fresh(path)), path.toString());
-    return names.fresh(path);
+    calls.change(tree.disk(names.requireUnused(path)), path.toString());
+    return names.requireUnused(path);
   }
 
   @Override
@@ -365,35 +368,37 @@ public final class SimFiles extends FileSystemProvider {
     names.onEntry(ENTRY_DELETE, key);
   }
 
-  /// Like the JDK, this first deletes a replaceable target, unless the move is atomic.
+  /// Moves a file or directory. As in the JDK, a non-atomic move with `REPLACE_EXISTING` deletes
+  /// the target in a separate step first.
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
     reject(COPY_ATTRIBUTES, options);
-    String from = names.visible(source, false);
+    String from = names.existingOrNoSuchFile(source, false);
     String to = names.creatable(target, false);
     boolean atomic = List.of(options).contains(ATOMIC_MOVE);
     if (isSame(from, to)) {
       return;
     } else if (!atomic && !List.of(options).contains(REPLACE_EXISTING)) {
-      String _ = names.fresh(target);
+      String _ = names.requireUnused(target);
     }
-    String refusal = "";
+    String error = "";
     if (to.startsWith(FileTree.prefix(from))) {
-      refusal = "Invalid argument";
+      error = "Invalid argument";
     } else if (atomic && tree.exists(to) && tree.isFile(to) != tree.isFile(from)) {
-      refusal = tree.isFile(to) ? Names.NOT_A_DIRECTORY : "Is a directory";
+      error = tree.isFile(to) ? Names.NOT_A_DIRECTORY : "Is a directory";
     } else if (atomic && !tree.children(to).isEmpty()) {
-      refusal = "Directory not empty";
+      error = "Directory not empty";
     }
-    if (!refusal.isEmpty()) {
-      throw new FileSystemException(source.toString(), target.toString(), refusal);
+    if (!error.isEmpty()) {
+      throw new FileSystemException(source.toString(), target.toString(), error);
     }
     if (tree.isDirectory(to) || (tree.isFile(to) && !atomic && calls.faultsApply())) {
       delete(target);
     }
     calls.change(tree.disk(to), source.toString());
     if (!tree.disk(from).equals(tree.disk(to))) {
-      maps.collect(tree.metadata(from), 0, Long.MAX_VALUE); // The move is a copy.
+      // A move between disks copies the file, so first apply any writes to mapped memory.
+      maps.flush(tree.metadata(from), 0, Long.MAX_VALUE);
     }
     tree.move(names.existing(source, false), to);
     names.locate(to).changed = calls.now();
@@ -414,7 +419,7 @@ public final class SimFiles extends FileSystemProvider {
       throws IOException {
     Overlay overlay = overlay();
     if (attributes.length > 0) {
-      throw lacks("initial attributes for symbolic links");
+      throw unsupported("initial attributes for symbolic links");
     } else if (target.toString().isEmpty()) {
       throw new NoSuchFileException(link.toString());
     }
@@ -452,8 +457,8 @@ public final class SimFiles extends FileSystemProvider {
   /// `/var`, are not resolved, because a simulated file exists only under the path by which it was
   /// created.
   Path realPath(Path path, LinkOption... options) throws IOException {
-    String key = names.existing(path, follows(options));
-    boolean resolves = follows(options) && tree.needsWalk(path.toString());
+    String key = names.existing(path, followLinks(options));
+    boolean resolves = followLinks(options) && tree.needsWalk(path.toString());
     return (resolves ? Path.of(Keys.name(key)) : path).toAbsolutePath().normalize();
   }
 
@@ -493,7 +498,7 @@ public final class SimFiles extends FileSystemProvider {
 
   @Override
   public void checkAccess(Path path, AccessMode... modes) throws IOException {
-    String key = names.visible(path, true);
+    String key = names.existingOrNoSuchFile(path, true);
     if (List.of(modes).contains(AccessMode.EXECUTE) && tree.isFile(key)) {
       Metadata fileMetadata = isReal(path) ? Overlay.realMetadata(key) : tree.metadata(key);
       if ((fileMetadata.mode & 0111) == 0) {
@@ -505,7 +510,7 @@ public final class SimFiles extends FileSystemProvider {
   @Override
   public boolean exists(Path path, LinkOption... options) {
     try {
-      return tree.exists(names.key(path, follows(options)));
+      return tree.exists(names.key(path, followLinks(options)));
     } catch (IOException _) {
       return false;
     }
@@ -535,7 +540,7 @@ public final class SimFiles extends FileSystemProvider {
     if (!hasView(path, view)) {
       throw new UnsupportedOperationException("View '" + view + "' not available");
     }
-    return new SimAttributeView(view, names, path, follows(options));
+    return new SimAttributeView(view, names, path, followLinks(options));
   }
 
   private static String viewOf(String attribute) {
@@ -549,9 +554,9 @@ public final class SimFiles extends FileSystemProvider {
       return type.cast(RealAttributes.of(REAL.readAttributes(path, type, options), inodes));
     } else if (type != BasicFileAttributes.class
         && (!type.isAssignableFrom(Stat.class) || path instanceof SimPath)) {
-      throw lacks(type.getSimpleName());
+      throw unsupported(type.getSimpleName());
     }
-    return type.cast(names.stat(names.visible(path, follows(options))));
+    return type.cast(names.stat(names.existingOrNoSuchFile(path, followLinks(options))));
   }
 
   @Override
@@ -590,16 +595,16 @@ public final class SimFiles extends FileSystemProvider {
 
   @Override
   public FileSystem newFileSystem(URI uri, Map<String, ?> settings) {
-    throw lacks("URIs");
+    throw unsupported("URIs");
   }
 
   @Override
   public FileSystem getFileSystem(URI uri) {
-    throw lacks("URIs");
+    throw unsupported("URIs");
   }
 
   @Override
   public Path getPath(URI uri) {
-    throw lacks("URIs");
+    throw unsupported("URIs");
   }
 }

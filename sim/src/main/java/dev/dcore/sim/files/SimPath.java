@@ -17,30 +17,31 @@ import org.jspecify.annotations.Nullable;
 /// Paths use slashes and no drive letter on every operating system, so that output and hash codes
 /// are the same everywhere.
 ///
-/// @param getFileSystem the file system, named so that its accessor implements the method of `Path`
+/// @param getFileSystem the file system. The unusual name makes the record's accessor implement
+///   `Path.getFileSystem()`
 /// @param text a path of the default file system, which is used only to parse and combine names
 record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
   SimPath {
-    text = Keys.onOneRoot(text);
+    text = Keys.withUnixRoot(text);
   }
 
   static SimPath of(Path path) {
     if (path instanceof SimPath simPath) {
       return simPath;
     }
-    throw new ProviderMismatchException(path + " is a real file, and this call is simulated");
+    throw new ProviderMismatchException(path + " is a real path, but a simulated path is required");
   }
 
-  private SimPath with(Path other) {
+  private SimPath wrap(Path other) {
     return new SimPath(getFileSystem, other);
   }
 
-  private @Nullable SimPath withAny(@Nullable Path other) {
-    return other == null ? null : with(other);
+  private @Nullable SimPath wrapNullable(@Nullable Path other) {
+    return other == null ? null : wrap(other);
   }
 
   private static Path textOf(Path path) {
-    return path instanceof SimPath simPath ? simPath.text : Keys.onOneRoot(path);
+    return path instanceof SimPath simPath ? simPath.text : Keys.withUnixRoot(path);
   }
 
   @Override
@@ -50,17 +51,17 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public @Nullable Path getRoot() {
-    return withAny(text.getRoot());
+    return wrapNullable(text.getRoot());
   }
 
   @Override
   public @Nullable Path getFileName() {
-    return withAny(text.getFileName());
+    return wrapNullable(text.getFileName());
   }
 
   @Override
   public @Nullable Path getParent() {
-    return withAny(text.getParent());
+    return wrapNullable(text.getParent());
   }
 
   @Override
@@ -70,12 +71,12 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public Path getName(int index) {
-    return with(text.getName(index));
+    return wrap(text.getName(index));
   }
 
   @Override
   public Path subpath(int begin, int end) {
-    return with(text.subpath(begin, end));
+    return wrap(text.subpath(begin, end));
   }
 
   @Override
@@ -90,17 +91,17 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public Path normalize() {
-    return with(text.normalize());
+    return wrap(text.normalize());
   }
 
   @Override
   public Path resolve(Path other) {
-    return with(text.resolve(textOf(other)));
+    return wrap(text.resolve(textOf(other)));
   }
 
   @Override
   public Path relativize(Path other) {
-    return with(text.relativize(textOf(other)));
+    return wrap(text.relativize(textOf(other)));
   }
 
   /// A `file` URI, which `URL` and `Path.of` can open.
@@ -125,7 +126,7 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public Path toAbsolutePath() {
-    return with(Path.of("/").resolve(text));
+    return wrap(Path.of("/").resolve(text));
   }
 
   @Override
@@ -146,7 +147,7 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public int compareTo(Path other) {
-    return toString().compareTo(Keys.text(textOf(other).toString()));
+    return toString().compareTo(Keys.withForwardSlashes(textOf(other).toString()));
   }
 
   /// Hashes only the path's text, so that the result is the same in every JVM.
@@ -164,6 +165,6 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public String toString() {
-    return Keys.text(text.toString());
+    return Keys.withForwardSlashes(text.toString());
   }
 }

@@ -95,7 +95,7 @@ final class SimWatchService implements WatchService {
 
   private @Nullable WatchKey unlessClosed(@Nullable WatchKey taken) {
     if (closed) {
-      signalled.add(wakeUp); // For the next thread that waits.
+      signalled.add(wakeUp); // Wake the next waiting thread too.
     }
     requireOpen();
     return taken;

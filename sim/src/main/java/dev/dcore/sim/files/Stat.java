@@ -10,7 +10,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// A snapshot of a simulated file's attributes, as from stat(2).
+/// A snapshot of a simulated file's attributes, like the result of stat(2).
+///
+/// @param fileKey the file's live metadata, which also serves as its unique key
 record Stat(
     Metadata fileKey,
     long size,
@@ -25,17 +27,8 @@ record Stat(
   /// The permissions, ordered from mode bit 0400 down to 0001.
   private static final List<PosixFilePermission> BITS = List.of(PosixFilePermission.values());
 
-  Stat(Metadata of, long size) {
-    this(
-        of,
-        size,
-        of.mode,
-        of.created,
-        of.modified,
-        of.accessed,
-        of.owner,
-        of.group,
-        List.copyOf(of.dosFlags));
+  Stat(Metadata file, long size) {
+    this(file, size, file.mode, file.created, file.modified, file.accessed, file.owner, file.group, List.copyOf(file.dosFlags));
   }
 
   static int modeOf(Set<?> permissions) {

@@ -68,8 +68,8 @@ public final class StreamHooks {
   private StreamHooks() {}
 
   private static FileDescriptor descriptor(Object stream) {
-    if (stream instanceof FileDescriptor itself) {
-      return itself;
+    if (stream instanceof FileDescriptor fd) {
+      return fd;
     }
     Field field =
         stream instanceof FileInputStream
@@ -95,7 +95,7 @@ public final class StreamHooks {
       return "No such file or directory";
     }
     return String.valueOf(
-        failure instanceof FileSystemException named ? named.getReason() : failure.getMessage());
+        failure instanceof FileSystemException e ? e.getReason() : failure.getMessage());
   }
 
   // --------------------------------------------------------------------------- opening and closing
@@ -142,6 +142,7 @@ public final class StreamHooks {
   @Patch(RANDOM + ".open(Ljava/lang/String;I)")
   public static @Nullable Object openRandom(Carrier carrier, Object stream, String name, int mode)
       throws FileNotFoundException {
+    // The second READ is only a filler, for when SYNC is not requested.
     List<OpenOption> writing = List.of(READ, WRITE, CREATE, (mode & SYNCED) == 0 ? READ : SYNC);
     return open(carrier, stream, name, mode == READ_ONLY ? List.of(READ) : writing);
   }
@@ -184,9 +185,9 @@ public final class StreamHooks {
       value = {INPUT + ".read0()", RANDOM + ".read0()"},
       callsIn = {INPUT, RANDOM})
   public static @Nullable Integer readByte(Carrier carrier, Object stream) throws IOException {
-    byte[] one = new byte[1];
-    Integer count = readBytes(carrier, stream, one, 0, 1);
-    return count == null || count < 0 ? count : Integer.valueOf(Byte.toUnsignedInt(one[0]));
+    byte[] buffer = new byte[1];
+    Integer count = readBytes(carrier, stream, buffer, 0, 1);
+    return count == null || count < 0 ? count : Integer.valueOf(Byte.toUnsignedInt(buffer[0]));
   }
 
   /// Reads from a simulated file. Standard input always reports the end of the stream.
@@ -307,9 +308,9 @@ public final class StreamHooks {
       boolean live =
           carrier.hasHome()
               && ((DiskUser) carrier.home()).files().maps.force(map, address + index, length);
-      // Also skip the JDK's code for a simulated buffer that is already unmapped. Such a buffer is
-      // still flagged as non-volatile memory (`isSync`), and flushing that kind of memory crashes a
-      // JVM that runs without its optimizing compiler.
+      // Simulated buffers are flagged as non-volatile memory (`isSync`). The JDK must not flush
+      // them, even after they are unmapped, because that crashes a JVM that runs without its
+      // optimizing compiler.
       return live || isSync ? Patch.DONE : null;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -1,6 +1,6 @@
-/// `java.nio.file` and `java.io` on simulated disks. [SimFiles] implements the operations, on the
-/// tree of a `LocalCluster` ([Mounts]) or of a process's machine ([Overlay]). [FileHooks] redirects
-/// the JDK's calls to it.
+/// Implements `java.nio.file` and `java.io` on simulated disks. [FileHooks] redirects the JDK's
+/// calls to [SimFiles], which performs them on a file tree. A `LocalCluster` uses the tree
+/// [Mounts], and each simulated machine has its own [Overlay].
 ///
 /// Invariant: this package never changes a real file.
 @NullMarked

@@ -36,9 +36,8 @@ final class Archive {
   /// seconds changes the faults, and rewinding by milliseconds changes the outcome of a race.
   private static final int HALVINGS_MAX = 12;
 
-  /// A fork's score depends on the fraction of the run that remains, which is taken to be at least
-  /// this value. Otherwise a state that was reached near or after the end of fault injection would
-  /// hardly ever be chosen.
+  /// The lower bound on the remaining fraction of a run in [Parent#score]. Without it, a state that
+  /// was reached near or after the end of fault injection would hardly ever be chosen.
   private static final double REMAINING_FRACTION_MIN = 0.1;
 
   /// Maximum number of forks in one run, so that its replay command stays a few lines long.
@@ -49,6 +48,7 @@ final class Archive {
     final Variant variant;
     // When fault injection ended in this run, or when the run ended if it had no faults.
     final long horizonNanos;
+    /// The number of times this run has been forked.
     int children;
 
     Parent(Variant variant, long horizonNanos) {
@@ -69,8 +69,8 @@ final class Archive {
     Parent parent;
     long atNanos;
 
-    /// How often this state was reached or chosen for a fork. It does not count when a fork passes
-    /// the state while still replaying its parent.
+    /// How often this state was reached or chosen for a fork. Visits while a fork is still
+    /// replaying its parent are not counted.
     long visits;
 
     State(Parent parent, long atNanos) {
@@ -85,13 +85,13 @@ final class Archive {
 
   private final @Nullable State[] bySlot = new State[Coverage.SLOTS];
   private final Map<View, List<State>> byView = new EnumMap<>(View.class);
-  private final Choice draw;
+  private final Choice random;
   private long nextSeed;
   private long runs;
 
   Archive(long firstSeed) {
     this.nextSeed = firstSeed;
-    this.draw = Choices.seeded(firstSeed, "guided").choice("next");
+    this.random = Choices.seeded(firstSeed, "guided").choice("next");
   }
 
   int states() {
@@ -102,7 +102,7 @@ final class Archive {
   Variant next() {
     double seedsShare = Math.max(SEEDS_SHARE_MIN, WARM_UP_RUNS / (WARM_UP_RUNS + runs));
     runs++;
-    if (byView.isEmpty() || draw.chance(seedsShare)) {
+    if (byView.isEmpty() || random.chance(seedsShare)) {
       return new Variant(nextSeed++, Forks.NONE);
     }
     State from = pickRareState();
@@ -118,10 +118,10 @@ final class Archive {
   /// - just before the state was reached, to vary the first reaction to it
   /// - some time earlier, in case the parent run narrowly missed a bug
   private long forkNanos(State from) {
-    return switch (draw.below(3)) {
+    return switch (random.below(3)) {
       case 0 -> from.atNanos + 1;
       case 1 -> from.atNanos - from.atNanos % Forks.STEP_NANOS;
-      default -> from.atNanos - (from.parent.horizonNanos >> draw.between(2, HALVINGS_MAX));
+      default -> from.atNanos - (from.parent.horizonNanos >> random.between(2, HALVINGS_MAX));
     };
   }
 
@@ -129,14 +129,14 @@ final class Archive {
   /// random sample. Picking among all states at once would give nearly all forks to the largest
   /// view, whose states are the least informative.
   private State pickRareState() {
-    List<State> states = List.copyOf(byView.values()).get(draw.below(byView.size()));
+    List<State> states = List.copyOf(byView.values()).get(random.below(byView.size()));
     State chosen = states.getFirst();
     double total = 0;
     for (int i = 0; i < SAMPLE; i++) {
-      State state = states.get(draw.below(states.size()));
+      State state = states.get(random.below(states.size()));
       double weight = state.weight();
       total += weight;
-      chosen = draw.chance(weight / total) ? state : chosen;
+      chosen = random.chance(weight / total) ? state : chosen;
     }
     return chosen;
   }

@@ -21,23 +21,23 @@ public final class Coverage {
   static final int SLOTS = 1 << 19;
 
   /// The cap on hit counts. Higher counts only show that a run is long.
-  private static final int REPEATS_MAX = 16;
+  private static final int HIT_COUNT_MAX = 16;
 
   /// The first time that the run was in a state.
   record Reached(View view, int slot, long atNanos) {}
 
-  /// The kinds of a node's last event and last sent message.
+  /// The kind of a node's last event, and the type of the last message that it sent.
   private static final class Node {
     long event;
     long message;
   }
 
   private final long fromNanos;
-  private final byte[] repeats = new byte[SLOTS];
+  private final byte[] hitCounts = new byte[SLOTS];
   private final List<Reached> reached = new ArrayList<>();
   private LongSupplier clock = () -> 0;
   private LongSupplier faultsEndNanos = () -> 0;
-  private int branch;
+  private int previousBranch;
 
   /// Creates an empty record.
   ///
@@ -51,17 +51,17 @@ public final class Coverage {
   public void watch(Simulation simulation) {
     clock = simulation.queue()::nowNanos;
     faultsEndNanos = simulation.log()::faultsEndNanos;
-    Watch watch = new Watch(simulation);
-    simulation.observe(Observer.both(simulation.observer(), watch));
-    simulation.network().tap(NetworkTap.both(simulation.network().tap(), watch));
+    Recorder recorder = new Recorder(simulation);
+    simulation.observe(Observer.both(simulation.observer(), recorder));
+    simulation.network().tap(NetworkTap.both(simulation.network().tap(), recorder));
   }
 
   /// Records that the user's code has taken a branch.
   ///
-  /// @param place identifies the branch, and is the same in every run
-  public void branched(int place) {
-    recordPair(View.BRANCHES, branch, place);
-    branch = place;
+  /// @param branchId an identifier of the branch, which is the same in every run
+  public void branched(int branchId) {
+    recordPair(View.BRANCHES, previousBranch, branchId);
+    previousBranch = branchId;
   }
 
   List<Reached> reached() {
@@ -77,14 +77,14 @@ public final class Coverage {
   private void recordPair(View view, long first, long second) {
     long state = Mix.combine(Mix.combine(view.name().hashCode(), first), second);
     int slot = slot(state);
-    if (repeats[slot] >= (view.counted ? REPEATS_MAX : 1)) {
+    if (hitCounts[slot] >= (view.countsHits ? HIT_COUNT_MAX : 1)) {
       return;
     }
-    int times = ++repeats[slot];
+    int hits = ++hitCounts[slot];
     long now = clock.getAsLong();
     // Each hit count that is a power of two counts as a new state.
-    if (Integer.bitCount(times) == 1 && now >= fromNanos) {
-      reached.add(new Reached(view, slot(Mix.combine(state, times)), now));
+    if (Integer.bitCount(hits) == 1 && now >= fromNanos) {
+      reached.add(new Reached(view, slot(Mix.combine(state, hits)), now));
     }
   }
 
@@ -92,12 +92,12 @@ public final class Coverage {
     return (int) state & (SLOTS - 1);
   }
 
-  private final class Watch implements Observer, NetworkTap {
+  private final class Recorder implements Observer, NetworkTap {
     private final Simulation simulation;
     private final List<Node> nodes = new ArrayList<>();
     private final EventKinds kinds = new EventKinds();
 
-    Watch(Simulation simulation) {
+    Recorder(Simulation simulation) {
       this.simulation = simulation;
     }
 

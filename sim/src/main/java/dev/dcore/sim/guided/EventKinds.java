@@ -5,9 +5,9 @@ import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceFields;
 
 /// Hashes a trace event to its *kind*, for [Coverage]. The kind consists of the event's name and
-/// its text fields, such as a role or a reason. Numbers and texts with digits, such as node names
-/// and ids, are ignored. They differ between runs that behave alike, so they would make every run
-/// look new.
+/// its text fields, such as a role or a reason. Numeric fields are ignored, and so are text fields
+/// that contain digits, such as node names. These values differ between runs that behave alike, so
+/// they would make every run look new.
 final class EventKinds implements TraceFields {
   private long kind;
 

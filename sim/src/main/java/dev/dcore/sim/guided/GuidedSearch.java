@@ -31,12 +31,12 @@ public final class GuidedSearch {
   /// The progress of a search.
   ///
   /// @param runs the number of finished runs, up to the first failure
-  /// @param forked how many of them were forks of earlier runs
-  /// @param states the number of distinct abstract states that they reached
-  /// @param failure the run that failed
+  /// @param forked the number of finished runs that were forks of earlier runs
+  /// @param states the number of distinct [Coverage] states reached so far
+  /// @param failure the run that failed, if any
   public record Status(long runs, long forked, int states, Optional<Variant> failure) {}
 
-  private record Ended(Variant variant, Coverage coverage, boolean passed) {}
+  private record RunResult(Variant variant, Coverage coverage, boolean passed) {}
 
   private GuidedSearch() {}
 
@@ -47,7 +47,7 @@ public final class GuidedSearch {
   public static Status run(
       long firstSeed, long runsMax, int threads, Run run, Predicate<Status> shouldContinue) {
     Archive archive = new Archive(firstSeed);
-    Queue<CompletableFuture<Ended>> inFlight = new ArrayDeque<>();
+    Queue<CompletableFuture<RunResult>> inFlight = new ArrayDeque<>();
     // Queue extra runs, so that the other threads stay busy while the oldest run is awaited.
     int inFlightMax = 2 * threads - 1;
     Status status = new Status(0, 0, 0, Optional.empty());
@@ -58,16 +58,16 @@ public final class GuidedSearch {
             Variant variant = archive.next();
             inFlight.add(CompletableFuture.supplyAsync(() -> execute(run, variant), executor));
           }
-          Ended ended = join(inFlight.remove());
-          if (ended.passed) {
-            archive.add(ended.variant, ended.coverage);
+          RunResult result = join(inFlight.remove());
+          if (result.passed) {
+            archive.add(result.variant, result.coverage);
           }
           status =
               new Status(
                   status.runs + 1,
-                  status.forked + (ended.variant.forks().isEmpty() ? 0 : 1),
+                  status.forked + (result.variant.forks().isEmpty() ? 0 : 1),
                   archive.states(),
-                  ended.passed ? Optional.empty() : Optional.of(ended.variant));
+                  result.passed ? Optional.empty() : Optional.of(result.variant));
         } while (status.failure.isEmpty() && status.runs < runsMax && shouldContinue.test(status));
       } finally {
         inFlight.forEach(waiting -> waiting.cancel(false));
@@ -76,12 +76,12 @@ public final class GuidedSearch {
     return status;
   }
 
-  private static Ended execute(Run run, Variant variant) {
+  private static RunResult execute(Run run, Variant variant) {
     Coverage coverage = new Coverage(variant.forks().lastNanos());
-    return new Ended(variant, coverage, run.passes(variant, coverage));
+    return new RunResult(variant, coverage, run.passes(variant, coverage));
   }
 
-  private static Ended join(CompletableFuture<Ended> run) {
+  private static RunResult join(CompletableFuture<RunResult> run) {
     try {
       return run.join();
     } catch (CompletionException e) {

@@ -21,9 +21,9 @@ enum View {
 
   /// Whether the 2nd, 4th, 8th and 16th occurrences of a state count as new states, like the hit
   /// counts of the AFL fuzzer.
-  final boolean counted;
+  final boolean countsHits;
 
-  View(boolean counted) {
-    this.counted = counted;
+  View(boolean countsHits) {
+    this.countsHits = countsHits;
   }
 }

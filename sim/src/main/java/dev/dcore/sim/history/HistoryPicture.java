@@ -36,8 +36,8 @@ public final class HistoryPicture {
   /// @return the content of the HTML file
   public static <S, I, O> String html(SequentialModel<S, I, O> model, Verdict.Violation violation) {
     @SuppressWarnings("unchecked") // a violation holds the operations that the model checked
-    List<Operation<I, O>> all = (List<Operation<I, O>>) violation.operations();
-    Operation<I, O> stuck = all.get(violation.stuck());
+    List<Operation<I, O>> operations = (List<Operation<I, O>>) violation.operations();
+    Operation<I, O> stuck = operations.get(violation.stuck());
     StringBuilder page = new StringBuilder(16_384);
     page.append("<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>")
         .append("A history that is not linearizable</title><style>")
@@ -49,19 +49,19 @@ public final class HistoryPicture {
         .append("</style><h1>A history that is not linearizable</h1><p>Object <b>")
         .append(escape(String.valueOf(violation.part())))
         .append("</b>, ")
-        .append(all.size())
-        .append(" operations. The longest order that explains the results covers ")
+        .append(operations.size())
+        .append(" operations. The longest valid linearization covers ")
         .append(violation.placed().size())
         .append(" of them; then <b>")
         .append(escape(model.describe(stuck.input(), stuck.output())))
         .append("</b> of client ")
         .append(stuck.client())
-        .append(" returned, and cannot follow that order.</p><div class=\"scroll\">");
-    draw(page, model, all, violation);
+        .append(" returned, and cannot be appended to it.</p><div class=\"scroll\">");
+    draw(page, model, operations, violation);
     page.append("</div><p>Blue: linearized, and numbered in that order. Red: cannot be ")
         .append("linearized. Grey: not reached. A bar spans from the invocation to the return; ")
         .append("a bar without an end has an unknown outcome.</p>");
-    table(page, model, all, violation);
+    table(page, model, operations, violation);
     return page.append("</html>\n").toString();
   }
 
@@ -69,17 +69,17 @@ public final class HistoryPicture {
   /// operation that could not.
   public static <S, I, O> String text(SequentialModel<S, I, O> model, Verdict.Violation violation) {
     @SuppressWarnings("unchecked") // a violation holds the operations that the model checked
-    List<Operation<I, O>> all = (List<Operation<I, O>>) violation.operations();
-    List<Integer> placed = violation.placed();
+    List<Operation<I, O>> operations = (List<Operation<I, O>>) violation.operations();
+    List<Integer> linearized = violation.placed();
     StringBuilder text = new StringBuilder(256);
-    text.append("no order explains the history of ").append(all.size()).append(" operations");
+    text.append("no order explains the history of ").append(operations.size()).append(" operations");
     text.append(violation.part().equals("") ? "" : " on " + violation.part());
-    text.append("; the longest valid order has ").append(placed.size()).append(", ending with");
-    for (int i : placed.subList(Math.max(0, placed.size() - SHOWN_IN_TEXT), placed.size())) {
-      text.append("\n    ").append(line(model, all.get(i)));
+    text.append("; the longest valid order has ").append(linearized.size()).append(", ending with");
+    for (int i : linearized.subList(Math.max(0, linearized.size() - SHOWN_IN_TEXT), linearized.size())) {
+      text.append("\n    ").append(line(model, operations.get(i)));
     }
     return text.append("\n  and this operation cannot follow:\n    ")
-        .append(line(model, all.get(violation.stuck())))
+        .append(line(model, operations.get(violation.stuck())))
         .toString();
   }
 
@@ -95,17 +95,17 @@ public final class HistoryPicture {
   private static <S, I, O> void draw(
       StringBuilder page,
       SequentialModel<S, I, O> model,
-      List<Operation<I, O>> all,
+      List<Operation<I, O>> operations,
       Verdict.Violation violation) {
-    int[] numbers = new int[all.size()];
+    int[] numbers = new int[operations.size()];
     for (int i = 0; i < violation.placed().size(); i++) {
       numbers[violation.placed().get(i)] = i + 1;
     }
     int from = Math.max(0, violation.stuck() - SHOWN_BEFORE);
-    int to = Math.min(all.size(), violation.stuck() + SHOWN_AFTER + 1);
-    List<Operation<I, O>> shown = all.subList(from, to);
-    List<Long> instants = instants(shown);
-    List<Integer> clients = shown.stream().map(Operation::client).distinct().sorted().toList();
+    int to = Math.min(operations.size(), violation.stuck() + SHOWN_AFTER + 1);
+    List<Operation<I, O>> visible = operations.subList(from, to);
+    List<Long> instants = instants(visible);
+    List<Integer> clients = visible.stream().map(Operation::client).distinct().sorted().toList();
     int width = LEFT + (instants.size() + 1) * COLUMN;
     page.append(
         String.format(
@@ -117,13 +117,13 @@ public final class HistoryPicture {
       text(page, 4, TOP + row * ROW + BAR - 7, "client " + clients.get(row));
     }
     for (int i = from; i < to; i++) {
-      Operation<I, O> each = all.get(i);
-      int x = LEFT + instants.indexOf(each.invokedNanos()) * COLUMN;
+      Operation<I, O> operation = operations.get(i);
+      int x = LEFT + instants.indexOf(operation.invokedNanos()) * COLUMN;
       int end =
-          each.returned() ? LEFT + instants.indexOf(each.returnedNanos()) * COLUMN : width - 4;
-      int y = TOP + clients.indexOf(each.client()) * ROW;
+          operation.returned() ? LEFT + instants.indexOf(operation.returnedNanos()) * COLUMN : width - 4;
+      int y = TOP + clients.indexOf(operation.client()) * ROW;
       String kind = i == violation.stuck() ? "stuck" : numbers[i] > 0 ? "placed" : "later";
-      String label = model.describe(each.input(), each.output());
+      String label = model.describe(operation.input(), operation.output());
       page.append(
           String.format(
               Locale.ROOT,
@@ -145,20 +145,20 @@ public final class HistoryPicture {
   private static <S, I, O> void table(
       StringBuilder page,
       SequentialModel<S, I, O> model,
-      List<Operation<I, O>> all,
+      List<Operation<I, O>> operations,
       Verdict.Violation violation) {
     page.append(
         "<table><tr><th></th><th>client</th><th>operation</th><th>resulting state</th></tr>");
     @Nullable S state = model.initial();
-    List<Integer> placed = violation.placed();
-    for (int i = 0; i < placed.size() && state != null; i++) {
-      Operation<I, O> each = all.get(placed.get(i));
-      state = model.apply(state, each.input(), each.output());
-      if (i >= placed.size() - SHOWN_BEFORE) {
-        row(page, "", String.valueOf(i + 1), each, model, String.valueOf(state));
+    List<Integer> linearized = violation.placed();
+    for (int i = 0; i < linearized.size() && state != null; i++) {
+      Operation<I, O> operation = operations.get(linearized.get(i));
+      state = model.apply(state, operation.input(), operation.output());
+      if (i >= linearized.size() - SHOWN_BEFORE) {
+        row(page, "", String.valueOf(i + 1), operation, model, String.valueOf(state));
       }
     }
-    Operation<I, O> stuck = all.get(violation.stuck());
+    Operation<I, O> stuck = operations.get(violation.stuck());
     row(page, " class=\"bad\"", "✗", stuck, model, "cannot be linearized");
     page.append("</table>");
   }
@@ -182,12 +182,12 @@ public final class HistoryPicture {
     page.append("</tr>");
   }
 
-  private static <I, O> List<Long> instants(List<Operation<I, O>> shown) {
+  private static <I, O> List<Long> instants(List<Operation<I, O>> visible) {
     List<Long> instants = new ArrayList<>();
-    for (Operation<I, O> each : shown) {
-      instants.add(each.invokedNanos());
-      if (each.returned()) {
-        instants.add(each.returnedNanos());
+    for (Operation<I, O> operation : visible) {
+      instants.add(operation.invokedNanos());
+      if (operation.returned()) {
+        instants.add(operation.returnedNanos());
       }
     }
     return instants.stream().distinct().sorted().toList();

@@ -14,7 +14,7 @@ public final class KeyValueModel
 
   /// The value of a key.
   ///
-  /// @param text null if the key does not exist
+  /// @param text the value, or null if the key does not exist
   public record Value(@Nullable String text) {
     @Override
     public String toString() {
@@ -41,7 +41,9 @@ public final class KeyValueModel
   public sealed interface Output {
     record Done() implements Output {}
 
-    /// @param value null if the key does not exist
+    /// The result of a get.
+    ///
+    /// @param value the value that was read, or null if the key does not exist
     record Found(@Nullable String value) implements Output {}
 
     /// The result of a compare-and-set. `applied` is true if the key had the expected value.

@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /// One client's operation on an object, with its result.
 ///
-/// An operation whose outcome the client never learnt has no output and no return time. It may have
-/// taken effect at any time after its invocation, or never. Leave operations that certainly had no
-/// effect out of the history.
+/// If the client never learned the outcome, the operation has no output and no return time. It may
+/// have taken effect at any time after its invocation, or never. An operation that certainly had no
+/// effect should be omitted from the history.
 ///
 /// @param client the invoking client; a client that waits for each result has at most one operation
 ///   in flight
-/// @param output null exactly when the outcome is not known
+/// @param output the result, or null if the outcome is unknown
 /// @param invokedNanos the time of the invocation, on a clock that all clients of the history share
 /// @param returnedNanos the time of the response, or [#NEVER]
 @Internal
@@ -25,7 +25,7 @@ public record Operation<I, O>(
       throw new IllegalArgumentException("returnedNanos must not be before invokedNanos");
     }
     if ((output == null) != (returnedNanos == NEVER)) {
-      throw new IllegalArgumentException("output must be null exactly if returnedNanos is NEVER");
+      throw new IllegalArgumentException("output must be null if and only if returnedNanos is NEVER");
     }
   }
 

@@ -14,10 +14,10 @@ final class PlacedSet {
   private long hash;
 
   /// The number of leading words with all bits set.
-  private int full;
+  private int fullWords;
 
   /// The number of words up to the last one that is not empty.
-  private int used;
+  private int usedWords;
 
   PlacedSet(int size) {
     words = new long[(size + Long.SIZE - 1) / Long.SIZE];
@@ -25,23 +25,23 @@ final class PlacedSet {
 
   void add(int element) {
     flip(element);
-    used = Math.max(used, element / Long.SIZE + 1);
-    while (full < used && words[full] == -1L) {
-      full++;
+    usedWords = Math.max(usedWords, element / Long.SIZE + 1);
+    while (fullWords < usedWords && words[fullWords] == -1L) {
+      fullWords++;
     }
   }
 
   void remove(int element) {
     flip(element);
-    full = Math.min(full, element / Long.SIZE);
-    while (used > 0 && words[used - 1] == 0) {
-      used--;
+    fullWords = Math.min(fullWords, element / Long.SIZE);
+    while (usedWords > 0 && words[usedWords - 1] == 0) {
+      usedWords--;
     }
   }
 
   /// Returns an immutable snapshot of the set.
   Key key() {
-    return new Key(hash, full, Arrays.copyOfRange(words, full, Math.max(full, used)));
+    return new Key(hash, fullWords, Arrays.copyOfRange(words, fullWords, Math.max(fullWords, usedWords)));
   }
 
   private void flip(int element) {
@@ -52,12 +52,12 @@ final class PlacedSet {
   /// A snapshot of the set, for use as a cache key.
   static final class Key {
     private final long hash;
-    private final int full;
+    private final int fullWords;
     private final long[] rest;
 
-    private Key(long hash, int full, long[] rest) {
+    private Key(long hash, int fullWords, long[] rest) {
       this.hash = hash;
-      this.full = full;
+      this.fullWords = fullWords;
       this.rest = rest;
     }
 
@@ -65,7 +65,7 @@ final class PlacedSet {
     public boolean equals(Object other) {
       return other instanceof Key key
           && key.hash == hash
-          && key.full == full
+          && key.fullWords == fullWords
           && Arrays.equals(key.rest, rest);
     }
 

@@ -51,6 +51,8 @@ final class Search<S, I, O> {
   private int stuck = -1;
   private long steps;
 
+  /// Prepares a search.
+  ///
   /// @param operations the history's operations, sorted by invocation time
   Search(SequentialModel<S, I, O> model, List<Operation<I, O>> operations, long stepsMax) {
     this.model = model;
@@ -133,7 +135,7 @@ final class Search<S, I, O> {
     if (stuck < 0 || order.size() > longest.size()) {
       longest = order.stream().map(Placement::operation).toList();
       stuck = unplaced;
-      Invariant.check(!longest.contains(unplaced), "what is placed is not stuck");
+      Invariant.check(!longest.contains(unplaced), "the stuck operation was already placed");
     }
   }
 }

@@ -1,8 +1,8 @@
 /// Checks whether a history of concurrent client operations is linearizable. Start with
 /// [Linearizability]; [HistoryPicture] visualises a failing history.
 ///
-/// Invariant: an answer is either proved or [Verdict.Unknown]; a search that was cut short never
-/// passes.
+/// Invariant: this package never guesses. A search that exhausts its budget returns
+/// [Verdict.Unknown], not success.
 @NullMarked
 package dev.dcore.sim.history;
 

@@ -18,8 +18,9 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 /// could leak from one seed to the next. The guard detects this by repeating some seeds on freshly
 /// loaded classes.
 ///
-/// A repeated call can also fail merely because of the first call's side effects. Its result is
-/// therefore used only if class reuse is known to have caused the difference.
+/// The two calls may also differ for another reason: the first call may have had side effects. The
+/// second result therefore replaces the first only if the guard can attribute the difference to
+/// class reuse.
 final class GuardedProperty implements ParallelSeeds.Property {
   private final ParallelSeeds.Property method;
   private final boolean mayRepeat;
@@ -28,6 +29,8 @@ final class GuardedProperty implements ParallelSeeds.Property {
           "-D" + Reuse.PROPERTY + "=false",
           warning -> System.err.println("dcore: warning: " + warning));
 
+  /// Wraps a test method.
+  ///
   /// @param instances the test instance and its enclosing instances
   GuardedProperty(List<Object> instances, ParallelSeeds.Property method) {
     this.method = method;

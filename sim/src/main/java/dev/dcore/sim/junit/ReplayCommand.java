@@ -29,23 +29,23 @@ final class ReplayCommand {
   /// The classes that Failsafe runs by default.
   private static final Pattern INTEGRATION = Pattern.compile("IT.*|[^$]*IT(Case)?(\\$.*)?");
 
-  private final Properties system;
+  private final Properties properties;
   private final Path module;
 
-  ReplayCommand(Properties system) {
-    this.system = system;
-    this.module = moduleOf(system);
+  ReplayCommand(Properties properties) {
+    this.properties = properties;
+    this.module = moduleOf(properties);
   }
 
   /// Returns the module's directory. Under Gradle it is derived from the worker's temporary
   /// directory, because tests may run in a different working directory.
-  private static Path moduleOf(Properties system) {
-    return ancestors(Path.of(system.getProperty(WORKER_DIRECTORY, "")))
+  private static Path moduleOf(Properties properties) {
+    return ancestors(Path.of(properties.getProperty(WORKER_DIRECTORY, "")))
         .filter(
             it -> it.endsWith("build") && has(it.resolveSibling(""), "src") && has(it, "classes"))
         .findFirst()
         .map(it -> it.resolveSibling(""))
-        .orElse(Path.of(system.getProperty("user.dir", "")));
+        .orElse(Path.of(properties.getProperty("user.dir", "")));
   }
 
   /// Returns the command that reruns a test method.
@@ -53,7 +53,7 @@ final class ReplayCommand {
   /// @param type the binary name of the test class
   String of(String type, String method) {
     boolean isGradle =
-        system.containsKey("org.gradle.test.worker")
+        properties.containsKey("org.gradle.test.worker")
             || (!has(module, "pom.xml") && has(module, "build.gradle", "build.gradle.kts"));
     return ShellWords.join(isGradle ? gradle(type, method) : maven(type, method));
   }
@@ -68,7 +68,7 @@ final class ReplayCommand {
     if (!root.equals(module)) {
       words.addAll(List.of("-p", root.relativize(module).toString()));
     }
-    Matcher worker = TASK.matcher(system.getProperty(WORKER_DIRECTORY, ""));
+    Matcher worker = TASK.matcher(properties.getProperty(WORKER_DIRECTORY, ""));
     String task = worker.matches() ? worker.group(1) : "test";
     // The colon restricts the task to the root project. Otherwise Gradle would also run it in the
     // subprojects, which would fail because they do not have this test.
@@ -110,7 +110,7 @@ final class ReplayCommand {
   /// Returns whether Failsafe rather than Surefire started this JVM, judging by the name of the
   /// reports directory. Returns empty outside Maven, or if the build has renamed that directory.
   private Optional<Boolean> isFailsafe() {
-    Matcher fork = FORK.matcher(system.getProperty("sun.java.command", ""));
+    Matcher fork = FORK.matcher(properties.getProperty("sun.java.command", ""));
     if (!fork.find()) {
       return Optional.empty();
     }

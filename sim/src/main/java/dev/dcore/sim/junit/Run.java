@@ -14,7 +14,8 @@ public record Run(long seed, RunChoices log) {
     return new Run(seed, RunChoices.plain());
   }
 
-  /// Returns randomness for the test itself, independent of a simulation with the same seed.
+  /// Returns a source of random choices for the test's own code. They are independent of the
+  /// choices that a simulation with the same seed makes.
   public Choices choices() {
     return Choices.recorded(seed, "test", log, false);
   }

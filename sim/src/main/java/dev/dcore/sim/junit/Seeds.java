@@ -19,12 +19,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// ```java
 /// final class CounterTest {
 ///   @Seeds(200)
-///   void neverFalls(long seed) {
+///   void neverDecreases(long seed) {
 ///     ...
 ///   }
 ///
 ///   @Seeds(200)
-///   void drawsItsOwnSteps(Run run) {
+///   void survivesRandomSteps(Run run) {
 ///     Choice step = run.choices().choice("step");
 ///     ...
 ///   }

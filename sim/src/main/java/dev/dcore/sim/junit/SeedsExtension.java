@@ -48,9 +48,9 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     Seeds settings = method.getAnnotation(Seeds.class);
     require(settings != null && settings.value() > 0, method, "at least one seed");
     Class<?>[] parameters = method.getParameterTypes();
-    boolean fits =
+    boolean validSignature =
         parameters.length == 1 && (parameters[0] == long.class || parameters[0] == Run.class);
-    require(fits, method, "one parameter, a long or a Run");
+    require(validSignature, method, "one parameter, a long or a Run");
     List<Long> seeds = ParallelSeeds.chosen(settings.first(), settings.value());
     String origin = System.getProperty(ORIGIN_PROPERTY);
     if (origin != null) {
@@ -77,7 +77,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
       return seeds.isEmpty()
           ? ConditionEvaluationResult.disabled("other shards run all seeds of this test")
-          : ConditionEvaluationResult.enabled("it has seeds");
+          : ConditionEvaluationResult.enabled("this shard has seeds to run");
     }
 
     @Override

@@ -22,17 +22,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// The final checks of [CrdtScenario]: all replicas converge on a state that explains the history,
-/// their metadata shrinks to its bound, and they recover from a power loss. Each check advances
-/// virtual time, and returns whether the run is still free of violations.
+/// Runs the final checks of [CrdtScenario], after the faults have ended. All replicas must converge
+/// on a state that is consistent with the history, garbage-collect their metadata, and recover from
+/// a power loss. Each check advances virtual time, and returns whether the run is still free of
+/// violations.
 ///
 /// Terms:
 ///
 /// - A *writer* is an entry of the version vector. A member gets a new writer each time it starts.
 /// - A *dot* identifies one update by its writer and sequence number.
 /// - Old writers are garbage-collected (*retired*) in groups called *lineages*.
-/// - A counter stores one subtotal (*share*) per writer. A *fold* merges the shares of retired
-///   writers.
+/// - A counter stores one subtotal (*share*) per writer. *Folding* replaces the shares of a
+///   lineage's retired writers with their sum, which is called a *fold*.
 /// - The *roster* is the replicated list of replicas.
 final class ConvergenceChecker {
   /// The time limit of each check. It is twice the time that members need to reconnect after they
@@ -47,7 +48,7 @@ final class ConvergenceChecker {
   private final CrdtCluster cluster;
   private final CrdtNemesis nemesis;
   private final CrdtWorkload workload;
-  private Map<Row, List<Long>> settled = new LinkedHashMap<>();
+  private Map<Row, List<Long>> finalState = new LinkedHashMap<>();
 
   ConvergenceChecker(CrdtCluster cluster, CrdtNemesis nemesis, CrdtWorkload workload) {
     this.cluster = cluster;
@@ -61,16 +62,16 @@ final class ConvergenceChecker {
     List<Row> key = List.of(new Row(Data.MAP, "last"));
     return await("all calls are answered", this::isIdle)
         && await("the replicas converge", () -> isUnused() || hasConverged(_ -> true))
-        && await("all values with a time to live expire", this::haveExpired)
+        && await("all values with a time to live expire", this::allTtlsExpired)
         && onEach(
             cluster.members(),
-            "every member takes an update",
+            "every member accepts an update",
             (member, done) -> workload.put(member, key, 0, Consistency.ONE, done))
         && await("the last updates spread", () -> isIdle() && hasConverged(_ -> true));
   }
 
-  private boolean haveExpired() {
-    return cluster.members().stream().allMatch(cluster.expiries::areOver);
+  private boolean allTtlsExpired() {
+    return cluster.members().stream().allMatch(cluster.expiries::allExpired);
   }
 
   private boolean isIdle() {
@@ -98,9 +99,11 @@ final class ConvergenceChecker {
                 status -> status.writers() <= members.size() || cluster.mayLackLineage(status)));
   }
 
-  /// Makes a counter's fold race with a deletion or with another fold. Random faults rarely produce
-  /// this race. Some runs skip this step, because it weakens the later checks: a deletion hides
-  /// earlier errors, and concurrent folds may remain unmerged.
+  /// Provokes a race that random faults rarely produce: one member folds a counter while another
+  /// member deletes or folds it. Adding to the counter triggers the fold.
+  ///
+  /// Some runs skip this step, because it weakens the later checks. A deletion hides earlier
+  /// errors, and concurrent folds may remain unmerged.
   boolean raceWithFold() {
     var choices = cluster.simulation.choices("clients");
     boolean deletes = choices.choice("deletes-last").chance(0.4);
@@ -121,7 +124,7 @@ final class ConvergenceChecker {
 
   /// Checks that each member's final state is consistent with the history of operations, and that
   /// its change listener has seen that state.
-  boolean explainHistory() {
+  boolean checkHistory() {
     Map<Replica, Map<Row, List<Long>>> states = new LinkedHashMap<>();
     if (!onEach(
         cluster.members(),
@@ -140,7 +143,7 @@ final class ConvergenceChecker {
         (member, state) -> {
           cluster.history.settled(member.name(), state);
           compareWithListener(member, state);
-          settled = state;
+          finalState = state;
         });
     return cluster.violations().isEmpty();
   }
@@ -168,11 +171,11 @@ final class ConvergenceChecker {
 
   /// Empties the map, and checks that no metadata remains of deleted keys, retired writers or
   /// removed members.
-  boolean boundMetadata() {
+  boolean checkMetadataBounded() {
     List<Replica> members = cluster.members();
     Replica last = members.getLast();
     List<Row> keys =
-        settled.keySet().stream().filter(key -> key.object().equals(Data.MAP)).toList();
+        finalState.keySet().stream().filter(key -> key.object().equals(Data.MAP)).toList();
     List<Dot> earlierDots = counters(last).stream().flatMap(each -> each.dots().stream()).toList();
     Data.COUNTERS.forEach(counter -> workload.add(last, counter, Consistency.ONE));
     return onEach(
@@ -182,7 +185,7 @@ final class ConvergenceChecker {
         && await("only the counters are left", () -> hasConverged(this::isMinimal))
         && await(
             "the counters have folded the shares of retired writers",
-            () -> haveFolded(last, earlierDots))
+            () -> checkOrTriggerFolding(last, earlierDots))
         && await(
             "there are no more lineages than the " + cluster.lineagesMax() + " that were founded",
             () -> hasConverged(status -> status.lineages() <= cluster.lineagesMax()));
@@ -205,7 +208,7 @@ final class ConvergenceChecker {
   /// Returns whether the counters are folded. If they are not, it adds 0 to each counter to trigger
   /// a fold. This may take several calls, because a member folds only after it has fetched the
   /// updates of all others.
-  private boolean haveFolded(Replica member, List<Dot> earlierDots) {
+  private boolean checkOrTriggerFolding(Replica member, List<Dot> earlierDots) {
     if (!hasConverged(_ -> true)) {
       return false;
     } else if (hasConverged(status -> areFolded(status, counters(member), earlierDots))) {
@@ -227,17 +230,17 @@ final class ConvergenceChecker {
       int shares = counter.siblings().size() - folds.stream().mapToInt(List::size).sum();
       if ((shares > status.roster().size() + 1 && !cluster.mayLackLineage(status))
           || !folds.stream()
-              .allMatch(same -> same.size() == 1 || mayBeConcurrent(same, earlierDots))) {
+              .allMatch(group -> group.size() == 1 || mayBeConcurrent(group, earlierDots))) {
         return false;
       }
     }
     return counters.size() == Data.COUNTERS.size();
   }
 
-  /// Returns whether several folds of one lineage may legitimately coexist. A fold replaces every
-  /// fold that its writer has seen, so coexisting folds must come from different writers. They must
-  /// also be older than the final additions. Those were made after convergence, when every fold had
-  /// been seen.
+  /// Returns whether several folds of one lineage could have been concurrent, and so may coexist. A
+  /// fold replaces every fold that its writer has seen, so concurrent folds must have different
+  /// writers. They must also be among `earlierDots`: a fold that was made after the replicas
+  /// converged would have replaced all the others.
   private boolean mayBeConcurrent(List<Dot> folds, List<Dot> earlierDots) {
     return earlierDots.containsAll(folds)
         && folds.size() <= cluster.all().size()
@@ -253,9 +256,9 @@ final class ConvergenceChecker {
   }
 
   private boolean hasConverged(Predicate<Status> wanted) {
-    List<Status> all =
+    List<Status> statuses =
         cluster.members().stream().map(Replica::status).filter(Objects::nonNull).toList();
-    return cluster.replicasAgree() && all.stream().allMatch(wanted);
+    return cluster.replicasAgree() && statuses.stream().allMatch(wanted);
   }
 
   /// Retries a call on each member until it completes. Retries are needed because a member may
@@ -286,7 +289,7 @@ final class ConvergenceChecker {
     }
     // A fault can exempt a member from some checks. End the exemptions of members that have caught
     // up.
-    cluster.expireExcuses();
+    cluster.endExemptions();
     return cluster.violations().isEmpty();
   }
 
@@ -297,7 +300,7 @@ final class ConvergenceChecker {
       names.computeIfAbsent(describe(member), _ -> new ArrayList<>()).add(member.name());
     }
     return names.entrySet().stream()
-        .map(same -> String.join(", ", same.getValue()) + " with " + same.getKey())
+        .map(group -> String.join(", ", group.getValue()) + " with " + group.getKey())
         .collect(Collectors.joining("; "));
   }
 

@@ -24,13 +24,16 @@ import java.util.Set;
 
 /// The cluster of [CrdtScenario]. It passes the replicas' trace events to the checkers, and
 /// restarts a node that stops itself, as a supervisor would. It reports a violation if a replica
-/// stops on a healthy disk, or drops messages or concurrent values (siblings). Discarding updates
-/// is a violation too, unless [Exposure] allows it.
+/// stops on a healthy disk, drops messages or concurrent values (siblings), or discards updates
+/// without having been exposed.
 ///
-/// The *roster* is the replicated list of replicas. A *writer* is an entry of the version vector,
-/// and is *retired* when it is garbage-collected. A *lineage* is a group of writers that are
-/// retired together. A member is *exposed* while garbage collection may proceed without waiting for
-/// its updates.
+/// Terms:
+///
+/// - The *roster* is the replicated list of replicas. A *forgotten* member was removed from it.
+/// - A *writer* is an entry of the version vector. Old writers are garbage-collected (*retired*) in
+///   groups called *lineages*.
+/// - A member is *exposed* if garbage collection does not wait for its updates, which it may then
+///   have to discard; see [Exposure].
 final class CrdtCluster implements Observer {
   /// The number of spare machines that can join later. It is small, because even an idle machine
   /// slows the run a little.
@@ -43,36 +46,37 @@ final class CrdtCluster implements Observer {
   final ReplicaHistory<Row, Long> history = ReplicaHistory.keepingConcurrentWrites();
   final CrdtSafetyChecker safety = new CrdtSafetyChecker(history);
   private final Exposure exposure = new Exposure(this::onExposed);
-  final Discards discards = new Discards(safety.anyone(), exposure);
+  final Discards discards = new Discards(safety.noGuaranteesSession(), exposure);
   final Resets resets = new Resets(exposure);
   final Expiries expiries;
 
   final Cluster machines;
-  private final List<Replica> all = new ArrayList<>();
+  private final List<Replica> replicas = new ArrayList<>();
+  /// The number of initial members.
   private final int founders;
   private final List<String> violations = new ArrayList<>();
-  private final Map<String, Integer> happened = new LinkedHashMap<>();
+  private final Map<String, Integer> eventCounts = new LinkedHashMap<>();
   private final List<Replica> lineageFounders = new ArrayList<>();
 
   /// The members that handed over their data and shut down. When such a member rejoins, that does
   /// not count as a change of the roster.
   private final Set<String> departed = new LinkedHashSet<>();
 
-  private boolean founderLost;
-  private boolean grown;
-  private int anomalies;
+  private boolean lineageFounderLost;
+  private boolean memberAdded;
+  private int reportedAnomalies;
 
   CrdtCluster(Simulation simulation, int founders, LeaderlessConfig config) {
     this.simulation = simulation;
     this.config = config;
     this.founders = founders;
-    this.expiries = new Expiries(simulation, safety.anyone());
+    this.expiries = new Expiries(simulation, safety.noGuaranteesSession());
     this.machines = new Cluster(simulation);
     for (SimProcess process : machines.add(founders + SPARES, founders + SPARES)) {
       process.services(List.of(host -> new Leaderless(host, config)));
       Replica replica = new Replica(process, machines, history, expiries);
-      replica.member = all.size() < founders;
-      all.add(replica);
+      replica.member = replicas.size() < founders;
+      replicas.add(replica);
     }
     List.of(
             "writers_retired",
@@ -80,15 +84,15 @@ final class CrdtCluster implements Observer {
             "updates_discarded",
             "replica_departed",
             "replica_caught_up")
-        .forEach(event -> happened.put(event, 0));
+        .forEach(event -> eventCounts.put(event, 0));
   }
 
   List<Replica> all() {
-    return all;
+    return replicas;
   }
 
   List<Replica> members() {
-    return all.stream().filter(replica -> replica.member).toList();
+    return replicas.stream().filter(replica -> replica.member).toList();
   }
 
   int founders() {
@@ -104,7 +108,7 @@ final class CrdtCluster implements Observer {
   /// Returns whether a lineage may have been lost with the disk of the member that created it. The
   /// writers of a lost lineage can never be retired.
   boolean mayLackLineage(Status status) {
-    return founderLost && status.lineages() < lineagesMax();
+    return lineageFounderLost && status.lineages() < lineagesMax();
   }
 
   /// Returns whether every member has saved a roster that matches the actual membership.
@@ -129,12 +133,12 @@ final class CrdtCluster implements Observer {
 
   /// Ends the exemptions that are no longer justified. A fault can exempt a member from some
   /// checks, but only until the member has caught up.
-  void expireExcuses() {
-    exposure.expireExcuses();
+  void endExemptions() {
+    exposure.clearReenrolled();
     if (replicasAgree()) {
-      exposure.onAgreed(members());
-      discards.onAgreed();
-      resets.onAgreed(members());
+      exposure.onConverged(members());
+      discards.onConverged();
+      resets.onConverged(members());
     }
   }
 
@@ -142,16 +146,16 @@ final class CrdtCluster implements Observer {
     return status.roster().stream().map(Status.Peer::name).toList();
   }
 
-  /// Returns whether quorums are guaranteed to intersect even if the members' rosters differ. They
-  /// are if no member has been added, and the configured minimum number of replicas equals the
+  /// Returns whether quorums are guaranteed to intersect even if the members' rosters differ. This
+  /// holds if no member has been added, and the configured minimum number of replicas equals the
   /// cluster size.
   boolean rosterIsFixed() {
-    return !grown && config.replicasMin() == founders;
+    return !memberAdded && config.replicasMin() == founders;
   }
 
   void onJoining(Replica replica) {
     replica.member = true;
-    grown = true;
+    memberAdded = true;
     expiries.onNewDisk(replica);
     safety.endQuorumSessions();
   }
@@ -160,7 +164,7 @@ final class CrdtCluster implements Observer {
   ///
   /// @param mark a logical timestamp from [CrdtSafetyChecker#mark], or 0 if all data is lost
   void onDiskLost(Replica replica, int mark) {
-    founderLost |= lineageFounders.contains(replica);
+    lineageFounderLost |= lineageFounders.contains(replica);
     exposure.onLost(replica);
     departed.remove(replica.name());
     discards.onDiskLost(replica);
@@ -178,19 +182,19 @@ final class CrdtCluster implements Observer {
     resets.onExposed(member);
   }
 
-  private Replica named(String name) {
-    return all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+  private Replica replicaNamed(String name) {
+    return replicas.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 
   @Override
   public void started(SimProcess process) {
-    expiries.onStarted(all.get(process.index()));
-    all.get(process.index()).onStarted();
+    expiries.onStarted(replicas.get(process.index()));
+    replicas.get(process.index()).onStarted();
   }
 
   @Override
   public void stopped(SimProcess process) {
-    Replica replica = all.get(process.index());
+    Replica replica = replicas.get(process.index());
     safety.onStopped(replica);
     if (!replica.member) {
       onDiskLost(replica, 0);
@@ -207,7 +211,7 @@ final class CrdtCluster implements Observer {
   @Override
   public void traced(SimProcess process, TraceEvent event) {
     if (event instanceof LeaderlessTrace trace) {
-      onTrace(all.get(process.index()), trace);
+      onTrace(replicas.get(process.index()), trace);
     }
   }
 
@@ -215,7 +219,7 @@ final class CrdtCluster implements Observer {
     switch (trace) {
       case LeaderlessTrace.LineageFounded _ -> lineageFounders.add(replica);
       case LeaderlessTrace.ReplicaEnrolled(String member) -> {
-        exposure.onEnrolled(replica, named(member), safety.mark());
+        exposure.onEnrolled(replica, replicaNamed(member), safety.mark());
         if (!departed.contains(member)) {
           onRosterChanged();
         }
@@ -230,7 +234,7 @@ final class CrdtCluster implements Observer {
       case LeaderlessTrace.ReplicaCaughtUp _ -> count("replica_caught_up");
       case LeaderlessTrace.ReplicaForgotten(String member) -> {
         count("replica_forgotten");
-        exposure.onForgotten(named(member));
+        exposure.onForgotten(replicaNamed(member));
         departed.remove(member);
         onRosterChanged();
       }
@@ -247,8 +251,8 @@ final class CrdtCluster implements Observer {
         discards.onReported(replica);
       }
       case LeaderlessTrace.ForgottenWhileAway _ -> {
-        exposure.onWarned(replica);
-        discards.onWarned(replica);
+        exposure.onRemovalReported(replica);
+        discards.onRemovalReported(replica);
       }
       case LeaderlessTrace.ReplicaStopped _ -> {
         if (!replica.process.disk().failing()) {
@@ -270,7 +274,7 @@ final class CrdtCluster implements Observer {
   }
 
   private void restartSoon(SimProcess process) {
-    machines.unlessRestarted(process, RESTART_NANOS, () -> start(all.get(process.index())));
+    machines.unlessRestarted(process, RESTART_NANOS, () -> start(replicas.get(process.index())));
   }
 
   /// Starts a member's process, unless it is running.
@@ -281,24 +285,24 @@ final class CrdtCluster implements Observer {
   }
 
   private void count(String event) {
-    happened.merge(event, 1, Integer::sum);
+    eventCounts.merge(event, 1, Integer::sum);
   }
 
   /// Returns how often each kind of event has occurred.
-  Map<String, Integer> happened() {
-    return happened;
+  Map<String, Integer> eventCounts() {
+    return eventCounts;
   }
 
-  void violate(String what) {
-    violations.add(what);
-    simulation.observer().violated(what);
+  void violate(String message) {
+    violations.add(message);
+    simulation.observer().violated(message);
   }
 
   /// Records any new anomalies in the history as violations, and returns all violations so far.
   List<String> violations() {
     List<Anomaly> found = history.anomalies();
-    while (anomalies < found.size()) {
-      violate(found.get(anomalies++).toString());
+    while (reportedAnomalies < found.size()) {
+      violate(found.get(reportedAnomalies++).toString());
     }
     return violations;
   }

@@ -96,8 +96,8 @@ final class CrdtNemesis implements Nemesis {
     this.faults = faults;
     this.workload = workload;
     Choice included = simulation.choices("operator").choice("included");
-    // Most actions break the quorum guarantees, which then cannot be checked. So that the
-    // guarantees are still tested, some runs include none of those actions.
+    // Most actions void the quorum guarantees, so the checkers must suspend those checks. To keep
+    // the guarantees tested, a quarter of the runs use a probability of 0 for these actions.
     double probability = included.below(4) * 0.2;
     this.actions =
         Stream.of(Action.values())
@@ -113,9 +113,9 @@ final class CrdtNemesis implements Nemesis {
       return;
     }
     new Operator<>(period, PACE, actions).schedule(() -> true, this::perform);
-    Choice replaces = simulation.choices("operator").choice("replaces-a-holder");
-    if (workload.expires() && replaces.chance(0.5)) {
-      simulation.queue().at(beginNanos, () -> wipeBeforeExpiry(replaces));
+    Choice wipeChoice = simulation.choices("operator").choice("replaces-a-holder");
+    if (workload.usesTtls() && wipeChoice.chance(0.5)) {
+      simulation.queue().at(beginNanos, () -> wipeBeforeExpiry(wipeChoice));
     }
     // Stop members more often if the configured minimum is one replica. Only then does a departure
     // change the size of a majority.
@@ -123,7 +123,7 @@ final class CrdtNemesis implements Nemesis {
     if (simulation.choices("operator").choice("stops-members").chance(probability)) {
       for (long at = beginNanos; at + HAND_OVER_NANOS < endNanos; at += SLOT_NANOS) {
         Choices choices = simulation.choices("operator").of("stops-" + (at / SLOT_NANOS));
-        simulation.queue().at(at, () -> stopSome(choices.choice("how")));
+        simulation.queue().at(at, () -> restartDuringMajorityReads(choices.choice("how")));
       }
     }
   }
@@ -149,17 +149,17 @@ final class CrdtNemesis implements Nemesis {
     Replica victim = members.get(index);
     Replica other = members.get((index + 1) % members.size());
     long nanos = choices.choice("duration").between(QUICK_NANOS, ABSENCE_NANOS_MAX);
-    Choice how = choices.choice("how");
+    Choice random = choices.choice("how");
     switch (action) {
-      case CLOCK_JUMP -> jumpClock(victim, how);
-      case SHIFTING_QUORUMS -> shiftQuorums(victim, other, how);
-      case EMPTIED_DISK -> empty(victim);
+      case CLOCK_JUMP -> jumpClock(victim, random);
+      case SHIFTING_QUORUMS -> shiftQuorums(victim, other, random);
+      case EMPTIED_DISK -> wipeDisk(victim);
       case ROLLED_BACK_DISK -> rollBack(victim, nanos / 2);
-      case LONG_ABSENCE -> takeOffline(action, victim, nanos, how);
+      case LONG_ABSENCE -> takeOffline(action, victim, nanos, random);
       case FORGOTTEN_WHILE_AWAY -> forgetWhileOffline(victim, other, choices);
       case JOIN -> spare().ifPresent(this::join);
       case MOVED_DISK -> move(victim, nanos / 4);
-      case GONE_FOR_GOOD -> remove(victim, other, how);
+      case GONE_FOR_GOOD -> remove(victim, other, random);
       case POWER_LOSS_AFTER_ACKNOWLEDGEMENT ->
           workload.onNextAcknowledgement(replica -> after(0, () -> cutPower(replica, choices)));
       case QUICK_RESTART -> {
@@ -169,28 +169,29 @@ final class CrdtNemesis implements Nemesis {
     }
   }
 
-  /// Shuts some members down gracefully, and restarts them, during majority reads of a new key.
-  /// Often a remaining member is first partitioned so that it misses the key's write. The restarted
-  /// members may then contact that stale member first.
-  private void stopSome(Choice how) {
-    if (!how.chance(0.5)) {
+  /// Tests majority reads during graceful restarts. It writes a new key at majority level, restarts
+  /// some members, and reads the key from every member meanwhile. Half of the time, one member that
+  /// stays up is partitioned so that it misses the write. A restarted member may then contact that
+  /// stale member first.
+  private void restartDuringMajorityReads(Choice random) {
+    if (!random.chance(0.5)) {
       return;
     }
     List<Replica> members = cluster.members();
-    int first = how.below(members.size());
+    int first = random.below(members.size());
     Replica stale = members.get(first);
     Replica writer = members.get((first + 1) % members.size());
-    if (how.chance(0.5)) {
-      cutOff(how.between(SHIFT_NANOS, HAND_OVER_NANOS), stale);
+    if (random.chance(0.5)) {
+      isolate(random.between(SHIFT_NANOS, HAND_OVER_NANOS), stale);
     }
     Row key = workload.writeNewKey(writer, Consistency.MAJORITY);
-    for (int i = how.below(members.size() - 1); i >= 0; i--) {
+    for (int i = random.below(members.size() - 1); i >= 0; i--) {
       Replica victim = members.get((first + 1 + i) % members.size());
-      long awayNanos = how.between(QUICK_NANOS, HAND_OVER_NANOS);
-      after(how.between(SHIFT_NANOS, QUICK_NANOS), () -> stopGracefully(victim, awayNanos));
+      long awayNanos = random.between(QUICK_NANOS, HAND_OVER_NANOS);
+      after(random.between(SHIFT_NANOS, QUICK_NANOS), () -> stopGracefully(victim, awayNanos));
     }
     for (Replica reader : members) {
-      after(how.between(0, HAND_OVER_NANOS), () -> workload.throughMajority(reader, key, false));
+      after(random.between(0, HAND_OVER_NANOS), () -> workload.readOrDeleteAtMajority(reader, key, false));
     }
   }
 
@@ -210,18 +211,18 @@ final class CrdtNemesis implements Nemesis {
 
   /// Wipes a member's disk shortly before a value expires, and partitions the member once it has
   /// had time to fetch the value again. Only the member's own timer can then expire its copy.
-  private void wipeBeforeExpiry(Choice how) {
+  private void wipeBeforeExpiry(Choice random) {
     List<Replica> members = cluster.members();
-    Replica victim = members.get(how.below(members.size()));
+    Replica victim = members.get(random.below(members.size()));
     workload.writeExpiring(victim, Duration.ofNanos(8 * SLOT_NANOS));
-    after(5 * SLOT_NANOS, () -> empty(victim));
-    after(7 * SLOT_NANOS, () -> cutOff(7 * SLOT_NANOS, victim));
+    after(5 * SLOT_NANOS, () -> wipeDisk(victim));
+    after(7 * SLOT_NANOS, () -> isolate(7 * SLOT_NANOS, victim));
   }
 
-  private void jumpClock(Replica victim, Choice how) {
-    long maxMillis = JUMPS.get(how.below(JUMPS.size())).toMillis();
-    long millis = how.between(1, maxMillis);
-    boolean behind = how.chance(0.5);
+  private void jumpClock(Replica victim, Choice random) {
+    long maxMillis = JUMPS.get(random.below(JUMPS.size())).toMillis();
+    long millis = random.between(1, maxMillis);
+    boolean behind = random.chance(0.5);
     cluster.expiries.onClockJumped();
     victim.process.clock().wallAhead(behind ? -millis : millis);
     String description =
@@ -229,37 +230,37 @@ final class CrdtNemesis implements Nemesis {
     report(Action.CLOCK_JUMP, victim, description, 0);
   }
 
-  /// Tests that successive majorities agree. A write reaches only `bridge`, which reads or deletes
-  /// the key at majority level. `bridge` is then partitioned, and other members read the key at
-  /// majority level.
-  private void shiftQuorums(Replica writer, Replica bridge, Choice how) {
+  /// Tests that successive majorities agree. A write is replicated only from `writer` to `bridge`.
+  /// `bridge` then reads or deletes the key at majority level. Finally `bridge` is partitioned, and
+  /// majority reads on other members must reflect what it saw or did.
+  private void shiftQuorums(Replica writer, Replica bridge, Choice random) {
     count(Action.SHIFTING_QUORUMS);
     List<Replica> members = cluster.members();
     Replica third = members.get((members.indexOf(bridge) + 1) % members.size());
-    boolean deletes = how.chance(0.5);
-    cutOff(SHIFT_NANOS, writer, bridge);
+    boolean deletes = random.chance(0.5);
+    isolate(SHIFT_NANOS, writer, bridge);
     Row key = workload.writeNewKey(writer, Consistency.ONE);
     after(
         SHIFT_NANOS,
         () -> {
-          cutOff(STALL_NANOS + 2 * SHIFT_NANOS, writer);
-          workload.throughMajority(bridge, key, deletes);
+          isolate(STALL_NANOS + 2 * SHIFT_NANOS, writer);
+          workload.readOrDeleteAtMajority(bridge, key, deletes);
         });
     after(
         STALL_NANOS + SHIFT_NANOS,
         () -> {
-          cutOff(4 * STALL_NANOS, bridge);
-          workload.throughMajority(third, key, false);
-          workload.throughMajority(writer, key, false);
+          isolate(4 * STALL_NANOS, bridge);
+          workload.readOrDeleteAtMajority(third, key, false);
+          workload.readOrDeleteAtMajority(writer, key, false);
         });
   }
 
-  private void cutOff(long nanos, Replica... group) {
+  private void isolate(long nanos, Replica... group) {
     BitSet side = Cluster.side(Stream.of(group).map(member -> member.process).toList());
     after(nanos, faults.partition(side, nanos));
   }
 
-  private void empty(Replica victim) {
+  private void wipeDisk(Replica victim) {
     report(Action.EMPTIED_DISK, victim, "restarts with an empty disk", 0);
     powerOff(victim);
     victim.process.disk().wipe();
@@ -275,7 +276,7 @@ final class CrdtNemesis implements Nemesis {
         nanos,
         () -> {
           String age = String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
-          report(Action.ROLLED_BACK_DISK, victim, "restarts with its disk of " + age + " ago", 0);
+          report(Action.ROLLED_BACK_DISK, victim, "restarts with a disk image from " + age + " ago", 0);
           powerOff(victim);
           victim.process.disk().load(backup);
           cluster.onDiskLost(victim, mark);
@@ -285,15 +286,15 @@ final class CrdtNemesis implements Nemesis {
   }
 
   /// Powers the victim off, or partitions it. A partitioned member still accepts updates.
-  private void takeOffline(Action action, Replica victim, long nanos, Choice how) {
-    if (how.chance(0.3)) {
+  private void takeOffline(Action action, Replica victim, long nanos, Choice random) {
+    if (random.chance(0.3)) {
       report(action, victim, "is switched off", nanos);
       powerOff(victim);
       after(nanos, () -> cluster.start(victim));
       return;
     }
     count(action);
-    cutOff(nanos, victim);
+    isolate(nanos, victim);
   }
 
   /// Takes the victim offline, and makes the other members forget it as soon as they can. The other
@@ -311,9 +312,7 @@ final class CrdtNemesis implements Nemesis {
     }
   }
 
-  private void forget(Replica gone, Replica at) {
-    if (at.process.running()) {
-      at.ask(new Questions.Forget(gone.name()), _ -> {});
+  private void forget(Replica removed, Replica via) { if (via.process.running()) { via.ask(new Questions.Forget(removed.name()), _ -> {});
     }
   }
 
@@ -362,7 +361,7 @@ final class CrdtNemesis implements Nemesis {
   }
 
   /// Removes a member permanently, unless that would leave fewer members than the quorums expect.
-  private void remove(Replica victim, Replica other, Choice how) {
+  private void remove(Replica victim, Replica other, Choice random) {
     if (cluster.members().size() == cluster.founders()) {
       spare().ifPresent(this::join);
     }
@@ -370,14 +369,14 @@ final class CrdtNemesis implements Nemesis {
       return;
     }
     SimProcess process = victim.process;
-    boolean leaves = process.phase() == Phase.UP && how.chance(0.5);
-    report(Action.GONE_FOR_GOOD, victim, leaves ? "leaves for good" : "is lost for good", 0);
+    boolean leaves = process.phase() == Phase.UP && random.chance(0.5);
+    report(Action.GONE_FOR_GOOD, victim, leaves ? "leaves permanently" : "is lost permanently", 0);
     dismiss(victim);
     if (leaves) {
       process.leave(0);
     } else {
       powerOff(victim);
-      after(how.between(0, SLOT_NANOS), () -> forget(victim, other));
+      after(random.between(0, SLOT_NANOS), () -> forget(victim, other));
     }
   }
 
@@ -403,10 +402,10 @@ final class CrdtNemesis implements Nemesis {
     faults.after(Duration.ofNanos(nanos), action);
   }
 
-  private void report(Action action, Replica victim, String what, long nanos) {
+  private void report(Action action, Replica victim, String description, long nanos) {
     count(action);
     faults.report(
-        victim.name(), Faults.label(action).replace('_', ' '), what, faults.untilEnd(nanos));
+        victim.name(), Faults.label(action).replace('_', ' '), description, faults.untilEnd(nanos));
   }
 
   private void count(Action action) {

@@ -14,16 +14,21 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Records in the history of [CrdtScenario] which updates must survive and which reads must see
-/// them. Such an *obligation* is waived only when a fault justifies that.
+/// Tells the history checker of [CrdtScenario] which updates must survive, and which reads must see
+/// them.
 ///
-/// - An update that `n` replicas acknowledged must survive until `n` replicas have lost their data,
-///   including the replica that made the update.
-/// - Calls whose quorums intersect are recorded as one *session*, as if one client had made them.
-///   They must therefore satisfy session guarantees such as read-your-writes. The session ends when
-///   a replica loses its data or the *roster* (the replicated list of replicas) changes. A new
-///   session begins once all members have the same roster. A graceful shutdown and restart does not
-///   end the session of the calls that use majority quorums.
+/// *Durability.* An update that `n` replicas acknowledged must survive. This *obligation* is
+/// released only after `n` replicas have lost their data, including the replica that made the
+/// update.
+///
+/// *Visibility.* Calls whose quorums intersect are recorded in one *session*, as if one client had
+/// made them. They must therefore satisfy session guarantees such as read-your-writes. There are
+/// two such sessions: one for majority reads and writes, and one for writing to all replicas and
+/// reading from one.
+///
+/// Both sessions end when a replica loses its data or the *roster* (the replicated list of
+/// replicas) changes. A graceful shutdown ends at most the write-all session. New sessions begin
+/// once all members have the same roster.
 final class CrdtSafetyChecker {
   private static final class Obligation {
     final Replica origin;
@@ -35,8 +40,8 @@ final class CrdtSafetyChecker {
 
     int copies;
 
-    /// The logical time at which the call was acknowledged, measured by the counter [#answers].
-    int acknowledged = Integer.MAX_VALUE;
+    /// The value of [#answerCount] when the call was acknowledged, or `MAX_VALUE` until then.
+    int acknowledgedAt = Integer.MAX_VALUE;
 
     Obligation(Replica origin, int copiesMin, int copies, List<Update<Long>> updates) {
       this.origin = origin;
@@ -51,32 +56,34 @@ final class CrdtSafetyChecker {
   }
 
   private final ReplicaHistory<Row, Long> history;
-  private final Session<Row, Long> anyone;
+  private final Session<Row, Long> noGuaranteesSession;
 
   /// The calls in flight.
-  private final List<Obligation> open = new ArrayList<>();
+  private final List<Obligation> inFlight = new ArrayList<>();
 
   /// The acknowledged updates that must still survive.
   private final List<Obligation> mustSurvive = new ArrayList<>();
 
   private Session<Row, Long> majorities;
   private Session<Row, Long> writeAll;
+  /// Whether the majority session is active.
   private boolean majoritiesOverlap;
+  /// Whether both sessions are active, so that quorums of all consistency levels intersect.
   private boolean quorumsOverlap;
-  private int answers;
+  private int answerCount;
   private int acknowledged;
   private int acknowledgedInQuorum;
 
   CrdtSafetyChecker(ReplicaHistory<Row, Long> history) {
     this.history = history;
-    this.anyone = history.session("a client", List.of());
-    this.majorities = anyone;
-    this.writeAll = anyone;
+    this.noGuaranteesSession = history.session("a client", List.of());
+    this.majorities = noGuaranteesSession;
+    this.writeAll = noGuaranteesSession;
   }
 
   /// The session without guarantees.
-  Session<Row, Long> anyone() {
-    return anyone;
+  Session<Row, Long> noGuaranteesSession() {
+    return noGuaranteesSession;
   }
 
   /// Returns the session that all majority reads and writes share.
@@ -89,23 +96,22 @@ final class CrdtSafetyChecker {
     return writeAll;
   }
 
-  /// Records a call, and returns the callback for its answer.
+  /// Records a call, and returns the callback for its answer. The size of the call's quorum depends
+  /// on how many members its replica knows of, so the caller passes two sizes.
   ///
-  /// @param copiesMin the number of replicas that must acknowledge the call even if rosters are
-  ///   incomplete
-  /// @param copies the number of replicas that must acknowledge the call if every roster lists all
-  ///   members
+  /// @param copiesMin the smallest possible quorum size, which applies if rosters are incomplete
+  /// @param copies the quorum size if every roster lists all members
   Consumer<Answer<?>> begin(Replica origin, int copiesMin, int copies, List<Update<Long>> updates) {
     Obligation obligation =
         new Obligation(origin, copiesMin, quorumsOverlap ? copies : copiesMin, updates);
-    open.add(obligation);
+    inFlight.add(obligation);
     return answer -> {
-      answers++;
-      if (!open.remove(obligation)) {
+      answerCount++;
+      if (!inFlight.remove(obligation)) {
         throw new IllegalStateException(origin.name() + " answers an update twice");
       } else if (answer.ok() && !obligation.isReleased()) {
         updates.forEach(Update::acknowledged);
-        obligation.acknowledged = answers;
+        obligation.acknowledgedAt = answerCount;
         mustSurvive.add(obligation);
         acknowledged += updates.size();
         acknowledgedInQuorum += obligation.copies > 1 && majoritiesOverlap ? updates.size() : 0;
@@ -119,13 +125,13 @@ final class CrdtSafetyChecker {
 
   /// Returns a *mark*: a logical timestamp for [#onDataLost]. Mark 0 precedes everything.
   int mark() {
-    return answers;
+    return answerCount;
   }
 
   void onStopped(Replica replica) {
-    for (Obligation obligation : List.copyOf(open)) {
+    for (Obligation obligation : List.copyOf(inFlight)) {
       if (obligation.origin == replica) {
-        open.remove(obligation);
+        inFlight.remove(obligation);
         obligation.updates.forEach(Update::indeterminate);
       }
     }
@@ -135,9 +141,9 @@ final class CrdtSafetyChecker {
   void onDataLost(Replica replica, int mark) {
     replica.onDataLost();
     endQuorumSessions();
-    open.forEach(obligation -> obligation.lost.set(replica.process.index()));
+    inFlight.forEach(obligation -> obligation.lost.set(replica.process.index()));
     for (Obligation obligation : mustSurvive) {
-      if (obligation.acknowledged > mark) {
+      if (obligation.acknowledgedAt > mark) {
         obligation.lost.set(replica.process.index());
       }
       if (obligation.isReleased()) {
@@ -157,7 +163,7 @@ final class CrdtSafetyChecker {
   /// "all" replicas skip the departed member.
   void endWriteAllSession() {
     writeAll.end();
-    open.forEach(obligation -> obligation.copies = obligation.copiesMin);
+    inFlight.forEach(obligation -> obligation.copies = obligation.copiesMin);
     quorumsOverlap = false;
   }
 
@@ -177,7 +183,7 @@ final class CrdtSafetyChecker {
   }
 
   boolean allAnswered() {
-    return open.isEmpty();
+    return inFlight.isEmpty();
   }
 
   int acknowledged() {

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Runs replicas without a leader under every kind of fault, including those of the [CrdtNemesis],
-/// while the [CrdtWorkload] updates them. The [CrdtSafetyChecker] checks what must hold throughout,
-/// and the [ConvergenceChecker] what must hold after the faults.
+/// Tests leaderless replication under every kind of fault, including those of [CrdtNemesis], while
+/// [CrdtWorkload] updates the replicas. [CrdtSafetyChecker] checks the safety properties during the
+/// run, and [ConvergenceChecker] checks the final state after the faults.
 public final class CrdtScenario {
   public static final String NAME = "crdt";
 
@@ -122,7 +122,7 @@ public final class CrdtScenario {
       if (!cluster.safety.quorumsOverlap() && (cluster.rosterIsFixed() || cluster.rostersAgree())) {
         cluster.safety.beginQuorumSessions();
       }
-      cluster.expireExcuses();
+      cluster.endExemptions();
       simulation.runFor(POLL_NANOS);
       cluster.expiries.overdue(cluster.all(), POLL_NANOS).forEach(cluster::violate);
     }
@@ -133,22 +133,22 @@ public final class CrdtScenario {
   /// metadata, and durability. Returns the violations of the whole run, including those found
   /// during the faults.
   private List<String> checkConvergence(long endNanos) {
-    ConvergenceChecker after = new ConvergenceChecker(cluster, nemesis, workload);
-    boolean converged = after.converge();
+    ConvergenceChecker checker = new ConvergenceChecker(cluster, nemesis, workload);
+    boolean converged = checker.converge();
     convergedNanos = Math.max(0, simulation.queue().nowNanos() - endNanos);
     boolean _ =
         converged
-            && after.retireWriters()
-            && after.raceWithFold()
-            && after.explainHistory()
-            && after.boundMetadata()
-            && after.survivePowerLoss();
+            && checker.retireWriters()
+            && checker.raceWithFold()
+            && checker.checkHistory()
+            && checker.checkMetadataBounded()
+            && checker.survivePowerLoss();
     return cluster.violations();
   }
 
   private ScenarioResult result(List<String> violations) {
     Map<String, Integer> fired = faults.counts();
-    fired.putAll(cluster.happened());
+    fired.putAll(cluster.eventCounts());
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("acknowledged", cluster.safety.acknowledged());
     figures.put("acknowledgedByQuorums", cluster.safety.acknowledgedInQuorum());

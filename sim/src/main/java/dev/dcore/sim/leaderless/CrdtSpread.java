@@ -39,11 +39,12 @@ public final class CrdtSpread {
 
   private final Simulation simulation;
   private final List<SimProcess> nodes;
-  private final Choice draw;
+  private final Choice writerChoice;
 
-  /// For each update: when it was made, and the replicas that have it.
-  private final List<Long> madeNanos = new ArrayList<>();
+  /// The start time of each update, indexed by the update's number.
+  private final List<Long> startNanos = new ArrayList<>();
 
+  /// The replicas that have received each update.
   private final List<BitSet> holders = new ArrayList<>();
   private final List<Double> seconds = new ArrayList<>();
 
@@ -52,17 +53,17 @@ public final class CrdtSpread {
     MeasuredCluster cluster = new MeasuredCluster(seed, size, SwimConfig.DEFAULT);
     simulation = cluster.simulation();
     nodes = simulation.processes();
-    draw = simulation.choices("measure").choice("writer");
+    writerChoice = simulation.choices("measure").choice("writer");
     nodes.forEach(
         node -> node.services(List.of(host -> new Leaderless(host, LeaderlessConfig.DEFAULT))));
-    Invariant.check(cluster.bootstrap(LIMIT_NANOS).isPresent(), "the cluster does not form");
+    Invariant.check(cluster.bootstrap(LIMIT_NANOS).isPresent(), "the cluster did not form");
     for (SimProcess node : nodes) {
       node.ask(new Questions.Subscribe(Data.MAP, entry -> onArrived(node, entry.key())), _ -> {});
     }
     Result _ = measure(1, Duration.ZERO);
     long limit = simulation.queue().nowNanos() + LIMIT_NANOS;
     while (sum(status -> status.roster().size()) < (long) size * size) {
-      Invariant.check(simulation.queue().nowNanos() < limit, "the rosters do not converge");
+      Invariant.check(simulation.queue().nowNanos() < limit, "the replica lists did not converge");
       simulation.runFor(POLL_NANOS);
     }
   }
@@ -77,19 +78,19 @@ public final class CrdtSpread {
     }
     long limit = simulation.queue().nowNanos() + updates * interval.toNanos() + LIMIT_NANOS;
     boolean arrived = simulation.queue().runUntil(() -> seconds.size() == updates, limit);
-    Invariant.check(arrived, "an update does not reach every replica");
+    Invariant.check(arrived, "an update did not reach every replica");
     messages += sum(status -> status.counts().messagesSent());
     bytes += sum(status -> status.counts().bytesSent());
     return new Result((double) messages / updates, (double) bytes / updates, List.copyOf(seconds));
   }
 
   private void update() {
-    int number = madeNanos.size();
-    madeNanos.add(simulation.queue().nowNanos());
+    int number = startNanos.size();
+    startNanos.add(simulation.queue().nowNanos());
     holders.add(new BitSet());
     Change put = new Change.Put(Bytes.ofLong(number), Data.value(number, PADDING_BYTES));
     nodes
-        .get(draw.below(nodes.size()))
+        .get(writerChoice.below(nodes.size()))
         .ask(
             new Questions.Update(Data.MAP, List.of(put), Consistency.ONE, LIMIT_NANOS),
             answer -> Invariant.check(answer.ok(), answer.refusal().sentence()));
@@ -101,7 +102,7 @@ public final class CrdtSpread {
     if (!updatedReplicas.get(node.index())) {
       updatedReplicas.set(node.index());
       if (updatedReplicas.cardinality() == nodes.size()) {
-        seconds.add((simulation.queue().nowNanos() - madeNanos.get(number)) / 1e9);
+        seconds.add((simulation.queue().nowNanos() - startNanos.get(number)) / 1e9);
       }
     }
   }
@@ -114,7 +115,7 @@ public final class CrdtSpread {
     long limit = simulation.queue().nowNanos() + LIMIT_NANOS;
     Invariant.check(
         simulation.queue().runUntil(() -> perNode.size() == nodes.size(), limit),
-        "a replica has no status");
+        "a replica did not report its status");
     return perNode.stream().mapToLong(Long::longValue).sum();
   }
 }

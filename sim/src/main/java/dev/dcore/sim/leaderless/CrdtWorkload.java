@@ -52,7 +52,7 @@ final class CrdtWorkload {
 
   private final CrdtCluster cluster;
   private final CrdtSafetyChecker safety;
-  private final Choice draw;
+  private final Choice random;
   private final Choice ttls;
   private final double expiringProbability;
   private final double quorumProbability;
@@ -75,7 +75,7 @@ final class CrdtWorkload {
     this.cluster = cluster;
     this.safety = cluster.safety;
     Choices choices = cluster.simulation.choices("clients");
-    this.draw = choices.choice("call");
+    this.random = choices.choice("call");
     this.ttls = choices.choice("ttl");
     this.expiringProbability = choices.choice("expiring").chance(0.3) ? 0.5 : 0;
     this.quorumProbability = choices.choice("quorum-share").below(4) * 0.2;
@@ -85,7 +85,7 @@ final class CrdtWorkload {
 
   /// Makes calls until the given time.
   void runUntil(long endNanos) {
-    long pause = draw.exponential(draw.chance(0.3) ? SHORT_PAUSE_MEAN_NANOS : PAUSE_MEAN_NANOS);
+    long pause = random.exponential(random.chance(0.3) ? SHORT_PAUSE_MEAN_NANOS : PAUSE_MEAN_NANOS);
     if (cluster.simulation.queue().nowNanos() + pause < endNanos) {
       cluster.simulation.queue().in(pause, () -> callAndContinue(endNanos));
     }
@@ -115,7 +115,7 @@ final class CrdtWorkload {
   }
 
   /// Returns whether this run writes values with a time to live.
-  boolean expires() {
+  boolean usesTtls() {
     return expiringProbability > 0;
   }
 
@@ -136,7 +136,7 @@ final class CrdtWorkload {
   }
 
   /// Deletes or reads a key at level `MAJORITY`.
-  void throughMajority(Replica replica, Row key, boolean deletes) {
+  void readOrDeleteAtMajority(Replica replica, Row key, boolean deletes) {
     if (deletes) {
       delete(replica, List.of(key), Consistency.MAJORITY, () -> {});
     } else {
@@ -145,7 +145,7 @@ final class CrdtWorkload {
   }
 
   private void callAndContinue(long endNanos) {
-    Replica replica = cluster.all().get(draw.below(cluster.all().size()));
+    Replica replica = cluster.all().get(random.below(cluster.all().size()));
     if (replica.process.running()) {
       call(replica);
     }
@@ -155,24 +155,24 @@ final class CrdtWorkload {
   private void call(Replica replica) {
     calls++;
     Consistency level = level();
-    ObjectId counter = Data.COUNTERS.get(draw.below(Data.COUNTERS.size()));
-    int cold = HOT_KEYS + calls / CALLS_PER_KEY + draw.below(WINDOW_KEYS);
-    if (!draw.chance(0.4)) {
-      lastKey = draw.chance(0.3) ? draw.below(HOT_KEYS) : cold;
+    ObjectId counter = Data.COUNTERS.get(random.below(Data.COUNTERS.size()));
+    int cold = HOT_KEYS + calls / CALLS_PER_KEY + random.below(WINDOW_KEYS);
+    if (!random.chance(0.4)) {
+      lastKey = random.chance(0.3) ? random.below(HOT_KEYS) : cold;
     }
     Row key = new Row(Data.MAP, "k" + lastKey);
-    if (draw.chance(0.3)) {
-      read(replica, draw.chance(0.2) ? new Row(counter, "") : key, level);
-    } else if (draw.chance(0.3) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 2) {
+    if (random.chance(0.3)) {
+      read(replica, random.chance(0.2) ? new Row(counter, "") : key, level);
+    } else if (random.chance(0.3) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 2) {
       add(replica, counter, level);
-      if (counter.equals(Data.QUOTA.object()) && draw.chance(0.3)) {
-        deleteCounter(cluster.all().get(draw.below(cluster.founders())), level());
+      if (counter.equals(Data.QUOTA.object()) && random.chance(0.3)) {
+        deleteCounter(cluster.all().get(random.below(cluster.founders())), level());
       }
-    } else if (draw.chance(deleteProbability)) {
+    } else if (random.chance(deleteProbability)) {
       delete(replica, List.of(key), level, () -> followUp(key, level));
-    } else if (draw.chance(0.1)) {
+    } else if (random.chance(0.1)) {
       readAndReplace(replica, key);
-    } else if (burstsLeft > 0 && draw.chance(0.03)) {
+    } else if (burstsLeft > 0 && random.chance(0.03)) {
       burst(replica, level);
     } else {
       boolean expires = expiringProbability > 0 && ttls.chance(expiringProbability);
@@ -182,12 +182,12 @@ final class CrdtWorkload {
   }
 
   private Consistency level() {
-    if (!draw.chance(quorumProbability)) {
+    if (!random.chance(quorumProbability)) {
       return Consistency.ONE;
     }
-    return draw.chance(0.7)
+    return random.chance(0.7)
         ? Consistency.MAJORITY
-        : draw.chance(0.5) ? Consistency.ALL : Consistency.of(2);
+        : random.chance(0.5) ? Consistency.ALL : Consistency.of(2);
   }
 
   private Session<Row, Long> session(Replica replica, Consistency level) {
@@ -196,7 +196,7 @@ final class CrdtWorkload {
     } else if (level.equals(Consistency.MAJORITY)) {
       return safety.majorities();
     }
-    return level.equals(Consistency.ALL) ? safety.writeAll() : safety.anyone();
+    return level.equals(Consistency.ALL) ? safety.writeAll() : safety.noGuaranteesSession();
   }
 
   private void read(Replica replica, Row key, Consistency level) {
@@ -214,8 +214,8 @@ final class CrdtWorkload {
   /// After a majority call, usually reads the key again at once from a random replica. A later read
   /// could miss a quorum bug, because background replication would have hidden it.
   private void followUp(Row key, Consistency level) {
-    if (level.equals(Consistency.MAJORITY) && draw.chance(0.7)) {
-      Replica reader = cluster.all().get(draw.below(cluster.all().size()));
+    if (level.equals(Consistency.MAJORITY) && random.chance(0.7)) {
+      Replica reader = cluster.all().get(random.below(cluster.all().size()));
       reader.after(0, () -> read(reader, key, level));
     }
   }
@@ -223,14 +223,14 @@ final class CrdtWorkload {
   private void burst(Replica replica, Consistency level) {
     String prefix = "burst" + burstsLeft-- + "-";
     List<Row> keys =
-        IntStream.rangeClosed(0, draw.below(BURST_KEYS_MAX))
+        IntStream.rangeClosed(0, random.below(BURST_KEYS_MAX))
             .mapToObj(i -> new Row(Data.MAP, prefix + i))
             .toList();
-    put(replica, keys, draw.chance(0.3) ? draw.below(PADDING_BYTES_MAX) : 0, level, () -> {});
-    if (draw.chance(0.5)) {
+    put(replica, keys, random.chance(0.3) ? random.below(PADDING_BYTES_MAX) : 0, level, () -> {});
+    if (random.chance(0.5)) {
       List<Row> half = keys.subList(keys.size() / 2, keys.size());
       callAfter(
-          draw.exponential(TIMEOUT_NANOS), replica, () -> delete(replica, half, level, () -> {}));
+          random.exponential(TIMEOUT_NANOS), replica, () -> delete(replica, half, level, () -> {}));
     }
   }
 
@@ -289,21 +289,22 @@ final class CrdtWorkload {
 
   void deleteCounter(Replica replica, Consistency level) {
     Row key = Data.QUOTA;
-    List<Update<Long>> deletion = List.of(safety.anyone().delete(key));
+    List<Update<Long>> deletion = List.of(safety.noGuaranteesSession().delete(key));
     List<Change> changes = List.of(new Change.Delete(key.bytes()));
-    Found found =
+    ReplacedValues replaced =
         peekAndCall(
             replica,
             List.of(key),
             () -> update(replica, key.object(), changes, 0, deletion, level, () -> {}));
-    if (found.exact) {
-      // Record the deletion as two updates. The first is for the additions that must be removed,
-      // which the `Resets` checker fills in later. The second is indeterminate, and lists the
-      // additions that may be removed.
+    if (replaced.exact) {
+      // A concurrent addition may let some of the deleted additions survive, so the history needs
+      // two entries. The real deletion starts out replacing nothing. At the end of the run, the
+      // `Resets` checker adds the additions that it had to remove. A second deletion, with an
+      // unknown outcome, permits the removal of all additions that the replica held.
       var _ = deletion.getFirst().replaces(List.of());
-      safety.anyone().delete(key).replaces(found.values.getFirst()).indeterminate();
+      safety.noGuaranteesSession().delete(key).replaces(replaced.values.getFirst()).indeterminate();
     }
-    cluster.resets.onDeleting(replica, found.values.getFirst(), deletion.getFirst());
+    cluster.resets.onDeleting(replica, replaced.values.getFirst(), deletion.getFirst());
   }
 
   /// Allocates the next unique value, and records its write in the history.
@@ -316,33 +317,34 @@ final class CrdtWorkload {
   /// Runs a call, and records in each update which values it replaces.
   private void callAndRecordReplaced(
       Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
-    Found found = peekAndCall(replica, keys, call);
+    ReplacedValues replaced = peekAndCall(replica, keys, call);
     for (int i = 0; i < keys.size(); i++) {
-      List<Long> values = found.values.get(i);
+      List<Long> values = replaced.values.get(i);
       var _ =
-          found.exact ? updates.get(i).replaces(values) : updates.get(i).replacesAtLeast(values);
+          replaced.exact ? updates.get(i).replaces(values) : updates.get(i).replacesAtLeast(values);
     }
   }
 
-  private record Found(List<List<Long>> values, boolean exact) {}
+  /// The values that a call replaces, for each of its keys. Unless `exact` is set, the call may
+  /// replace other values too.
+  private record ReplacedValues(List<List<Long>> values, boolean exact) {}
 
-  /// Runs a call, and returns the values that the replica held for each key just before. The call
-  /// replaces at least those values. If the replica had no unsaved state and applied the call
-  /// immediately, the call cannot have replaced any others, and the result is marked `exact`.
-  private static Found peekAndCall(Replica replica, List<Row> keys, Runnable call) {
+  /// Runs a call, and returns the values that the replica held for each key just before. The result
+  /// is exact if the replica had no unsaved state and applied the call immediately.
+  private static ReplacedValues peekAndCall(Replica replica, List<Row> keys, Runnable call) {
     Status before = replica.isSaved() ? replica.status() : null;
-    List<List<Long>> found = keys.stream().map(replica::peek).toList();
+    List<List<Long>> replaced = keys.stream().map(replica::peek).toList();
     call.run();
     Status after = replica.status();
     boolean exact =
         before != null
             && after != null
             && after.counts().updates() == before.counts().updates() + keys.size();
-    return new Found(found, exact);
+    return new ReplacedValues(replaced, exact);
   }
 
   private void readAndReplace(Replica replica, Row key) {
-    long thinkingNanos = draw.exponential(PAUSE_MEAN_NANOS);
+    long thinkingNanos = random.exponential(PAUSE_MEAN_NANOS);
     replica.ask(
         new Questions.Read(Data.MAP, key.bytes(), Consistency.ONE, TIMEOUT_NANOS),
         (Entry seen) -> callAfter(thinkingNanos, replica, () -> replace(replica, key, seen)));
@@ -350,7 +352,7 @@ final class CrdtWorkload {
 
   private void replace(Replica replica, Row key, Entry seen) {
     Update<Long> update =
-        write(safety.anyone(), replica, key).replaces(Data.values(Data.MAP, seen));
+        write(safety.noGuaranteesSession(), replica, key).replaces(Data.values(Data.MAP, seen));
     Change change = new Change.Replace(key.bytes(), seen.dots(), Data.value(lastValue, 0));
     update(replica, Data.MAP, List.of(change), 0, List.of(update), Consistency.ONE, () -> {});
   }

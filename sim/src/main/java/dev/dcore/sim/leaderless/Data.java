@@ -19,11 +19,12 @@ import java.util.stream.Stream;
 /// Defines the CRDT objects that [CrdtScenario] uses, and converts their entries to the keys and
 /// values that its checkers record.
 ///
-/// Apart from counters, the scenario needs only one multi-value map. All other types are replicated
-/// in the same way, and this one has the advantage of showing every concurrent value.
+/// The scenario uses three counters and one multi-value map. The map stands in for all other CRDT
+/// types, which are replicated in the same way. It is the best choice for testing, because it
+/// exposes every concurrent value.
 ///
-/// The `i`-th addition to a counter adds `(-4)^i`. Written in base -4, a total then has one digit
-/// per addition, which says how many times that addition was counted.
+/// The `i`-th addition to a counter adds `(-4)^i`. When the total is written in base -4, digit `i`
+/// therefore says how many times addition `i` was counted.
 final class Data {
   static final ObjectId MAP = new ObjectId("map", Kind.MULTI_MAP);
 
@@ -44,12 +45,12 @@ final class Data {
 
   private static final int BASE = -4;
 
-  /// The encoded size of a *fold*. A counter stores one subtotal per writer. When writers are
-  /// garbage-collected, their subtotals are merged into a single value, the fold. The group of
-  /// writers that a fold covers is its *lineage*.
+  /// The encoded size of a *fold*. A counter stores one subtotal per writer. When a group of
+  /// writers (a *lineage*) is garbage-collected, their subtotals are merged into a single value,
+  /// the fold.
   ///
-  /// A fold consists of three longs (sum, lineage and floor), and an ordinary subtotal of one, so
-  /// the size tells them apart.
+  /// A fold is encoded as three longs, of which the second identifies the lineage. An ordinary
+  /// subtotal is one long, so the size tells the two apart.
   private static final int FOLD_BYTES = 3 * Long.BYTES;
 
   /// One key of an object.

@@ -6,28 +6,29 @@ import dev.dcore.sim.leaderless.Data.Row;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Decides which writes the history checker of [CrdtScenario] allows to be lost (*discarded*), even
-/// though they are still on a disk.
+/// Tells the history checker of [CrdtScenario] which writes the replicas are allowed to *discard*,
+/// that is, to lose although the writes are still on a disk.
 ///
-/// Replicas garbage-collect (*retire*) old version vector entries, normally only after fetching
-/// every member's updates. A member is *exposed* while the others would do so without waiting for
-/// its updates, for example because it was removed from the list of replicas (see [Exposure]). If
-/// its entry is retired during that time, any of its writes that the others have not received may
-/// be discarded. No other write may be. Losing a disk does not in itself make a member exposed.
+/// Replicas garbage-collect (*retire*) old version vector entries. Normally they first fetch every
+/// member's updates. A member is *exposed* if the others do not wait for its updates, for example
+/// because they have removed it from the list of replicas (see [Exposure]). Losing a disk does not
+/// in itself make a member exposed. If an exposed member's entry is retired, its unreplicated
+/// writes may be discarded. All other writes must survive.
 ///
-/// For each such write, this class adds a provisional discard operation to the history. At the end
-/// of the run, that operation is kept only if the member reported that it had discarded updates or
-/// had been removed from the list of replicas. An unreported discard thus counts as a lost update.
-/// If the write's author has since lost its disk, the report must come from a member that had the
-/// value.
+/// A discard must never be silent. This class therefore adds only a provisional discard operation
+/// to the history. It withdraws the operation at the end of the run, unless the write's author has
+/// reported that it discarded updates or was removed from the list of replicas. A silent discard
+/// then shows up as a lost update. If the author has lost its disk, the report must come from
+/// another member that had the value.
 ///
-/// If a write is discarded, the value that it overwrote must normally survive. There are two
-/// exceptions, in which each side of a partition can discard the other side's overwrite:
+/// When a write is discarded, the older value that it overwrote must normally survive. However,
+/// both sides of a partition may overwrite that value and then discard each other's writes, so that
+/// nothing is left. This is allowed in two cases:
 ///
 /// - An exposed member has also retired entries.
 /// - Two different authors wrote the same key, and exposed members hold both writes.
 final class Discards {
-  private static final class Written {
+  private static final class Write {
     final Replica author;
     final Row row;
     final long value;
@@ -36,16 +37,15 @@ final class Discards {
     /// Whether the author has been exposed or has lost its disk since the replicas last converged.
     boolean atRisk;
 
-    /// Whether an exposed member held this write at a time when entries were retired by a member
-    /// that had not received it.
-    boolean stranded;
+    /// Whether an exposed member held this write when the write became eligible for discarding.
+    boolean heldByExposed;
 
     /// Whether the author has lost its disk since the write.
-    boolean orphan;
+    boolean authorLostDisk;
 
     boolean reported;
 
-    Written(Replica author, Row row, long value) {
+    Write(Replica author, Row row, long value) {
       this.author = author;
       this.row = row;
       this.value = value;
@@ -54,8 +54,8 @@ final class Discards {
 
   private final Session<Row, Long> session;
   private final Exposure exposure;
-  private final List<Written> written = new ArrayList<>();
-  private boolean retired;
+  private final List<Write> writes = new ArrayList<>();
+  private boolean anyRetired;
   private boolean retiredOnBothSides;
 
   Discards(Session<Row, Long> session, Exposure exposure) {
@@ -64,11 +64,11 @@ final class Discards {
   }
 
   void onWriting(Replica author, Row row, long value) {
-    Written write = new Written(author, row, value);
-    written.add(write);
+    Write write = new Write(author, row, value);
+    writes.add(write);
     write.atRisk = exposure.isExposed(author);
-    write.reported = exposure.isWarned(author);
-    if (retired && write.atRisk) {
+    write.reported = exposure.hasReportedRemoval(author);
+    if (anyRetired && write.atRisk) {
       allowDiscard(write);
     }
   }
@@ -82,15 +82,15 @@ final class Discards {
   void onDiskLost(Replica member) {
     onExposed(member);
     onReported(member);
-    writesBy(member).forEach(each -> each.orphan = true);
+    writesBy(member).forEach(each -> each.authorLostDisk = true);
   }
 
   /// Records that a member has retired entries. Each at-risk write that this member has not seen
   /// may now be discarded.
   void onRetired(Replica retiringMember) {
-    retired = true;
+    anyRetired = true;
     retiredOnBothSides |= exposure.isExposed(retiringMember);
-    for (Written each : written) {
+    for (Write each : writes) {
       if (each.atRisk && !retiringMember.hasObserved(each.row, each.value)) {
         allowDiscard(each);
       }
@@ -98,10 +98,10 @@ final class Discards {
   }
 
   /// Records that a member has reported its own removal from the list of replicas.
-  void onWarned(Replica member) {
-    for (Written each : written) {
+  void onRemovalReported(Replica member) {
+    for (Write each : writes) {
       boolean held =
-          each.author == member || (each.orphan && member.hasObserved(each.row, each.value));
+          each.author == member || (each.authorLostDisk && member.hasObserved(each.row, each.value));
       each.reported |= held && each.atRisk;
     }
   }
@@ -112,32 +112,33 @@ final class Discards {
   }
 
   /// Records that all replicas have converged.
-  void onAgreed() {
-    written.forEach(each -> each.atRisk = false);
+  void onConverged() {
+    writes.forEach(each -> each.atRisk = false);
     retiredOnBothSides = false;
   }
 
   /// Withdraws the provisional discards that no member has reported.
   void rejectUnreported() {
-    written.stream()
+    writes.stream()
         .filter(each -> !each.reported)
         .forEach(each -> each.discards.forEach(Update::rejected));
-    written.clear();
+    writes.clear();
   }
 
-  private List<Written> writesBy(Replica author) {
-    return written.stream().filter(each -> each.author == author).toList();
+  private List<Write> writesBy(Replica author) {
+    return writes.stream().filter(each -> each.author == author).toList();
   }
 
-  private void allowDiscard(Written write) {
-    write.stranded |=
+  private void allowDiscard(Write write) {
+    write.heldByExposed |=
         exposure.anyExposed(
             each -> each == write.author || each.hasObserved(write.row, write.value));
     boolean contested =
-        write.stranded
-            && written.stream()
+        write.heldByExposed
+            && writes.stream()
                 .filter(each -> each.author != write.author && each.row.equals(write.row))
-                .anyMatch(each -> each.atRisk && each.stranded);
+                .anyMatch(each -> each.atRisk && each.heldByExposed);
+    // Unlike a discard, a deletion also allows the overwritten value to be lost.
     write.discards.add(
         retiredOnBothSides || contested
             ? session.delete(write.row).replaces(List.of(write.value))

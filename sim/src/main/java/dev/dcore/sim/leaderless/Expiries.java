@@ -15,13 +15,14 @@ import java.util.Set;
 ///
 /// *Early expiry.* Once a value is old enough to expire, this class adds a pending deletion of just
 /// that value to the operation history. If the value disappears before that, or a newer value
-/// disappears with it, the history check reports a lost update. Early expiry is allowed only if a
-/// wall clock has jumped and a member has started after the write.
+/// disappears with it, the history check reports a lost update. As an exception, a value may expire
+/// at any time if a wall clock has jumped and a member has started since the write.
 ///
-/// *Late expiry.* When a value is replicated, the new copy may expire later than its source, but
-/// only by the time that the value was in transit. Transit cannot begin before the sender has the
-/// value, nor before the receiver has its current disk. Replacing members therefore must not extend
-/// a value's life.
+/// *Late expiry.* Each replica's copy of a value has its own deadline. The sender passes on the
+/// remaining TTL, so the receiver's deadline is later by the time that the value spent in transit.
+/// This class assumes the longest possible transit, which starts as soon as the sender has the
+/// value and the receiver's current disk exists. A new member therefore gets only the remaining
+/// TTL, and replacing members cannot keep a value alive.
 final class Expiries {
   /// A value may expire after this fraction of its TTL. The margin allows for clocks that run fast.
   private static final double EARLIEST_FRACTION = 0.8;
@@ -33,7 +34,7 @@ final class Expiries {
   /// short for [#overdue] to notice.
   private static final long SLACK_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private record Written(Row row, long value) {}
+  private record Write(Row row, long value) {}
 
   /// One replica's copy of a value.
   ///
@@ -43,16 +44,17 @@ final class Expiries {
 
   /// The copies of one value.
   ///
-  /// @param nanos the TTL, extended for the slowest clock
+  /// @param ttlNanos the TTL, extended to allow for the slowest clock
   /// @param copies all copies that have ever existed
-  /// @param held maps each replica to its copy, expired or not, until [#forgetCopies] removes it
-  private record Lifetime(long nanos, List<Copy> copies, Map<Replica, Copy> held) {}
+  /// @param byReplica each replica's current copy. An expired copy stays here until [#forgetCopies]
+  ///   removes it
+  private record Lifetime(long ttlNanos, List<Copy> copies, Map<Replica, Copy> byReplica) {}
 
   private final Simulation simulation;
   private final Session<Row, Long> session;
-  private final List<Written> writes = new ArrayList<>();
-  private final Set<Written> allowedToExpire = new LinkedHashSet<>();
-  private final Map<Written, Lifetime> lifetimes = new LinkedHashMap<>();
+  private final List<Write> writes = new ArrayList<>();
+  private final Set<Write> allowedToExpire = new LinkedHashSet<>();
+  private final Map<Write, Lifetime> lifetimes = new LinkedHashMap<>();
   private final Map<Replica, Long> diskCreatedNanos = new LinkedHashMap<>();
 
   /// The clock against which late expiry is measured. It stops while a process or a disk is
@@ -69,32 +71,32 @@ final class Expiries {
   }
 
   void onWriting(Row row, long value, long ttlMillis) {
-    Written write = new Written(row, value);
+    Write write = new Write(row, value);
     writes.add(write);
     long longestNanos = (long) (Duration.ofMillis(ttlMillis).toNanos() / RATE_MIN);
     lifetimes.put(write, new Lifetime(longestNanos, new ArrayList<>(), new LinkedHashMap<>()));
     long nanos = (long) (EARLIEST_FRACTION * Duration.ofMillis(ttlMillis).toNanos());
-    simulation.queue().in(nanos, () -> allow(write));
+    simulation.queue().in(nanos, () -> allowExpiry(write));
   }
 
   /// Records that a replica has received a value, and computes when its copy must expire. If a wall
   /// clock has jumped, the copy gets a full TTL, because a restart may have reset the timer.
   void onHeld(Replica replica, Row row, long value) {
-    Lifetime life = lifetimes.get(new Written(row, value));
-    if (life == null || life.held.containsKey(replica)) {
+    Lifetime life = lifetimes.get(new Write(row, value));
+    if (life == null || life.byReplica.containsKey(replica)) {
       return;
     }
-    long newNanos = diskCreatedNanos.getOrDefault(replica, 0L);
-    long leftNanos =
+    long diskSinceNanos = diskCreatedNanos.getOrDefault(replica, 0L);
+    long remainingNanos =
         life.copies.stream()
-            .mapToLong(source -> source.dueNanos - Math.max(source.sinceNanos, newNanos))
+            .mapToLong(source -> source.dueNanos - Math.max(source.sinceNanos, diskSinceNanos))
             .max()
-            .orElse(life.nanos);
+            .orElse(life.ttlNanos);
     Copy copy =
         new Copy(
-            steadyNanos, steadyNanos + (wallClockJumped ? life.nanos : Math.max(0, leftNanos)));
+            steadyNanos, steadyNanos + (wallClockJumped ? life.ttlNanos : Math.max(0, remainingNanos)));
     life.copies.add(copy);
-    life.held.put(replica, copy);
+    life.byReplica.put(replica, copy);
   }
 
   /// Records that the replica joins, or restarts with an empty disk.
@@ -105,7 +107,7 @@ final class Expiries {
   /// Stops checking the deadlines of a replica's copies. Those deadlines no longer apply once the
   /// replica has lost data, or has restarted after a clock jump.
   void forgetCopies(Replica replica) {
-    lifetimes.values().forEach(life -> life.held.remove(replica));
+    lifetimes.values().forEach(life -> life.byReplica.remove(replica));
   }
 
   /// Returns a violation for each value that a running replica should have removed by now.
@@ -115,18 +117,19 @@ final class Expiries {
     if (lifetimes.isEmpty()) {
       return List.of();
     }
+    // A replica counts as stalled if it is busy in two consecutive calls.
     List<Replica> previouslyBusy = busy;
     busy = replicas.stream().filter(each -> each.process.running() && !each.isSaved()).toList();
     steadyNanos += busy.stream().anyMatch(previouslyBusy::contains) ? 0 : passedNanos;
-    List<String> found = new ArrayList<>();
+    List<String> violations = new ArrayList<>();
     lifetimes.forEach(
         (write, life) ->
-            life.held.forEach(
+            life.byReplica.forEach(
                 (replica, copy) -> {
                   if (steadyNanos > copy.dueNanos + SLACK_NANOS
                       && replica.process.running()
                       && holds(replica, write)) {
-                    found.add(
+                    violations.add(
                         replica.name()
                             + " keeps "
                             + write.value
@@ -135,7 +138,7 @@ final class Expiries {
                             + " beyond its time to live");
                   }
                 }));
-    return found;
+    return violations;
   }
 
   void onStarted(Replica replica) {
@@ -153,21 +156,21 @@ final class Expiries {
 
   /// Returns whether all values with a TTL have disappeared from the replica, according to its
   /// change listener.
-  boolean areOver(Replica replica) {
+  boolean allExpired(Replica replica) {
     return writes.stream().noneMatch(each -> holds(replica, each));
   }
 
-  private static boolean holds(Replica replica, Written write) {
+  private static boolean holds(Replica replica, Write write) {
     return replica.mirror().getOrDefault(write.row, List.of()).contains(write.value);
   }
 
   private void allowEarly() {
     if (wallClockJumped) {
-      writes.subList(0, writtenBeforeLastStart).forEach(this::allow);
+      writes.subList(0, writtenBeforeLastStart).forEach(this::allowExpiry);
     }
   }
 
-  private void allow(Written write) {
+  private void allowExpiry(Write write) {
     if (allowedToExpire.add(write)) {
       var _ = session.delete(write.row).replaces(List.of(write.value));
     }

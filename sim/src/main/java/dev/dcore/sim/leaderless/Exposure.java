@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Tracks which members of [CrdtScenario] are allowed to lose updates. The *roster* is the
-/// replicated list of replicas, and an *enrolment* adds a member to it. A replica garbage-collects
-/// old entries of the version vector once it has fetched all updates from every member in its
-/// roster. A member is *exposed* while garbage collection may proceed without that member's
-/// updates. `docs/reference/guarantees.md` names the three cases:
+/// Tracks which members of [CrdtScenario] are allowed to lose updates.
+///
+/// The *roster* is the replicated list of replicas. An *enrolment* is the update with which one
+/// replica adds another to the roster. Before a replica garbage-collects old version vector
+/// entries, it fetches the updates of every member in its roster. A member is *exposed* if this
+/// step may miss its updates, which can then be lost. `docs/reference/guarantees.md` names the
+/// three cases:
 ///
 /// - The member was *forgotten* (removed from the roster). It is exposed until it has enrolled
 ///   again.
@@ -20,10 +22,10 @@ import java.util.function.Predicate;
 /// - The member's enrolment was stored only on a lost disk or on another exposed member. It is
 ///   exposed until the replicas converge.
 final class Exposure {
-  /// Records that the replica `by` added `member` to the roster.
+  /// Records that the replica `enroller` added `member` to the roster.
   ///
   /// @param mark the logical time of the enrolment; see [CrdtSafetyChecker#mark]
-  private record Enrolment(Replica by, Replica member, int mark) {}
+  private record Enrolment(Replica enroller, Replica member, int mark) {}
 
   private final Consumer<Replica> onExposed;
   private final Set<Replica> forgotten = new LinkedHashSet<>();
@@ -35,7 +37,7 @@ final class Exposure {
   private final Set<Replica> everExposed = new LinkedHashSet<>();
 
   /// The exposed members that have learned that they were forgotten.
-  private final Set<Replica> warned = new LinkedHashSet<>();
+  private final Set<Replica> reportedRemoval = new LinkedHashSet<>();
 
   private final Set<Replica> enrolledAgain = new LinkedHashSet<>();
 
@@ -60,8 +62,8 @@ final class Exposure {
     return everExposed.contains(member);
   }
 
-  boolean isWarned(Replica member) {
-    return warned.contains(member);
+  boolean hasReportedRemoval(Replica member) {
+    return reportedRemoval.contains(member);
   }
 
   void onForgotten(Replica member) {
@@ -69,17 +71,17 @@ final class Exposure {
     expose(forgotten, member);
   }
 
-  void onWarned(Replica member) {
+  void onRemovalReported(Replica member) {
     if (isExposed(member)) {
-      warned.add(member);
+      reportedRemoval.add(member);
     }
   }
 
-  void onEnrolled(Replica by, Replica member, int mark) {
-    if (by != member) {
-      enrolments.add(new Enrolment(by, member, mark));
+  void onEnrolled(Replica enroller, Replica member, int mark) {
+    if (enroller != member) {
+      enrolments.add(new Enrolment(enroller, member, mark));
       enrolledAgain.add(member);
-      if (isExposed(by)) {
+      if (isExposed(enroller)) {
         expose(exposedUntilConvergence, member);
       }
     }
@@ -90,7 +92,7 @@ final class Exposure {
   void onRestored(Replica member, int mark) {
     expose(exposedUntilConvergence, member);
     enrolments.stream()
-        .filter(each -> each.by == member && each.mark >= mark)
+        .filter(each -> each.enroller == member && each.mark >= mark)
         .forEach(each -> expose(exposedUntilConvergence, each.member));
   }
 
@@ -99,29 +101,29 @@ final class Exposure {
   void onLost(Replica replica) {
     enrolments.stream()
         .skip(replicatedCount)
-        .filter(each -> each.by == replica)
+        .filter(each -> each.enroller == replica)
         .forEach(each -> expose(exposedUntilConvergence, each.member));
   }
 
   /// Ends the exposure of each forgotten member that has enrolled again and sees itself in the
   /// roster.
-  void expireExcuses() {
+  void clearReenrolled() {
     for (Replica member : List.copyOf(forgotten)) {
-      if (enrolledAgain.contains(member) && warned.contains(member) && member.isSaved()) {
+      if (enrolledAgain.contains(member) && reportedRemoval.contains(member) && member.isSaved()) {
         Status status = member.status();
         if (status != null && CrdtCluster.roster(status).contains(member.name())) {
           forgotten.remove(member);
-          warned.remove(member);
+          reportedRemoval.remove(member);
         }
       }
     }
   }
 
   /// Records that all members have the same data and a complete roster, which ends their exposure.
-  void onAgreed(List<Replica> members) {
+  void onConverged(List<Replica> members) {
     members.forEach(forgotten::remove);
     members.forEach(exposedUntilConvergence::remove);
-    members.forEach(warned::remove);
+    members.forEach(reportedRemoval::remove);
     replicatedCount = enrolments.size();
   }
 

@@ -188,17 +188,19 @@ final class Replica {
     return values != null && values.contains(value);
   }
 
-  /// Returns the values that the listener has seen disappear in this run of the process.
-  List<Long> gone(Row row) {
+  /// Returns the values that the listener observed earlier, but that the key no longer has. Returns
+  /// an empty list if the listener has not seen the key since the process started.
+  List<Long> removedValues(Row row) {
     List<Long> now = mirror.get(row);
-    Set<Long> all = observed.get(row);
-    return now == null || all == null
+    Set<Long> everObserved = observed.get(row);
+    return now == null || everObserved == null
         ? List.of()
-        : all.stream().filter(value -> !now.contains(value)).toList();
+        : everObserved.stream().filter(value -> !now.contains(value)).toList();
   }
 
   private <T> @Nullable T askNow(Question<Answer<T>> question) {
     List<T> answer = new ArrayList<>();
+    // `prompt` means that the process is running, and is neither paused nor busy.
     if (process.prompt()) {
       ask(question, answer::add);
     }
@@ -206,12 +208,12 @@ final class Replica {
   }
 
   /// Sends a request to the replica, and calls back only if it succeeds.
-  <T> void ask(Question<Answer<T>> question, Consumer<T> then) {
+  <T> void ask(Question<Answer<T>> question, Consumer<T> onSuccess) {
     send(
         question,
         answer -> {
           if (answer.ok()) {
-            then.accept(answer.get());
+            onSuccess.accept(answer.get());
           }
         });
   }

@@ -21,13 +21,14 @@ import java.util.Set;
 final class Resets {
   /// One addition to the counter.
   ///
-  /// @param run how many times the member had started
-  /// @param gone the additions that the member already knew to be deleted
-  private record Addition(Replica member, int run, List<Long> gone) {}
+  /// @param incarnation how many times the member had started
+  /// @param knownDeleted the additions that the member already knew to be deleted
+  private record Addition(Replica member, int incarnation, List<Long> knownDeleted) {}
 
-  /// One deletion of the counter. `found` lists the additions that the member had seen at that
-  /// time.
-  private record Deletion(Replica member, List<Long> found, Update<Long> update) {}
+  /// One deletion of the counter.
+  ///
+  /// @param seen the additions that the member had seen when it deleted the counter
+  private record Deletion(Replica member, List<Long> seen, Update<Long> update) {}
 
   private final Exposure exposure;
   private final Map<Long, Addition> additions = new LinkedHashMap<>();
@@ -46,18 +47,18 @@ final class Resets {
   /// removed when it loses its disk.
   private final Set<Replica> known = new LinkedHashSet<>();
 
-  private boolean retired;
+  private boolean anyRetired;
 
   Resets(Exposure exposure) {
     this.exposure = exposure;
   }
 
   void onAdding(Replica member, long addition) {
-    additions.put(addition, new Addition(member, member.process.starts(), member.gone(Data.QUOTA)));
+    additions.put(addition, new Addition(member, member.process.starts(), member.removedValues(Data.QUOTA)));
   }
 
-  void onDeleting(Replica member, List<Long> found, Update<Long> update) {
-    deletions.add(new Deletion(member, found, update));
+  void onDeleting(Replica member, List<Long> seen, Update<Long> update) {
+    deletions.add(new Deletion(member, seen, update));
     if (exposure.isExposed(member) || !known.contains(member)) {
       atRisk.add(deletions.getLast());
     }
@@ -76,12 +77,12 @@ final class Resets {
   }
 
   void onRetired() {
-    retired = true;
+    anyRetired = true;
   }
 
   /// Records that all replicas have converged.
-  void onAgreed(List<Replica> members) {
-    if (retired) {
+  void onConverged(List<Replica> members) {
+    if (anyRetired) {
       excused.addAll(atRisk);
     }
     atRisk.clear();
@@ -96,22 +97,25 @@ final class Resets {
     for (Deletion deletion : deletions) {
       if (!excused.contains(deletion)) {
         List<Long> unseen = new ArrayList<>(remaining);
-        unseen.removeAll(deletion.found);
-        List<Long> removed = new ArrayList<>(deletion.found);
-        removed.removeIf(found -> unseen.stream().anyMatch(other -> spares(other, found)));
+        unseen.removeAll(deletion.seen);
+        List<Long> removed = new ArrayList<>(deletion.seen);
+        removed.removeIf(id -> unseen.stream().anyMatch(unseenId -> keepsAlive(unseenId, id)));
         var _ = deletion.update.replacesAtLeast(removed);
       }
     }
   }
 
-  /// Returns whether the addition `concurrent` lets the addition `found` survive a deletion.
-  private boolean spares(long concurrent, long found) {
-    Addition one = additions.get(concurrent);
-    Addition other = additions.get(found);
-    return one != null
-        && other != null
-        && one.member == other.member
-        && one.run == other.run
-        && !one.gone.contains(found);
+  /// Returns whether an addition that was concurrent with a deletion keeps an earlier addition
+  /// alive. A counter stores one subtotal per incarnation of a member. The concurrent addition
+  /// rewrites that subtotal, which includes the incarnation's earlier additions unless it knew them
+  /// to be deleted.
+  private boolean keepsAlive(long concurrentId, long earlierId) {
+    Addition concurrent = additions.get(concurrentId);
+    Addition earlier = additions.get(earlierId);
+    return concurrent != null
+        && earlier != null
+        && concurrent.member == earlier.member
+        && concurrent.incarnation == earlier.incarnation
+        && !concurrent.knownDeleted.contains(earlierId);
   }
 }

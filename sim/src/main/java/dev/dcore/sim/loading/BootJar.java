@@ -67,7 +67,7 @@ final class BootJar {
       throws IOException {
     List<String> names = new ArrayList<>(entries.keySet());
     if (names.remove(JarFile.MANIFEST_NAME)) {
-      names.addFirst(JarFile.MANIFEST_NAME); // Where a JarInputStream expects it.
+      names.addFirst(JarFile.MANIFEST_NAME); // JarInputStream expects the manifest first.
     }
     try (ZipOutputStream zip = new ZipOutputStream(out)) {
       for (String name : names) {

@@ -37,8 +37,8 @@ public final class ClassPath {
   /// Maximum number of cached class paths. A test that upgrades a program uses several.
   private static final int CACHED_MAX = 8;
 
-  /// Matches the classes of the "product", that is, dcore itself as opposed to the user's program.
-  private static final Pattern PRODUCT =
+  /// Matches the names of dcore's own classes.
+  private static final Pattern DCORE_CLASS =
       Pattern.compile("dev\\.dcore\\.(kernel|io|node|sim|cli|postgres)\\.");
 
   private static final ClassLoader SIMULATOR_LOADER = ClassPath.class.getClassLoader();
@@ -114,12 +114,12 @@ public final class ClassPath {
     return new ClassPath(finder, PathFiles.open(finder), text, access);
   }
 
-  private static ClassPath cached(Object key, Function<Object, ClassPath> maker) {
+  private static ClassPath cached(Object key, Function<Object, ClassPath> factory) {
     synchronized (CACHE) {
       ClassPath found =
           Optional.ofNullable(CACHE.remove(key))
               .filter(old -> !old.files.haveChanged())
-              .orElseGet(() -> maker.apply(key));
+              .orElseGet(() -> factory.apply(key));
       CACHE.put(key, found);
       if (CACHE.size() > CACHED_MAX) {
         CACHE.remove(CACHE.keySet().iterator().next());
@@ -139,9 +139,9 @@ public final class ClassPath {
   /// Parses a class path as `java --class-path` does, where `lib/*` means the jars in `lib`.
   ///
   /// @throws IllegalArgumentException if an entry does not exist
-  public static List<Path> parse(String typed) {
+  public static List<Path> parse(String input) {
     List<Path> entries = new ArrayList<>();
-    for (String entry : split(typed.replace("\ufeff", ""), File.pathSeparatorChar)) {
+    for (String entry : split(input.replace("\ufeff", ""), File.pathSeparatorChar)) {
       String name = entry.strip();
       boolean isWildcard =
           name.equals("*") || name.endsWith("/*") || name.endsWith(File.separator + "*");
@@ -161,7 +161,7 @@ public final class ClassPath {
         throw new IllegalArgumentException(
             "the class path names "
                 + name
-                + ", which holds only jars: for those, write '"
+                + ", which contains only jars: to use them, write '"
                 + new File(name, "*")
                 + "'");
       } else if (!name.isEmpty()) {
@@ -173,9 +173,9 @@ public final class ClassPath {
 
   /// Splits a class path into entries. On Windows a colon is accepted as a separator too, except
   /// after a drive letter, so that the same test runs on every system.
-  static List<String> split(String typed, char separator) {
+  static List<String> split(String input, char separator) {
     String colon = separator == ':' ? ":" : ";|(?<!(?:^|[\\s;:])[A-Za-z]):|:(?![\\\\/])";
-    return List.of(typed.split("[\\r\\n]|" + colon, -1));
+    return List.of(input.split("[\\r\\n]|" + colon, -1));
   }
 
   private static boolean hasOnlyJars(Path directory) {
@@ -191,7 +191,7 @@ public final class ClassPath {
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw new IllegalArgumentException("the class path names " + directory + "/*: " + e, e);
+      throw new IllegalArgumentException("cannot list the class path entry " + directory + "/*: " + e, e);
     }
   }
 
@@ -199,8 +199,8 @@ public final class ClassPath {
   /// from a pool, but its classes start out uninitialized.
   ///
   /// @param program the pool key; processes with equal keys can reuse each other's loaders
-  /// @param shared given a class name, returns the loader to delegate to if the process shares that
-  ///   class with the test, and null otherwise
+  /// @param shared a function from a class name to the loader to delegate to. It returns null
+  ///   unless the process shares that class with the test
   public ReusableLoader forProcess(
       Object program, Preemption preemption, Function<String, @Nullable ClassLoader> shared) {
     return take(program, preemption, shared, null);
@@ -210,17 +210,18 @@ public final class ClassPath {
   /// simulation run. The classes of dcore itself always come from this JVM's own loader, as does
   /// any class that is not on this class path.
   public ClassLoader forMain(Object program, Preemption preemption) {
-    return take(program, preemption, ClassPath::ofProduct, SIMULATOR_LOADER);
+    return take(program, preemption, ClassPath::loaderIfDcoreClass, SIMULATOR_LOADER);
   }
 
-  /// Like [#forMain], for code without simulated threads. Classes are loaded afresh and not
-  /// rewritten.
-  public ClassLoader besideProduct() {
-    return new ProcessLoader(this, null, ClassPath::ofProduct, SIMULATOR_LOADER);
+  /// Returns a new class loader for code that runs without simulated threads. As with [#forMain],
+  /// dcore's classes come from this JVM's own loader. The other classes are loaded afresh, and are
+  /// not rewritten.
+  public ClassLoader forUnthreadedCode() {
+    return new ProcessLoader(this, null, ClassPath::loaderIfDcoreClass, SIMULATOR_LOADER);
   }
 
-  private static @Nullable ClassLoader ofProduct(String type) {
-    return PRODUCT.matcher(type).lookingAt() ? SIMULATOR_LOADER : null;
+  private static @Nullable ClassLoader loaderIfDcoreClass(String type) {
+    return DCORE_CLASS.matcher(type).lookingAt() ? SIMULATOR_LOADER : null;
   }
 
   private ProcessLoader take(
@@ -270,13 +271,13 @@ public final class ClassPath {
   }
 
   @Nullable ClassFile find(String type) {
-    Optional<ClassFile> known = classes.get(type);
-    if (known == null) {
+    Optional<ClassFile> cached = classes.get(type);
+    if (cached == null) {
       String name = type.replace('.', '/') + ".class";
-      known = Optional.ofNullable(resource(name)).map(url -> read(url, name));
-      classes.put(type, known);
+      cached = Optional.ofNullable(resource(name)).map(url -> read(url, name));
+      classes.put(type, cached);
     }
-    return known.orElse(null);
+    return cached.orElse(null);
   }
 
   private byte @Nullable [] bytesOf(String internalName) {

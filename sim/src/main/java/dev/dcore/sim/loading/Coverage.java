@@ -78,7 +78,7 @@ final class Coverage implements CodeTransform {
     }
     ClassModel original = Preemptible.FILES.parse(file);
     if (original.majorVersion() < ClassFile.JAVA_7_VERSION) {
-      return null; // The agent would inline subroutines, and so add points.
+      return null; // JaCoCo would inline subroutines, which adds preemption points.
     }
     byte[] instrumented = CoverageHooks.instrument(original.thisClass().asInternalName(), file);
     if (instrumented == null) {
@@ -136,9 +136,9 @@ final class Coverage implements CodeTransform {
 
   @Override
   public void atStart(CodeBuilder code) {
-    // Load the probe array. The dummy store before it keeps the recomputed `max_locals` from
-    // shrinking. That matters because the original stack map frames are reused, and may list
-    // variables that no instruction uses.
+    // Load the probe array, after a dummy store to a new local variable. Without that store, the
+    // recomputed `max_locals` could be too small for the original stack map frames, which are
+    // reused and may list variables that no instruction uses.
     CoverageHooks.load(code.aconst_null().astore(instrumented.maxLocals()), index);
   }
 

@@ -18,23 +18,24 @@ final class DefinedCode {
   /// classes. Without a limit, generated classes with random names would accumulate forever.
   private static final long BYTES_MAX = 128 << 20;
 
-  /// Matches the names of classes that the JDK generates. These classes get no preemption points,
-  /// at which the simulator may switch threads. Their names may contain numbers that differ between
-  /// JVMs, so such points would not be reproducible.
+  /// Matches the names of classes that the JDK generates. These classes get no preemption points
+  /// (places where the simulator may switch threads). A point is identified by its class's name,
+  /// and generated names contain numbers that may differ between JVMs, so runs would not be
+  /// reproducible.
   private static final Pattern JDK_GENERATED =
       Pattern.compile("(.*/)?\\$Proxy\\d+|jdk/MHProxy.*|.*\\$\\$(TypeSwitch|InjectedInvoker).*");
 
   private static SoftReference<DefinedCode> shared = new SoftReference<>(new DefinedCode());
 
   /// The cached classes, least recently used first.
-  private final SequencedMap<Object, Resettable.Code> known = new LinkedHashMap<>();
+  private final SequencedMap<Object, Resettable.Code> entries = new LinkedHashMap<>();
 
   private long bytes;
 
   private DefinedCode() {}
 
-  static Resettable.Code of(byte[] given, Preemption preemption, boolean hidden) {
-    byte[] file = given.clone(); // A loader may reuse its buffer.
+  static Resettable.Code of(byte[] buffer, Preemption preemption, boolean hidden) {
+    byte[] file = buffer.clone(); // A loader may reuse its buffer.
     Object key = List.of(preemption.name(), hidden, ByteBuffer.wrap(file));
     DefinedCode cache = cache();
     Resettable.Code code = cache.get(key);
@@ -50,7 +51,7 @@ final class DefinedCode {
     try {
       name = Preemptible.FILES.parse(file).thisClass().asInternalName();
     } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
-      return Resettable.Code.unchanged(file); // The JVM says what is wrong with it.
+      return Resettable.Code.unchanged(file); // Let the JVM report the malformed class.
     }
     Preemption effectivePreemption =
         JDK_GENERATED.matcher(name).matches() ? Preemption.NONE : preemption;
@@ -72,16 +73,16 @@ final class DefinedCode {
   }
 
   private synchronized Resettable.@Nullable Code get(Object key) {
-    Resettable.Code code = known.get(key);
-    return code == null ? null : known.putLast(key, code);
+    Resettable.Code code = entries.get(key);
+    return code == null ? null : entries.putLast(key, code);
   }
 
   private synchronized void put(Object key, Resettable.Code code) {
-    if (known.putIfAbsent(key, code) == null) {
+    if (entries.putIfAbsent(key, code) == null) {
       bytes += code.original().length;
     }
     while (bytes > BYTES_MAX) {
-      bytes -= known.pollFirstEntry().getValue().original().length;
+      bytes -= entries.pollFirstEntry().getValue().original().length;
     }
   }
 }

@@ -14,7 +14,8 @@ import java.util.jar.Manifest;
 public record ExecutableJar(ClassPath classPath, String mainClass) {
   /// Reads a jar from the real (not the simulated) file system.
   ///
-  /// @throws IllegalArgumentException if the jar cannot be started. The message says why
+  /// @throws IllegalArgumentException if the jar cannot be started. The message refers to the jar
+  ///   as "it", because the caller prepends the jar's name
   public static ExecutableJar read(String name) {
     File file = new File(name).getAbsoluteFile();
     if (file.isDirectory()) {

@@ -35,6 +35,8 @@ final class ExtractedFiles {
 
   private final Path root;
 
+  /// Opens the cache in the given directory.
+  ///
   /// @throws IllegalArgumentException if the directory is not writable, or not private
   ExtractedFiles(Path root) {
     this.root = root;
@@ -58,9 +60,10 @@ final class ExtractedFiles {
     var mode = PosixFilePermissions.fromString("rwx------");
     Files.createDirectories(root, PosixFilePermissions.asFileAttribute(mode));
     var found = Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    // Identify the current user by creating a file and reading its owner.
+    // Identify the current user by creating a file and reading its owner. A lookup by name could
+    // fail, because a user in a container may have no name.
     Path ownerProbe =
-        Files.createTempFile(root, "owner", null); // In a container, a user may lack a name.
+        Files.createTempFile(root, "owner", null);
     try {
       if (!found.permissions().equals(mode) || !found.owner().equals(Files.getOwner(ownerProbe))) {
         throw new IOException("other users have access");
@@ -87,7 +90,9 @@ final class ExtractedFiles {
     } catch (ZipException e) {
       throw e;
     } catch (IOException e) {
-      if (!Files.isRegularFile(file)) { // Windows cannot replace what another JVM has just opened.
+      // Ignore the failure if another JVM has extracted the file meanwhile. On Windows, the move
+      // fails while that JVM has the file open.
+      if (!Files.isRegularFile(file)) {
         throw extractionFailure(e);
       }
     }
@@ -138,6 +143,7 @@ final class ExtractedFiles {
     return name.replaceAll("^\\.|[^\\w.+-]", "_");
   }
 
+  /// Builds the error for a failed extraction. A caller prepends the jar's name to the message.
   private IllegalArgumentException extractionFailure(IOException cause) {
     return new IllegalArgumentException(
         "it cannot be extracted to %s (%s); delete that directory, or set java.io.tmpdir"

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the classes that a program generates at run time, for example with CGLIB or Byte Buddy,
-/// in a [ReusableLoader]. That loader serves several simulated runs, and the JVM cannot unload a
-/// single class. A class that an earlier run generated is therefore hidden until the current run
-/// generates it again.
+/// in a [ReusableLoader]. That loader serves several simulated runs, and the JVM cannot unload
+/// individual classes. A class that an earlier run generated is therefore hidden until the current
+/// run generates it again.
 ///
 /// If a run generates different code under an old name, the new class is renamed with a suffix.
 final class GeneratedClasses {
@@ -27,7 +27,7 @@ final class GeneratedClasses {
 
   private record Generated(byte[] file, Class<?> type) {}
 
-  private final Map<String, Generated> all = new ConcurrentSkipListMap<>();
+  private final Map<String, Generated> generated = new ConcurrentSkipListMap<>();
   private final Map<String, Class<?>> visible = new ConcurrentSkipListMap<>();
 
   /// Maps original internal names to their suffixed names.
@@ -38,10 +38,10 @@ final class GeneratedClasses {
     try {
       internal = ClassFile.of().parse(classBytes).thisClass().asInternalName();
     } catch (IllegalArgumentException _) {
-      return defineInJvm.apply(classBytes); // The JVM says what is wrong with it.
+      return defineInJvm.apply(classBytes); // Let the JVM report the malformed class.
     }
     String name = internal.replace('/', '.');
-    Generated old = visible.containsKey(name) ? null : all.get(name);
+    Generated old = visible.containsKey(name) ? null : generated.get(name);
     if (old != null && Arrays.equals(old.file, withNewNames(classBytes))) {
       visible.put(name, old.type);
       return old.type;
@@ -51,7 +51,7 @@ final class GeneratedClasses {
     Class<?> type = defineInJvm.apply(withNewNames(classBytes));
     // Never hide a proxy class: the JDK caches it, and would not generate it again in a later run.
     if (type.getSuperclass() != Proxy.class) {
-      all.put(name, new Generated(classBytes.clone(), type));
+      generated.put(name, new Generated(classBytes.clone(), type));
       visible.put(name, type);
     }
     return type;
@@ -87,11 +87,11 @@ final class GeneratedClasses {
   /// Returns the version of a loaded class that the current run should see, or null if the class is
   /// hidden.
   @Nullable Class<?> current(Class<?> loaded) {
-    return all.containsKey(loaded.getName()) ? visible.get(loaded.getName()) : loaded;
+    return generated.containsKey(loaded.getName()) ? visible.get(loaded.getName()) : loaded;
   }
 
   boolean areReusable() {
-    return renamed.isEmpty() && all.size() - visible.size() <= INVISIBLE_MAX;
+    return renamed.isEmpty() && generated.size() - visible.size() <= INVISIBLE_MAX;
   }
 
   void reset() {

@@ -49,27 +49,27 @@ final class InitializationChecks implements CodeTransform {
   private static final MethodTypeDesc OF_FIELD = MethodTypeDesc.of(CD_void, CD_Class, CD_String);
   private static final ClassDesc LAMBDAS = ClassDesc.of("java.lang.invoke.LambdaMetafactory");
 
-  private final Resettable host;
+  private final Resettable classRewriter;
   private final ClassEntry self;
   private final CodeAttribute original;
   private final boolean checksOnEntry;
 
   /// Whether the method is too long for inline checks, and instead checks each class once on entry.
-  private final boolean hoists;
+  private final boolean hoistsChecks;
 
   InitializationChecks(
-      Resettable host, MethodModel method, CodeAttribute original, boolean hoists) {
-    this.host = host;
-    this.self = host.type.thisClass();
+      Resettable classRewriter, MethodModel method, CodeAttribute original, boolean hoistsChecks) {
+    this.classRewriter = classRewriter;
+    this.self = classRewriter.type.thisClass();
     this.original = original;
-    this.hoists = hoists;
+    this.hoistsChecks = hoistsChecks;
     this.checksOnEntry =
-        host.hasState()
+        classRewriter.hasState()
             && (method.flags().has(AccessFlag.STATIC)
                 || method.methodName().equalsString(INIT_NAME));
   }
 
-  static boolean isOfProgram(ClassEntry type) {
+  static boolean isProgramClass(ClassEntry type) {
     return !type.asInternalName().startsWith("java/");
   }
 
@@ -78,36 +78,36 @@ final class InitializationChecks implements CodeTransform {
   }
 
   private boolean needsCheck(CodeElement element) {
-    boolean selfIsReady = checksOnEntry || !host.hasState();
+    boolean selfIsReady = checksOnEntry || !classRewriter.hasState();
     if (element instanceof FieldInstruction field) {
       return (field.opcode() == Opcode.GETSTATIC || field.opcode() == Opcode.PUTSTATIC)
-          && isOfProgram(field.owner())
+          && isProgramClass(field.owner())
           && !(selfIsReady && isOwn(field));
     } else if (element instanceof InvokeDynamicInstruction call) {
       return call.invokedynamic().bootstrap().bootstrapMethod().reference().owner().matches(LAMBDAS)
           && !call.typeSymbol().returnType().descriptorString().startsWith("Ljava/");
     }
     return element instanceof NewObjectInstruction allocation
-        && isOfProgram(allocation.className())
+        && isProgramClass(allocation.className())
         && !(selfIsReady && allocation.className().equals(self));
   }
 
   private boolean isOwn(FieldInstruction field) {
-    return field.owner().equals(self) && host.fields.contains(field.name().stringValue());
+    return field.owner().equals(self) && classRewriter.fields.contains(field.name().stringValue());
   }
 
   @Override
   public void atStart(CodeBuilder code) {
     if (original.maxLocals() > 0) {
-      // This dummy store preserves `max_locals`, because stack map frames and debug tables may list
-      // unused variables.
+      // Emit a dummy store, so that the recomputed `max_locals` does not shrink. The original stack
+      // map frames and debug tables may list variables that no instruction uses.
       code.aconst_null().astore(original.maxLocals());
     }
     if (checksOnEntry) {
       original.elementStream().filter(LineNumber.class::isInstance).limit(1).forEach(code);
       load(code, self).invokestatic(OWNER, CHECK, OF_CLASS);
     }
-    if (hoists) {
+    if (hoistsChecks) {
       Set<String> checked = new TreeSet<>();
       for (CodeElement each : original) {
         if (each instanceof FieldInstruction field
@@ -121,14 +121,14 @@ final class InitializationChecks implements CodeTransform {
 
   @Override
   public void accept(CodeBuilder code, CodeElement element) {
-    boolean checks = !hoists && needsCheck(element);
+    boolean checks = !hoistsChecks && needsCheck(element);
     if (element instanceof FieldInstruction field) {
       if (checks) {
         load(code, field.owner())
             .ldc(field.name().stringValue())
             .invokestatic(OWNER, CHECK, OF_FIELD);
       }
-      Integer index = host.finals.get(field.name().stringValue());
+      Integer index = classRewriter.finals.get(field.name().stringValue());
       if (index != null && field.opcode() == Opcode.PUTSTATIC && isOwn(field)) {
         assign(code, field.typeSymbol(), index);
         return;
@@ -137,12 +137,15 @@ final class InitializationChecks implements CodeTransform {
       code.ldc(lambda.typeSymbol().returnType()).invokestatic(OWNER, CHECK_SUPERTYPE, OF_CLASS);
     }
     code.with(element);
-    // Check after the `new`, because a stack map frame may refer to its offset.
+    // Put the check after the `new` instruction. A stack map frame may refer to the position of
+    // `new`, so no code can be inserted there.
     if (checks && element instanceof NewObjectInstruction allocation) {
       load(code, allocation.className()).invokestatic(OWNER, CHECK, OF_CLASS);
     }
   }
 
+  /// Emits a call that makes the simulator assign a static final field, in place of `putstatic`.
+  /// Primitive values are passed as the bits of a `long`.
   private void assign(CodeBuilder code, ClassDesc type, int index) {
     switch (TypeKind.from(type)) {
       case BOOLEAN, BYTE, CHAR, SHORT, INT -> code.i2l();
@@ -161,7 +164,7 @@ final class InitializationChecks implements CodeTransform {
   }
 
   private CodeBuilder load(CodeBuilder code, ClassEntry type) {
-    return load(code, type, host.type.majorVersion());
+    return load(code, type, classRewriter.type.majorVersion());
   }
 
   /// Emits code that pushes a `Class` object without initializing the class.

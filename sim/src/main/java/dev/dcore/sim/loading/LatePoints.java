@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// because asking the program's class loader would run the program's code. So the decision is
 /// deferred until the instruction executes.
 public final class LatePoints {
-  private static final ClassValue<LatePoints> OF_CLASSES =
+  private static final ClassValue<LatePoints> BY_CLASS =
       new ClassValue<>() {
         @Override
         protected LatePoints computeValue(Class<?> type) {
@@ -77,7 +77,7 @@ public final class LatePoints {
 
   /// Caches the decision for each field and method of `owner`. The value is the lowest preemption
   /// level at which an access is a point, or `NONE` if it never is.
-  private final Map<String, Preemption> least = Collections.synchronizedMap(new LinkedHashMap<>());
+  private final Map<String, Preemption> minLevels = Collections.synchronizedMap(new LinkedHashMap<>());
 
   private LatePoints(Class<?> owner) {
     this.owner = owner;
@@ -86,7 +86,7 @@ public final class LatePoints {
   /// Remembers a class file for the lifetime of its loader, so that the modifiers of its members
   /// can be read later. We avoid reflection, because it would load the types of all fields as a
   /// side effect.
-  static void note(Class<?> type, byte[] file) {
+  static void rememberClassFile(Class<?> type, byte[] file) {
     Mirrors.table(type.getClassLoader()).put(type.getName(), file);
   }
 
@@ -113,24 +113,24 @@ public final class LatePoints {
   @SuppressWarnings("exports") // The CLI module does not call it.
   public static void latePoint(
       Carrier carrier, Class<?> owner, String member, boolean fields, int site, boolean shared) {
-    LatePoints points = OF_CLASSES.get(owner);
-    Preemption least = points.least.get(member);
-    if (least == null) {
+    LatePoints points = BY_CLASS.get(owner);
+    Preemption minLevel = points.minLevels.get(member);
+    if (minLevel == null) {
       // Decide outside the simulation, because this reads real class files.
-      least = carrier.really(() -> points.decide(member));
-      points.least.put(member, least);
+      minLevel = carrier.really(() -> points.decide(member));
+      points.minLevels.put(member, minLevel);
     }
-    if (least == Preemption.SYNCHRONIZATION || (fields && least == Preemption.FIELDS)) {
+    if (minLevel == Preemption.SYNCHRONIZATION || (fields && minLevel == Preemption.FIELDS)) {
       PreemptionHooks.point(carrier, site, shared);
     }
   }
 
   private Preemption decide(String member) {
     String name = owner.getName().replace('.', '/');
-    if (new Points(Preemption.SYNCHRONIZATION, outlines).precedes(name, member)) {
+    if (new Points(Preemption.SYNCHRONIZATION, outlines).isPoint(name, member)) {
       return Preemption.SYNCHRONIZATION;
     }
-    return new Points(Preemption.FIELDS, outlines).precedes(name, member)
+    return new Points(Preemption.FIELDS, outlines).isPoint(name, member)
         ? Preemption.FIELDS
         : Preemption.NONE;
   }

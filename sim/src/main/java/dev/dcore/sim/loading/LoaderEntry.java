@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class LoaderEntry implements CodeTransform {
   private final ClassModel type;
   private final List<StackMapFrameInfo> frames = new ArrayList<>();
-  private @Nullable Label entered;
+  private @Nullable Label bodyStart;
 
   LoaderEntry(ClassModel type) {
     this.type = type;
@@ -40,7 +40,7 @@ final class LoaderEntry implements CodeTransform {
 
   /// Returns whether the method may override `ClassLoader.loadClass(String)`, and so needs this
   /// transform.
-  static boolean is(ClassModel type, MethodModel method) {
+  static boolean appliesTo(ClassModel type, MethodModel method) {
     return method.methodName().equalsString("loadClass")
         && method.methodType().equalsString("(Ljava/lang/String;)Ljava/lang/Class;")
         && !method.flags().has(AccessFlag.STATIC)
@@ -50,7 +50,7 @@ final class LoaderEntry implements CodeTransform {
   @Override
   public void atStart(CodeBuilder code) {
     code.aload(0).invokestatic(OWNER, "enterLoader", MethodTypeDesc.of(CD_void, CD_Object));
-    entered = code.newBoundLabel();
+    bodyStart = code.newBoundLabel();
   }
 
   @Override
@@ -67,7 +67,7 @@ final class LoaderEntry implements CodeTransform {
     Label exceptionHandler = code.newBoundLabel();
     exit(code)
         .athrow()
-        .exceptionCatchAll(Objects.requireNonNull(entered), exceptionHandler, exceptionHandler);
+        .exceptionCatchAll(Objects.requireNonNull(bodyStart), exceptionHandler, exceptionHandler);
     if (type.majorVersion() >= ClassFile.JAVA_6_VERSION) {
       frames.add(
           StackMapFrameInfo.of(

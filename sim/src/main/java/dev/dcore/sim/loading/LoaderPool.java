@@ -27,13 +27,13 @@ public final class LoaderPool {
   /// off-heap memory, and are enough to start Spring Boot twelve times.
   private static final int CLASSES_MAX = 80_000;
 
-  private record Keyed(Object key, ReusableLoader loader) {}
+  private record PooledLoader(Object key, ReusableLoader loader) {}
 
   /// An idle loader. The reference is soft, because the loader retains the objects of its last run.
-  private record Idle(SoftReference<Keyed> entry, int classes) {}
+  private record Idle(SoftReference<PooledLoader> entry, int classes) {}
 
   private static final class Lease {
-    final List<Keyed> taken = new ArrayList<>();
+    final List<PooledLoader> taken = new ArrayList<>();
     boolean hasReused;
   }
 
@@ -74,19 +74,20 @@ public final class LoaderPool {
           loader.discard();
         }
       }
-      List<Keyed> reusable = lease.taken.stream().filter(each -> each.loader.isReusable()).toList();
-      Reuse.whenUnused(() -> giveBack(reusable));
+      List<PooledLoader> reusable = lease.taken.stream().filter(each -> each.loader.isReusable()).toList();
+      Reuse.releaseWhenUnused(() -> returnToPool(reusable));
     }
   }
 
   /// Returns a loader for the calling run, with all classes uninitialized.
   ///
   /// @param key the pool key; loaders with equal keys define the same classes
-  /// @param fits tests whether an idle loader with that key is suitable
+  /// @param isSuitable an additional condition that an idle loader must meet
+  /// @param factory creates a new loader if no idle loader can be used
   public static <L extends ReusableLoader> L take(
-      Class<L> kind, Object key, Predicate<L> fits, Supplier<L> maker) {
-    Carrier carrier = Objects.requireNonNull(Carrier.current(), "a run takes its own loaders");
-    Predicate<Keyed> wanted = each -> each.key.equals(key) && fits.test(kind.cast(each.loader));
+      Class<L> kind, Object key, Predicate<L> isSuitable, Supplier<L> factory) {
+    Carrier carrier = Objects.requireNonNull(Carrier.current(), "must be called from a simulated run");
+    Predicate<PooledLoader> wanted = each -> each.key.equals(key) && isSuitable.test(kind.cast(each.loader));
     // Execute this outside the simulation, with real files, clocks and properties.
     return carrier.really(
         () -> {
@@ -95,7 +96,7 @@ public final class LoaderPool {
           synchronized (IDLE) {
             lease = LEASES.get(carrier.threadId());
             if (lease == null || lease.taken.size() == LOADERS_MAX) {
-              return maker.get();
+              return factory.get();
             }
             pooledLoader = remove(wanted);
           }
@@ -103,26 +104,26 @@ public final class LoaderPool {
             pooledLoader.reset();
             lease.hasReused = true;
           }
-          L loader = pooledLoader != null ? kind.cast(pooledLoader) : maker.get();
-          lease.taken.add(new Keyed(key, loader));
+          L loader = pooledLoader != null ? kind.cast(pooledLoader) : factory.get();
+          lease.taken.add(new PooledLoader(key, loader));
           return loader;
         });
   }
 
-  private static @Nullable ReusableLoader remove(Predicate<Keyed> wanted) {
-    for (Iterator<Idle> all = IDLE.iterator(); all.hasNext(); ) {
-      Keyed each = all.next().entry.get();
+  private static @Nullable ReusableLoader remove(Predicate<PooledLoader> wanted) {
+    for (Iterator<Idle> iterator = IDLE.iterator(); iterator.hasNext(); ) {
+      PooledLoader each = iterator.next().entry.get();
       if (each == null) {
-        all.remove();
+        iterator.remove();
       } else if (wanted.test(each)) {
-        all.remove();
+        iterator.remove();
         return each.loader;
       }
     }
     return null;
   }
 
-  private static void giveBack(List<Keyed> loaders) {
+  private static void returnToPool(List<PooledLoader> loaders) {
     List<Idle> idle =
         loaders.stream()
             .map(each -> new Idle(new SoftReference<>(each), each.loader.classes().size()))

@@ -23,15 +23,15 @@ public record MainMethod(Class<?> type, Method method) {
     Stream<Method> declared =
         Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
             .flatMap(each -> Stream.of(each.getDeclaredMethods()));
-    List<Method> all =
+    List<Method> candidates =
         Stream.concat(declared, Stream.of(type.getMethods()))
             .filter(each -> each.getName().equals("main") && each.getReturnType() == void.class)
             .filter(each -> !Modifier.isPrivate(each.getModifiers()))
             .toList();
-    return all.stream()
+    return candidates.stream()
         .filter(each -> Arrays.equals(each.getParameterTypes(), new Class<?>[] {String[].class}))
         .findFirst()
-        .or(() -> all.stream().filter(each -> each.getParameterCount() == 0).findFirst())
+        .or(() -> candidates.stream().filter(each -> each.getParameterCount() == 0).findFirst())
         .map(method -> new MainMethod(type, method));
   }
 

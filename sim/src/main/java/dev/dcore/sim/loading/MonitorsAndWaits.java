@@ -26,13 +26,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// Rewrites the monitors and waits of one method for the simulator. Simulated processes share one
-/// JVM, so where the method locks a JVM-wide object, it is made to lock a per-process substitute.
-/// Its waits are also made able to wake spuriously. See [WaitHook].
+/// Rewrites the monitor instructions and wait calls of one method to go through the simulator's
+/// [WaitHook]s. Simulated processes share one JVM, but must not block each other. A hook therefore
+/// replaces a lock on a JVM-wide object with a lock on a per-process substitute. Another hook lets
+/// waits wake up spuriously.
 ///
 /// HotSpot compiles a method only if it can pair each `monitorexit` with a `monitorenter`. To
 /// preserve that pairing, each variable that holds a locked object gets a *shadow* variable, which
-/// holds the monitor that was actually locked.
+/// holds the object that was actually locked.
 final class MonitorsAndWaits implements CodeTransform {
   private static final int NO_VARIABLE = -1;
 
@@ -52,6 +53,7 @@ final class MonitorsAndWaits implements CodeTransform {
   /// The variables that have shadows; empty if the instructions cannot be paired.
   private final List<Integer> shadowed;
 
+  /// The ID of the next wait call, by which the simulator tells call sites apart.
   private int site;
 
   private MonitorsAndWaits(
@@ -89,7 +91,7 @@ final class MonitorsAndWaits implements CodeTransform {
   private static boolean referencesHookedCalls(ClassModel type, Points points) {
     for (PoolEntry entry : type.constantPool()) {
       if (entry instanceof MemberRefEntry member
-          && (waits(member, points) || member.name().equalsString("holdsLock"))) {
+          && (isWaitCall(member, points) || member.name().equalsString("holdsLock"))) {
         return true;
       }
     }
@@ -114,7 +116,7 @@ final class MonitorsAndWaits implements CodeTransform {
       for (CodeElement each : code) {
         if (each instanceof MonitorInstruction
             || (each instanceof InvokeInstruction call
-                && (waits(call.method(), points) || isInheritedHoldsLock(call, points)))) {
+                && (isWaitCall(call.method(), points) || isInheritedHoldsLock(call, points)))) {
           return true;
         }
       }
@@ -122,15 +124,16 @@ final class MonitorsAndWaits implements CodeTransform {
     return false;
   }
 
-  private static boolean waits(MemberRefEntry call, Points points) {
+  private static boolean isWaitCall(MemberRefEntry call, Points points) {
     String name = call.name().stringValue();
+    // Check the name first, because the pattern is slow. "ait" matches wait, await and timedWait.
     return !points.isEmpty()
-        && (name.contains("ait") || name.startsWith("park")) // The pattern is costly.
+        && (name.contains("ait") || name.startsWith("park"))
         && WAITS.matcher(call.owner().asInternalName() + "." + name + call.type()).matches();
   }
 
-  /// Whether this calls `Thread.holdsLock` through a subclass. Such calls need a hook here, because
-  /// the general redirection covers only calls that name `Thread` itself.
+  /// Whether the instruction calls `Thread.holdsLock` through a subclass of `Thread`. The simulator
+  /// already intercepts calls that name `Thread` itself, so only these calls need a hook here.
   private static boolean isInheritedHoldsLock(InvokeInstruction call, Points points) {
     return call.opcode() == Opcode.INVOKESTATIC
         && call.name().equalsString("holdsLock")
@@ -139,6 +142,7 @@ final class MonitorsAndWaits implements CodeTransform {
         && points.outlines().base(call.owner().asInternalName()).endsWith("Thread");
   }
 
+  /// Fills `operands`, and returns the variables that need shadows.
   private List<Integer> findOperands() {
     Set<Integer> entered = new TreeSet<>();
     Set<Integer> exited = new TreeSet<>();
@@ -177,7 +181,7 @@ final class MonitorsAndWaits implements CodeTransform {
   public void accept(CodeBuilder code, CodeElement element) {
     switch (element) {
       case MonitorInstruction monitor -> replaceOperand(code, monitor);
-      case InvokeInstruction call when waits(call.method(), points) ->
+      case InvokeInstruction call when isWaitCall(call.method(), points) ->
           WaitHook.BEFORE_WAIT.call(code.loadConstant(site++));
       case InvokeInstruction call when isInheritedHoldsLock(call, points) ->
           WaitHook.HELD_MONITOR.call(code);

@@ -30,7 +30,7 @@ public final class Outlines {
 
   private final Function<String, byte @Nullable []> files;
   private final boolean isPartial;
-  private final Map<String, Optional<Outline>> known =
+  private final Map<String, Optional<Outline>> cache =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
   /// Creates an instance that reads class files on demand.
@@ -45,7 +45,8 @@ public final class Outlines {
     this.isPartial = isPartial;
   }
 
-  /// Returns outlines that know only one class. The program's other classes cannot be read.
+  /// Returns an instance that can read only the given class. All other classes of the program are
+  /// unknown to it.
   static Outlines ofOnly(String name, byte[] file) {
     return new Outlines(type -> type.equals(name) ? file : null, true);
   }
@@ -96,10 +97,10 @@ public final class Outlines {
   }
 
   private boolean isSerializable(String type, int depth) {
-    Outline own = find(type);
-    if (own != null && depth < DEPTH_MAX) {
-      return isSerializable(own.parent, depth + 1)
-          || own.interfaces.stream().anyMatch(each -> isSerializable(each, depth + 1));
+    Outline outline = find(type);
+    if (outline != null && depth < DEPTH_MAX) {
+      return isSerializable(outline.parent, depth + 1)
+          || outline.interfaces.stream().anyMatch(each -> isSerializable(each, depth + 1));
     }
     try {
       return Serializable.class.isAssignableFrom(
@@ -113,10 +114,10 @@ public final class Outlines {
     if (type.startsWith("java/") || type.startsWith("[")) {
       return null;
     }
-    Optional<Outline> outline = known.get(type);
+    Optional<Outline> outline = cache.get(type);
     if (outline == null) {
       outline = Optional.ofNullable(files.apply(type)).flatMap(Outlines::read);
-      known.put(type, outline);
+      cache.put(type, outline);
     }
     return outline.orElse(null);
   }
@@ -135,7 +136,7 @@ public final class Outlines {
       List<String> interfaces = type.interfaces().stream().map(ClassEntry::asInternalName).toList();
       return type.superclass().map(each -> new Outline(each.asInternalName(), interfaces, members));
     } catch (IllegalArgumentException _) {
-      return Optional.empty(); // The JVM says what is wrong with it, if it is ever loaded.
+      return Optional.empty(); // The JVM reports a malformed class if it is ever loaded.
     }
   }
 }

@@ -99,7 +99,7 @@ record Points(Preemption preemption, Outlines outlines) {
   /// Returns whether accessing this field, or calling this instance method, is a preemption point.
   ///
   /// @param member the name of a field, or the name and descriptor of a method
-  boolean precedes(String owner, String member) {
+  boolean isPoint(String owner, String member) {
     int end = member.indexOf('(');
     Hook hook =
         end < 0
@@ -128,9 +128,9 @@ record Points(Preemption preemption, Outlines outlines) {
       return pointIf(UNSAFE_ATOMICS.matcher(method).matches());
     }
     String member = method + call.type();
-    // Put a preemption point before each call of a synchronized method. It has to be in the caller:
-    // if the callee's class is shared between runs, Preemptible cannot make the callee yield before
-    // it acquires its monitor.
+    // Put a preemption point before each call of a synchronized method. A point inside the callee
+    // could come too late: in a class that is shared between runs, the method stays `synchronized`,
+    // so the JVM takes the monitor before the method's first instruction.
     if ((outlines.modifiers(owner, member) & ClassFile.ACC_SYNCHRONIZED) != 0) {
       return Hook.POINT;
     }

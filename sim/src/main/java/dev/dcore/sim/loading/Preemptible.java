@@ -62,7 +62,7 @@ public final class Preemptible implements CodeTransform {
   private final CodeAttribute original;
   private final Points points;
   private final boolean shared;
-  private final boolean locks;
+  private final boolean locksExplicitly;
   private final Coverage.Probes probes = new Coverage.Probes();
 
   /// The first unused local variable. In a rewritten synchronized method, it holds the locked
@@ -77,10 +77,11 @@ public final class Preemptible implements CodeTransform {
   private @Nullable Label lockedRangeStart;
 
   /// The exception handler that releases the explicit monitor.
-  private @Nullable Label failed;
+  private @Nullable Label unlockHandler;
 
-  /// Whether the previous instruction released a lock. The `RELEASED` hook is deferred to the next
-  /// instruction, so that it lies outside the exception handler that would release the lock again.
+  /// Whether the previous instruction released a lock. The `RELEASED` hook is emitted only at the
+  /// next instruction. Directly after the release, it would still be covered by the exception
+  /// handler that unlocks, so an exception in the hook would release the lock twice.
   private boolean released;
 
   private Opcode previous = Opcode.NOP;
@@ -92,7 +93,7 @@ public final class Preemptible implements CodeTransform {
     this.original = original;
     this.points = points;
     this.shared = shared;
-    this.locks = isSynchronized() && !shared;
+    this.locksExplicitly = isSynchronized() && !shared;
     this.spareSlot = original.maxLocals();
     this.site = firstSite(type, method);
   }
@@ -115,7 +116,7 @@ public final class Preemptible implements CodeTransform {
     try {
       byte[] probed = Coverage.withProbes(file);
       if (probed != null) {
-        return Resettable.ofWhole(change(probed, points, false, Integer.MAX_VALUE), preemptible);
+        return Resettable.withAllChecks(change(probed, points, false, Integer.MAX_VALUE), preemptible);
       }
     } catch (IllegalArgumentException _) {
       // A method is too long to hold both coverage probes and preemption points. Drop the probes
@@ -160,11 +161,11 @@ public final class Preemptible implements CodeTransform {
           }
           out.with(element);
         };
-    boolean changesVersion =
+    boolean needsSerialVersion =
         !shared && hasMonitors && SerialVersion.isDefault(type, classPoints.outlines());
     return FILES.transformClass(
         type,
-        changesVersion
+        needsSerialVersion
             ? methods.andThen(ClassTransform.endHandler(out -> SerialVersion.declare(out, type)))
             : methods);
   }
@@ -221,7 +222,7 @@ public final class Preemptible implements CodeTransform {
   private MethodTransform ofMethod() {
     return (out, element) -> {
       switch (element) {
-        case AccessFlags flags when locks ->
+        case AccessFlags flags when locksExplicitly ->
             out.withFlags(flags.flagsMask() & ~ClassFile.ACC_SYNCHRONIZED);
         case CodeModel code -> out.transformCode(code, this);
         default -> out.with(element);
@@ -239,7 +240,7 @@ public final class Preemptible implements CodeTransform {
     if (shared && isInitializer()) {
       Hook.INITIALIZING.call(code);
     }
-    if (!locks) {
+    if (!locksExplicitly) {
       // Emit a dummy store, so that the recomputed `max_locals` does not shrink. The original stack
       // map frames may list variables that no instruction uses.
       code.aconst_null().astore(spareSlot);
@@ -254,7 +255,7 @@ public final class Preemptible implements CodeTransform {
     } else {
       point(code.dup(), Hook.MONITOR);
     }
-    failed = code.newLabel();
+    unlockHandler = code.newLabel();
     lockedRangeStart = code.dup().astore(spareSlot).monitorenter().newBoundLabel();
     code.nop();
   }
@@ -277,7 +278,7 @@ public final class Preemptible implements CodeTransform {
       code.with(element);
       return;
     }
-    if (locks && lockedRangeStart == null) {
+    if (locksExplicitly && lockedRangeStart == null) {
       lockedRangeStart = code.newBoundLabel();
     }
     if (probes.include(instruction)) {
@@ -293,13 +294,15 @@ public final class Preemptible implements CodeTransform {
     insertHookBefore(code, instruction, points.beforeJdkMonitor(instruction));
     insertHookBefore(code, instruction, isRethrow(previous, instruction) ? Hook.THROW : null);
     previous = instruction.opcode();
-    if (locks && instruction instanceof ReturnInstruction) {
+    if (locksExplicitly && instruction instanceof ReturnInstruction) {
       unlock(code);
     }
     code.with(instruction);
     released = points.releases(instruction);
+    // The stack trace of a thread that is blocked on a monitor shows the line of the next
+    // instruction. A `nop` keeps that on the line of the `synchronized` statement.
     if (hook == Hook.MONITOR) {
-      code.nop(); // The interpreter shows a blocked thread at the next instruction's line.
+      code.nop();
     }
   }
 
@@ -327,7 +330,7 @@ public final class Preemptible implements CodeTransform {
   private void endRange(CodeBuilder code) {
     if (lockedRangeStart != null) {
       code.exceptionCatchAll(
-          lockedRangeStart, code.newBoundLabel(), Objects.requireNonNull(failed));
+          lockedRangeStart, code.newBoundLabel(), Objects.requireNonNull(unlockHandler));
       lockedRangeStart = null;
     }
   }
@@ -363,13 +366,13 @@ public final class Preemptible implements CodeTransform {
     original
         .findAttribute(Attributes.stackMapTable())
         .ifPresent(table -> frames.addAll(table.entries()));
-    if (failed != null) {
+    if (unlockHandler != null) {
       endRange(code);
-      unlock(code.labelBinding(failed));
+      unlock(code.labelBinding(unlockHandler));
       code.athrow();
       frames.add(
           StackMapFrameInfo.of(
-              failed, List.of(), List.of(ObjectVerificationTypeInfo.of(CD_Throwable))));
+              unlockHandler, List.of(), List.of(ObjectVerificationTypeInfo.of(CD_Throwable))));
       frames.replaceAll(frame -> withObject(frame, spareSlot));
     }
     if (!frames.isEmpty() && type.majorVersion() >= ClassFile.JAVA_6_VERSION) {

@@ -74,17 +74,17 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
     return path;
   }
 
-  /// Returns whether a run that shares classes according to `next` can reuse this loader. Every
-  /// delegated class must still map to the same loader, and none of the classes defined here may be
-  /// shared.
-  boolean agreesWith(Function<String, @Nullable ClassLoader> next) {
+  /// Returns whether a run that shares classes according to `newShared` can reuse this loader.
+  /// Every delegated class must still map to the same loader, and none of the classes defined here
+  /// may be shared.
+  boolean agreesWith(Function<String, @Nullable ClassLoader> newShared) {
     return delegatedClasses.entrySet().stream()
-            .allMatch(it -> it.getValue().equals(next.apply(it.getKey())))
-        && classes().stream().allMatch(each -> next.apply(each.getName()) == null);
+            .allMatch(it -> it.getValue().equals(newShared.apply(it.getKey())))
+        && classes().stream().allMatch(each -> newShared.apply(each.getName()) == null);
   }
 
-  void share(Function<String, @Nullable ClassLoader> next) {
-    shared = next;
+  void share(Function<String, @Nullable ClassLoader> newShared) {
+    shared = newShared;
   }
 
   @Override
@@ -118,7 +118,7 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
         if (!file.inJar()) {
           setClassAssertionStatus(name, true);
         } else if (file.manifest() != null && getDefinedPackage(packageName) == null) {
-          describe(packageName, file.manifest());
+          definePackageFromManifest(packageName, file.manifest());
         }
         Resettable.Code code =
             Carrier.outside(
@@ -135,21 +135,21 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
   }
 
   /// Defines the package from the jar's manifest, because libraries read their own version from it.
-  private void describe(String packageName, Manifest manifest) {
-    Attributes all = new Attributes(manifest.getMainAttributes());
+  private void definePackageFromManifest(String packageName, Manifest manifest) {
+    Attributes attributes = new Attributes(manifest.getMainAttributes());
     Attributes section = manifest.getAttributes(packageName.replace('.', '/').concat("/"));
     if (section != null) {
-      all.putAll(section);
+      attributes.putAll(section);
     }
     var _ =
         definePackage(
             packageName,
-            all.getValue(Attributes.Name.SPECIFICATION_TITLE),
-            all.getValue(Attributes.Name.SPECIFICATION_VERSION),
-            all.getValue(Attributes.Name.SPECIFICATION_VENDOR),
-            all.getValue(Attributes.Name.IMPLEMENTATION_TITLE),
-            all.getValue(Attributes.Name.IMPLEMENTATION_VERSION),
-            all.getValue(Attributes.Name.IMPLEMENTATION_VENDOR),
+            attributes.getValue(Attributes.Name.SPECIFICATION_TITLE),
+            attributes.getValue(Attributes.Name.SPECIFICATION_VERSION),
+            attributes.getValue(Attributes.Name.SPECIFICATION_VENDOR),
+            attributes.getValue(Attributes.Name.IMPLEMENTATION_TITLE),
+            attributes.getValue(Attributes.Name.IMPLEMENTATION_VERSION),
+            attributes.getValue(Attributes.Name.IMPLEMENTATION_VENDOR),
             null);
   }
 

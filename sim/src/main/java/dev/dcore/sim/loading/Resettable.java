@@ -72,9 +72,9 @@ public final class Resettable implements ClassTransform {
   /// A method of this size fits the class file limits even with all its checks.
   private static final int SAFE_CODE_BYTES = 4_000;
 
-  /// The class that implements Scala's structural calls. Their call sites hold state, but most are
-  /// never executed. They are therefore treated as stateless, and reuse is disabled only if this
-  /// class is actually loaded.
+  /// The class that implements Scala's structural calls. Their call sites hold state, which would
+  /// normally prevent reuse. However, most of them are never executed. Reuse is therefore disabled
+  /// only if this class is loaded, which shows that a structural call has run.
   private static final String SCALA_CACHE = "scala/runtime/StructuralCallSite";
 
   /// Matches the bootstrap methods whose call sites hold no state. Any other call site prevents
@@ -115,20 +115,20 @@ public final class Resettable implements ClassTransform {
             .orElse(null);
     // Fields are reset by name, which fails if an obfuscator has given several fields the same
     // name.
-    boolean distinct =
+    boolean namesAreUnique =
         type.fields().stream().map(Resettable::name).distinct().count() == type.fields().size();
-    movesInitializer = initializer != null && distinct && !hidden && canMove(initializer);
+    movesInitializer = initializer != null && namesAreUnique && !hidden && canMove(initializer);
     isReusable = (initializer == null || movesInitializer) && hasStatelessCallSites();
     for (FieldModel field : type.fields()) {
       if (field.flags().has(AccessFlag.STATIC)) {
-        add(field, distinct);
+        add(field, namesAreUnique);
       }
     }
     hasState =
         !hidden
             && (movesInitializer
-                || type.superclass().filter(InitializationChecks::isOfProgram).isPresent()
-                || type.interfaces().stream().anyMatch(InitializationChecks::isOfProgram));
+                || type.superclass().filter(InitializationChecks::isProgramClass).isPresent()
+                || type.interfaces().stream().anyMatch(InitializationChecks::isProgramClass));
   }
 
   /// Rewrites a class file. Large methods get fewer checks if they would otherwise become too long.
@@ -142,7 +142,7 @@ public final class Resettable implements ClassTransform {
   /// Like [#of], but never falls back to fewer checks.
   ///
   /// @throws IllegalArgumentException if the checks make a method too long
-  static Code ofWhole(byte[] file, boolean preemptible) {
+  static Code withAllChecks(byte[] file, boolean preemptible) {
     return rewrite(file, false, preemptible, Integer.MAX_VALUE);
   }
 
@@ -170,12 +170,12 @@ public final class Resettable implements ClassTransform {
     return new Code(file, bytes, change.plan(preemptible), change.isReusable);
   }
 
-  private void add(FieldModel field, boolean distinct) {
+  private void add(FieldModel field, boolean namesAreUnique) {
     boolean isFinal = field.flags().has(AccessFlag.FINAL);
     fields.add(name(field));
     if (field.findAttribute(Attributes.constantValue()).isPresent()) {
       isReusable &= isFinal;
-    } else if (distinct) {
+    } else if (namesAreUnique) {
       if (isFinal && movesInitializer && type.majorVersion() >= ClassFile.JAVA_9_VERSION) {
         finals.put(name(field), variables.size());
       }
@@ -259,7 +259,7 @@ public final class Resettable implements ClassTransform {
               ADDED_METHOD_FLAGS,
               it -> it.transformCode(code, checks));
           out.withMethodBody(CLASS_INIT_NAME, MTD_void, ACC_STATIC, CodeBuilder::return_);
-        } else if (LoaderEntry.is(type, method)) {
+        } else if (LoaderEntry.appliesTo(type, method)) {
           out.transformMethod(
               method, MethodTransform.transformingCode(checks.andThen(new LoaderEntry(type))));
         } else if (checks.areNeeded()) {

@@ -65,7 +65,7 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
   private final Queue<byte[]> defining = new ConcurrentLinkedQueue<>();
 
   private volatile boolean discarded;
-  private volatile boolean introspects;
+  private volatile boolean usesIntrospector;
   private int resets;
 
   /// Creates a loader.
@@ -82,35 +82,35 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
   protected final Class<?> define(String name, Resettable.Code code, @Nullable CodeSource source) {
     defining.add(code.bytes());
     try {
-      return adopt(defineClass(name, code.bytes(), 0, code.bytes().length, source), code);
+      return register(defineClass(name, code.bytes(), 0, code.bytes().length, source), code);
     } finally {
       defining.remove(code.bytes());
     }
   }
 
-  /// Rewrites a class that the program generates at run time, and defines it by calling `jvm`.
-  /// Returns null if the caller should define the class file unchanged.
+  /// Rewrites a class that the program generates at run time, and defines it by calling
+  /// `defineInJvm`. Returns null if the caller should define the class file unchanged.
   @Override
   public final @Nullable Class<?> define(
-      ClassLoader target, byte[] file, boolean hidden, Function<byte[], Class<?>> jvm) {
+      ClassLoader target, byte[] file, boolean hidden, Function<byte[], Class<?>> defineInJvm) {
     Preemption preemptionMode = preemption;
     if (preemptionMode == null || defining.contains(file)) {
       return null;
     } else if (hidden) {
-      return jvm.apply(Carrier.outside(() -> DefinedCode.of(file, preemptionMode, true)).bytes());
+      return defineInJvm.apply(Carrier.outside(() -> DefinedCode.of(file, preemptionMode, true)).bytes());
     }
     Function<byte[], Class<?>> rewriteAndDefine =
         classBytes -> {
           Resettable.Code code =
               Carrier.outside(() -> DefinedCode.of(classBytes, preemptionMode, false));
-          return adopt(jvm.apply(code.bytes()), code);
+          return register(defineInJvm.apply(code.bytes()), code);
         };
     return target == this ? generated.define(file, rewriteAndDefine) : rewriteAndDefine.apply(file);
   }
 
-  private Class<?> adopt(Class<?> type, Resettable.Code code) {
+  private Class<?> register(Class<?> type, Resettable.Code code) {
     if (preemption != null) {
-      LatePoints.note(type, code.original());
+      LatePoints.rememberClassFile(type, code.original());
     }
     Initialization initialization =
         code.plan() == null ? null : Initialization.attach(type, code.plan());
@@ -151,15 +151,15 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
 
   final Class<?> usedByProcess(Class<?> type) {
     if (type.getName().equals(INTROSPECTOR)) {
-      introspects = true;
+      usesIntrospector = true;
     }
     return type;
   }
 
-  /// Clears the JDK's cached `BeanInfo` for this loader's classes, which completes a reset. The
-  /// cache is per thread group, so a simulated thread must make this call.
+  /// Clears the JDK's cached `BeanInfo` for this loader's classes. [#reset] cannot do this, because
+  /// the cache is per thread group and so must be cleared from a simulated thread.
   public final void flushBeanInfo() {
-    if (introspects) {
+    if (usesIntrospector) {
       Method flush = Carrier.outside(() -> Privates.method(INTROSPECTOR, "flushFromCaches", 1));
       classes.forEach(each -> Carrier.outside(() -> Privates.call(flush, null, each)));
     }

@@ -15,10 +15,13 @@ public final class Reuse {
 
   private static final ScopedValue<Boolean> FRESH = ScopedValue.newInstance();
   private static final ScopedValue<Watch> WATCH = ScopedValue.newInstance();
-  private static final ThreadLocal<Long> RUNS = ThreadLocal.withInitial(() -> 0L);
+  private static final ThreadLocal<Long> REUSING_RUNS = ThreadLocal.withInitial(() -> 0L);
 
-  /// The result of some work, with the trace hashes of the runs that it has started.
-  record Watched<T>(T result, List<String> traces, boolean hasReused) {}
+  /// The result of a task that started simulated runs.
+  ///
+  /// @param traces the trace hash of each run
+  /// @param hasReused whether any of the runs reused classes
+  record Observation<T>(T result, List<String> traces, boolean hasReused) {}
 
   private static final class Watch {
     final List<String> traces = new ArrayList<>();
@@ -42,7 +45,7 @@ public final class Reuse {
   private static boolean propertyIs(String expected) {
     String value = System.getProperty(PROPERTY);
     if (value != null && !value.matches("(?i)true|false")) {
-      throw new IllegalArgumentException(PROPERTY + " takes true or false, not \"" + value + "\"");
+      throw new IllegalArgumentException(PROPERTY + " must be true or false, not \"" + value + "\"");
     }
     return expected.equalsIgnoreCase(value);
   }
@@ -58,12 +61,12 @@ public final class Reuse {
     return WATCH.isBound() || isRequested() ? work.get() : onFreshClasses(work);
   }
 
-  static <T> Watched<T> watch(Supplier<T> work) {
+  static <T> Observation<T> watch(Supplier<T> work) {
     Watch watch = new Watch();
     long reusingRunsAtStart = runs();
     try {
       T result = ScopedValue.where(WATCH, watch).call(work::get);
-      return new Watched<>(result, watch.traces, runs() != reusingRunsAtStart);
+      return new Observation<>(result, watch.traces, runs() != reusingRunsAtStart);
     } finally {
       watch.release.run();
     }
@@ -78,7 +81,7 @@ public final class Reuse {
 
   /// Defers the release of a run's loaders until the test returns or finishes its next run, because
   /// the test may still inspect the run's objects.
-  static void whenUnused(Runnable release) {
+  static void releaseWhenUnused(Runnable release) {
     if (WATCH.isBound()) {
       WATCH.get().release.run();
       WATCH.get().release = release;
@@ -89,10 +92,10 @@ public final class Reuse {
 
   /// How many of the calling thread's finished runs have reused classes.
   public static long runs() {
-    return RUNS.get();
+    return REUSING_RUNS.get();
   }
 
   static void countRun() {
-    RUNS.set(RUNS.get() + 1);
+    REUSING_RUNS.set(REUSING_RUNS.get() + 1);
   }
 }

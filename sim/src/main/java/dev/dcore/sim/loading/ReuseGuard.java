@@ -26,7 +26,7 @@ public final class ReuseGuard {
   /// The extra runs that diagnose a difference: true means fresh classes, and false means reused
   /// classes. The pattern avoids strict alternation, which could coincide with a flag that the
   /// program toggles on each run.
-  private static final List<Boolean> EXPERIMENT = List.of(true, false, false, true);
+  private static final List<Boolean> DIAGNOSTIC_RUNS = List.of(true, false, false, true);
 
   /// How a run ended.
   ///
@@ -40,14 +40,15 @@ public final class ReuseGuard {
     }
   }
 
-  /// Why a seed gave a different run on fresh classes.
+  /// Why a seed behaved differently when it was repeated on fresh classes.
   public enum Cause {
-    /// The seed gave the same run, or was not repeated.
+    /// The seed behaved the same, or was not repeated.
     NONE,
     /// The runs on fresh classes agree, and every run on reused classes differs from them.
     REUSE,
-    /// The runs on fresh classes agree, but reuse did not reproduce the difference. Either a leak
-    /// or a side effect of the test changed the first run.
+    /// The runs on fresh classes agree, but further runs on reused classes did not reproduce the
+    /// difference. The first run was affected either by leaked state or by a side effect of the
+    /// test.
     UNKNOWN,
     /// Even the runs on fresh classes differ from each other, so the program is not deterministic.
     PROGRAM
@@ -63,16 +64,16 @@ public final class ReuseGuard {
     }
   }
 
-  private record Seed<T>(long number, Supplier<T> work, Function<T, Verdict> verdicts) {
+  private record Seed<T>(long number, Supplier<T> work, Function<T, Verdict> verdictOf) {
     Run<T> run(boolean fresh) {
-      Reuse.Watched<T> seen = Reuse.watch(fresh ? () -> Reuse.onFreshClasses(work) : work);
-      return new Run<>(seen, verdicts.apply(seen.result()));
+      Reuse.Observation<T> observation = Reuse.watch(fresh ? () -> Reuse.onFreshClasses(work) : work);
+      return new Run<>(observation, verdictOf.apply(observation.result()));
     }
   }
 
-  private record Run<T>(Reuse.Watched<T> seen, Verdict verdict) {
+  private record Run<T>(Reuse.Observation<T> observation, Verdict verdict) {
     boolean agreesWith(Run<T> other) {
-      return verdict.equals(other.verdict) && seen.traces().equals(other.seen.traces());
+      return verdict.equals(other.verdict) && observation.traces().equals(other.observation.traces());
     }
   }
 
@@ -80,7 +81,7 @@ public final class ReuseGuard {
   private final Consumer<String> warnings;
   private final AtomicLong passes = new AtomicLong();
 
-  /// The kinds of failure that have occurred on fresh classes.
+  /// The kinds of failure that have also occurred on fresh classes, and so need no further checks.
   private final Set<String> confirmed = new ConcurrentSkipListSet<>();
 
   private volatile boolean reuseDisabled;
@@ -100,27 +101,27 @@ public final class ReuseGuard {
   /// Runs a seed, and repeats it on fresh classes if a check is due.
   ///
   /// @param work the task that runs the seed on the calling thread. It may be called several times.
-  public <T> Checked<T> run(long seed, Supplier<T> work, Function<T, Verdict> verdicts) {
-    return run(seed, work, verdicts, result -> isDue(verdicts.apply(result)));
+  public <T> Checked<T> run(long seed, Supplier<T> work, Function<T, Verdict> verdictOf) {
+    return run(seed, work, verdictOf, result -> isDue(verdictOf.apply(result)));
   }
 
   /// Runs a seed, and lets the caller decide whether to repeat it on fresh classes.
   ///
-  /// @param suspect a test on the result from reused classes. If it returns true, the seed is
+  /// @param shouldRepeat a test on the result from reused classes. If it returns true, the seed is
   ///   repeated.
   public <T> Checked<T> run(
-      long number, Supplier<T> work, Function<T, Verdict> verdicts, Predicate<T> suspect) {
-    Seed<T> seed = new Seed<>(number, work, verdicts);
+      long number, Supplier<T> work, Function<T, Verdict> verdictOf, Predicate<T> shouldRepeat) {
+    Seed<T> seed = new Seed<>(number, work, verdictOf);
     Run<T> first = seed.run(reuseDisabled);
-    T result = first.seen.result();
-    if (!first.seen.hasReused()) {
+    T result = first.observation.result();
+    if (!first.observation.hasReused()) {
       confirm(first.verdict);
-    } else if (reuseDisabled || suspect.test(result)) {
+    } else if (reuseDisabled || shouldRepeat.test(result)) {
       Run<T> fresh = seed.run(true);
       confirm(fresh.verdict);
       if (!fresh.verdict.stopped && !first.agreesWith(fresh)) {
         reuseDisabled = true;
-        return new Checked<>(result, fresh.seen.result(), explain(seed, first, fresh));
+        return new Checked<>(result, fresh.observation.result(), explain(seed, first, fresh));
       }
     }
     return new Checked<>(result, result, Cause.NONE);
@@ -140,24 +141,24 @@ public final class ReuseGuard {
 
   private synchronized <T> Cause explain(Seed<T> seed, Run<T> first, Run<T> fresh) {
     if (cause == Cause.NONE) {
-      cause = experiment(seed, fresh);
+      cause = diagnose(seed, fresh);
       warnings.accept("seed " + seed.number + " " + report(first.verdict, fresh.verdict));
     }
     return cause;
   }
 
-  private static <T> Cause experiment(Seed<T> seed, Run<T> fresh) {
+  private static <T> Cause diagnose(Seed<T> seed, Run<T> fresh) {
     Cause found = Cause.UNKNOWN;
-    for (boolean onFreshClasses : EXPERIMENT) {
-      Run<T> again = seed.run(onFreshClasses);
-      boolean agrees = again.agreesWith(fresh);
-      if (again.seen.hasReused()) {
+    for (boolean onFreshClasses : DIAGNOSTIC_RUNS) {
+      Run<T> rerun = seed.run(onFreshClasses);
+      boolean agrees = rerun.agreesWith(fresh);
+      if (rerun.observation.hasReused()) {
         if (agrees) {
           return Cause.UNKNOWN;
         }
         found = Cause.REUSE;
       } else if (!agrees) {
-        return again.verdict.stopped ? Cause.UNKNOWN : Cause.PROGRAM;
+        return rerun.verdict.stopped ? Cause.UNKNOWN : Cause.PROGRAM;
       }
     }
     return found;

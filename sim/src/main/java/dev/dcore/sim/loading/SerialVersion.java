@@ -33,8 +33,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Computes the default `serialVersionUID` of a class (Java Object Serialization Specification,
-/// 4.6). The value depends on method modifiers, so [Preemptible] declares it explicitly before
-/// removing `synchronized`.
+/// 4.6). [Preemptible] removes `synchronized` from methods, which would change this value. To keep
+/// serialized data compatible, it adds the original value to the class as an explicit field.
 final class SerialVersion {
   private static final String FIELD = "serialVersionUID";
 

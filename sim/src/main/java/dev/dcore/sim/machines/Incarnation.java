@@ -355,7 +355,7 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
 
   /// Returns whether the calling thread's file operations are subject to latency and disk faults.
   @Override
-  public boolean feelsDisk() {
+  public boolean diskFaultsApply() {
     return machine != null && (jvm != null || Stacks.isUsedByUser());
   }
 

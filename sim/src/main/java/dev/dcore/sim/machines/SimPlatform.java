@@ -91,7 +91,7 @@ final class SimPlatform extends Platform {
 
   @Override
   public Path directory(Path named) {
-    return world.files().own(named);
+    return world.files().toSimulatedPath(named);
   }
 
   @Override

@@ -131,20 +131,22 @@ class RegionsTest {
   void anAmbiguousTableIsRefused() {
     refused(
         "from,to,RTT May,RTT June\na,b,1,2",
-        "line 1: both 'RTT May' and 'RTT June' could be the rtt: name only the right column rtt");
+        "line 1: both 'RTT May' and 'RTT June' could be the rtt:"
+            + " rename only the correct one to rtt");
     refused(
         "from,to,rtt_min,max_rtt\na,b,1,2",
-        "line 1: both 'rtt_min' and 'max_rtt' could be the rtt: name only the right column rtt");
+        "line 1: both 'rtt_min' and 'max_rtt' could be the rtt:"
+            + " rename only the correct one to rtt");
     refused(
         "from,to,Pings\na,b,20",
         "line 1: there is no column rtt: give that name to the column of round trips");
     refused(
         "US,a,b\na,,1\nb",
         "line 1: in 'US', 'US' can be a unit or a name: add the unit, such as (ms) or (µs)");
-    refused("ms or µs,a,b\na,,1\nb", "line 1: 'ms or µs' names two units: keep one");
+    refused("ms or µs,a,b\na,,1\nb", "line 1: 'ms or µs' names two units: keep only one");
     refused(
         "RTT or one-way,a,b\na,,1\nb",
-        "line 1: 'RTT or one-way' names both one-way times and round trips: keep one");
+        "line 1: 'RTT or one-way' names both one-way times and round trips: keep only one");
     refused(
         "In µs\n,a,b\na,,1\nb",
         "line 1: 'In µs' suggests a unit other than ms: write the unit in column 1 of line 2");
