@@ -15,16 +15,16 @@ final class AgentJvm {
 
   /// Prints the flags.
   ///
-  /// @param decoded the command-line arguments of `dcore`, starting with `agent`
-  static void main(String[] decoded) {
+  /// @param arguments the command-line arguments of `dcore`, starting with `agent`
+  static void main(String[] arguments) {
     try {
-      flags(System.getenv(), Arguments.read(decoded)).forEach(System.out::println);
+      flags(System.getenv(), Arguments.read(arguments)).forEach(System.out::println);
     } catch (CommandFailed _) {
       // Print no flags. The agent will fail on the same setting and report the error.
     }
   }
 
-  /// @return the JVM flags, or an empty list if the options are invalid or ask for help
+  /// Returns the JVM flags, or an empty list if the options are invalid or ask for help.
   static List<String> flags(Map<String, String> environment, String... arguments)
       throws CommandFailed {
     ParseResult parsed = Settings.preview(Main.commandLine(arguments), arguments, environment);

@@ -8,22 +8,22 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/// Reads an agent's log settings separately from the `agent` command. The format is read before the
-/// command starts, so that errors in other options already use that format. The level is reread on
-/// every SIGHUP.
+/// Applies the `--log-format` and `--log-level` options of `dcore agent`. The format is read before
+/// the command starts, so that errors in other options already use that format. The level is reread
+/// on every SIGHUP.
 ///
-/// @param typed the command-line arguments, starting with the command's name
-record AgentLogSettings(String[] typed, Map<String, String> environment) {
+/// @param arguments the command-line arguments, starting with the command's name
+record AgentLogSettings(String[] arguments, Map<String, String> environment) {
   /// Sets up the log format and the SIGHUP handler. Does nothing unless the command is `agent`.
   void install() {
-    if (typed.length > 0 && typed[0].equals("agent")) {
+    if (arguments.length > 0 && arguments[0].equals("agent")) {
       Logging.captureStandardError(this::format);
       Hangups.handle(this::reload);
     }
   }
 
   Logging.Format format() {
-    boolean json = Settings.find("--log-format", typed, environment).equalsIgnoreCase("json");
+    boolean json = Settings.find("--log-format", arguments, environment).equalsIgnoreCase("json");
     return json ? Logging.Format.JSON : Logging.Format.TEXT;
   }
 
@@ -38,16 +38,16 @@ record AgentLogSettings(String[] typed, Map<String, String> environment) {
 
   /// The level that the agent would have if it were started now.
   LogLevel level() throws CommandFailed {
-    CommandLine commandLine = Main.commandLine(typed);
+    CommandLine commandLine = Main.commandLine(arguments);
     try {
       return commandLine
-          .parseArgs(Settings.read(commandLine, typed, environment).arguments())
+          .parseArgs(Settings.read(commandLine, arguments, environment).arguments())
           .subcommand()
           .commandSpec()
           .findOption("--log-level")
           .getValue();
     } catch (ParameterException parseError) {
-      throw CommandFailed.usage(WrongArguments.sentence(parseError));
+      throw CommandFailed.usage(WrongArguments.message(parseError));
     }
   }
 }

@@ -63,15 +63,15 @@ final class Arguments {
         begin = i + 1;
       }
     }
-    List<String> all = new ArrayList<>();
+    List<String> arguments = new ArrayList<>();
     for (ByteBuffer piece : pieces.subList(pieces.size() - count, pieces.size())) {
       try {
-        all.add(StandardCharsets.UTF_8.newDecoder().decode(piece).toString());
+        arguments.add(StandardCharsets.UTF_8.newDecoder().decode(piece).toString());
       } catch (CharacterCodingException _) {
-        throw notUtf8(all.size() + 1);
+        throw notUtf8(arguments.size() + 1);
       }
     }
-    return all.toArray(String[]::new);
+    return arguments.toArray(String[]::new);
   }
 
   private static CommandFailed notUtf8(int number) {

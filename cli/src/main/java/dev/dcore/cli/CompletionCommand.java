@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
     description = "Prints a shell completion script for bash and zsh.",
     footer = {"", "To enable completion in the current shell:", "  source <(./dcore completion)"})
 final class CompletionCommand implements Callable<Integer> {
-  /// Commands that picocli may not know in this JVM, and that must therefore be added to the
-  /// completion script by name. The launcher script either implements them itself, or runs them
-  /// with a larger class path.
-  static final List<String> OF_LAUNCHER =
+  /// The commands that the launcher script either implements itself or runs with a larger class
+  /// path. They may not be registered with picocli in this JVM, so they are added to the completion
+  /// script by name.
+  static final List<String> LAUNCHER_COMMANDS =
       List.of(
           "bench",
           "check",
@@ -61,11 +61,11 @@ final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    CommandLine all = Main.commandLine();
-    OF_LAUNCHER.stream()
-        .filter(name -> !all.getSubcommands().containsKey(name))
-        .forEach(name -> all.addSubcommand(name, CommandSpec.create()));
-    String script = AutoComplete.bash("dcore", all);
+    CommandLine commandLine = Main.commandLine();
+    LAUNCHER_COMMANDS.stream()
+        .filter(name -> !commandLine.getSubcommands().containsKey(name))
+        .forEach(name -> commandLine.addSubcommand(name, CommandSpec.create()));
+    String script = AutoComplete.bash("dcore", commandLine);
     System.out.print(output.json() ? Output.json(Map.of("script", script)) + "\n" : script);
     return 0;
   }

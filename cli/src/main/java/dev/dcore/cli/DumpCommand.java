@@ -97,8 +97,8 @@ final class DumpCommand extends AskingCommand {
   /// unresponsive.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// The dump asks each agent why it considers a member not alive, for at most this many members. A
-  /// few are usually enough to show the cause.
+  /// The maximum number of members for which each agent is asked to explain why they are not alive.
+  /// A few explanations are usually enough to show the cause.
   private static final int EXPLAINED_MAX = 10;
 
   private static final int TAIL_BYTES = 256 << 10;
@@ -158,6 +158,7 @@ final class DumpCommand extends AskingCommand {
         _ -> "created " + file + ": review its contents before you share it");
   }
 
+  /// Returns the data directory ("home") of each local agent, keyed by the agent's name.
   private Map<String, Path> homes() {
     try {
       return agents.known().homes();
@@ -226,8 +227,8 @@ final class DumpCommand extends AskingCommand {
     List<String> words = new ArrayList<>(List.of(command.split(" ")));
     for (OptionSpec option :
         Objects.requireNonNull(spec).commandLine().getParseResult().matchedOptions()) {
-      // For local agents, pass only `--data-dir` to `doctor`, which learns more from an agent's
-      // directory than from its API.
+      // `version` needs no options. If there are local agents, `doctor` gets only `--data-dir`,
+      // because it learns more from an agent's directory than from its API.
       boolean local = command.equals("doctor") && !homes().isEmpty();
       if (!command.equals("version") && (!local || option.longestName().equals("--data-dir"))) {
         option
@@ -238,11 +239,11 @@ final class DumpCommand extends AskingCommand {
     ByteArrayOutputStream captured = new ByteArrayOutputStream();
     PrintStream out = System.out;
     PrintStream err = System.err;
-    try (PrintStream all = new PrintStream(captured, true, StandardCharsets.UTF_8)) {
-      System.setOut(all);
-      System.setErr(all);
+    try (PrintStream capture = new PrintStream(captured, true, StandardCharsets.UTF_8)) {
+      System.setOut(capture);
+      System.setErr(capture);
       int exitCode = Main.execute(System.getenv(), words.toArray(String[]::new));
-      all.print(exitCode == 0 ? "" : "exit code " + exitCode + "\n");
+      capture.print(exitCode == 0 ? "" : "exit code " + exitCode + "\n");
     } finally {
       System.setOut(out);
       System.setErr(err);
@@ -266,16 +267,16 @@ final class DumpCommand extends AskingCommand {
 
   /// Asks the agent why it considers members not alive, and returns the answers as JSON.
   private static String explanations(Caller agent) {
-    List<Verdict> all = new ArrayList<>();
+    List<Verdict> verdicts = new ArrayList<>();
     try {
       for (MemberInfo member : agent.call(MembersApi.MEMBERS)) {
-        if (!member.alive() && all.size() < EXPLAINED_MAX) {
-          all.add(agent.call(MembersApi.EXPLAIN, new OfMember(member.id())));
+        if (!member.alive() && verdicts.size() < EXPLAINED_MAX) {
+          verdicts.add(agent.call(MembersApi.EXPLAIN, new OfMember(member.id())));
         }
       }
-      return Output.prettyJson(all) + "\n";
+      return Output.prettyJson(verdicts) + "\n";
     } catch (IOException e) {
-      return Output.prettyJson(all) + "\n" + e.getMessage() + "\n";
+      return Output.prettyJson(verdicts) + "\n" + e.getMessage() + "\n";
     }
   }
 

@@ -48,7 +48,7 @@ final class Hangups {
     }
   }
 
-  /// Runs on its own thread.
+  /// Handles one SIGHUP. The JVM calls this on a new thread, so it may sleep.
   private void onSignal(Object unused) {
     reload.run();
     try {

@@ -110,8 +110,8 @@ public final class Main extends HelpOption implements Runnable {
   /// Returns a command line with only the command that the arguments name, or with all commands if
   /// the name is unknown.
   static CommandLine commandLine(String... arguments) {
-    Class<?> only = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
-    return only == null ? commandLine() : configure(withCommands(List.of(only)));
+    Class<?> commandType = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
+    return commandType == null ? commandLine() : configure(withCommands(List.of(commandType)));
   }
 
   /// Creates a command line with the given commands of this module. The duration converter applies
@@ -151,7 +151,7 @@ public final class Main extends HelpOption implements Runnable {
     if (text.isEmpty()) {
       // Reject an empty path, which can come from an unset variable in a script. Java would treat
       // it as the current directory.
-      throw new TypeConversionException("it is empty: name a file or directory");
+      throw new TypeConversionException("the path is empty: name a file or directory");
     }
     try {
       return Path.of(text);
@@ -172,27 +172,27 @@ public final class Main extends HelpOption implements Runnable {
   }
 
   private static int onUsage(ParameterException error) {
-    System.err.println("dcore: " + WrongArguments.sentence(error));
+    System.err.println("dcore: " + WrongArguments.message(error));
     return 2;
   }
 
-  private static int onFailure(CommandFailed commandFailure, String sentence) {
-    System.err.println("dcore: " + ShownText.of(sentence));
+  private static int onFailure(CommandFailed commandFailure, String message) {
+    System.err.println("dcore: " + ShownText.of(message));
     return commandFailure.exitCode();
   }
 
   private static int onFailure(Exception failure, CommandLine command, Settings settings) {
     if (Interrupts.isEnding()) {
-      return 1; // The signal's handler gives the exit code.
+      return 1; // A signal is ending the process, and its handler sets the exit code.
     }
     if (failure instanceof CommandFailed commandFailure) {
       Path directory = command.getParseResult().matchedOptionValue("--data-dir", null);
-      String sentence = settings.located(String.valueOf(commandFailure.getMessage()));
+      String message = settings.withOrigin(String.valueOf(commandFailure.getMessage()));
       if (directory != null) {
-        sentence = DataDirectory.inCommands(directory, sentence);
+        message = DataDirectory.inCommands(directory, message);
       }
-      printJsonError(command, commandFailure.code(), sentence);
-      return onFailure(commandFailure, sentence);
+      printJsonError(command, commandFailure.code(), message);
+      return onFailure(commandFailure, message);
     }
     Logging.printTrace(
         "dcore: "
@@ -203,10 +203,10 @@ public final class Main extends HelpOption implements Runnable {
     return 1;
   }
 
-  private static void printJsonError(CommandLine command, ErrorCode code, String sentence) {
+  private static void printJsonError(CommandLine command, ErrorCode code, String message) {
     for (CommandSpec mixin : command.getCommandSpec().mixins().values()) {
       if (mixin.userObject() instanceof Output output) {
-        output.failure(code, sentence);
+        output.failure(code, message);
       }
     }
   }

@@ -34,11 +34,15 @@ final class OptionsFile {
 
   private OptionsFile() {}
 
-  /// @param number the line number, from 1
+  /// One option from the file.
+  ///
+  /// @param number the line number, starting at 1
   /// @param option the name with its dashes, such as `--data-dir`
-  /// @param value null if the line has only a name
+  /// @param value the value, or null if the line has only a name
   record Line(int number, String option, @Nullable String value) {}
 
+  /// Returns the file's options in order.
+  ///
   /// @throws CommandFailed if the file is unreadable or malformed
   static List<Line> read(Path file) throws CommandFailed {
     String text = TypedText.decode(readBytes(file));
@@ -51,7 +55,7 @@ final class OptionsFile {
       number++;
       String line = normalize(each);
       if (!line.isEmpty() && line.charAt(0) != '#') {
-        lines.add(parse(number, line, place(file, number)));
+        lines.add(parse(number, line, location(file, number)));
       }
     }
     return lines;
@@ -67,7 +71,7 @@ final class OptionsFile {
   }
 
   /// Returns a line's location for error messages.
-  static String place(Path file, int number) {
+  static String location(Path file, int number) {
     return file + ", line " + number;
   }
 
@@ -92,36 +96,38 @@ final class OptionsFile {
     }
   }
 
-  private static Line parse(int number, String line, String place) throws CommandFailed {
+  private static Line parse(int number, String line, String location) throws CommandFailed {
     Matcher name = NAME.matcher(line);
     if (!name.lookingAt()) {
-      throw CommandFailed.usage(place + ": write NAME = VALUE, not '" + line + "'");
+      throw CommandFailed.usage(location + ": write NAME = VALUE, not '" + line + "'");
     }
     String rest = line.substring(name.end());
-    String value = value(rest, place);
+    String value = value(rest, location);
     if (value.indexOf(REPLACEMENT) >= 0) {
-      throw CommandFailed.usage(place + ": '" + value + "' is not UTF-8: save the file as UTF-8");
+      throw CommandFailed.usage(location + ": '" + value + "' is not UTF-8: save the file as UTF-8");
     }
     String option = "--" + name.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
     boolean nameOnly = name.group(2) == null && (rest.isEmpty() || rest.charAt(0) == '#');
     return new Line(number, option, nameOnly ? null : value);
   }
 
+  /// Extracts the value, without its quotes or a trailing comment.
+  ///
   /// @param rest the part of the line after the name
-  private static String value(String rest, String place) throws CommandFailed {
+  private static String value(String rest, String location) throws CommandFailed {
     if (rest.startsWith("\"") || rest.startsWith("'")) {
       int end = rest.indexOf(rest.charAt(0), 1);
       String after = end < 0 ? rest : TypedText.word(rest.substring(end + 1));
       if (!after.isEmpty() && after.charAt(0) != '#') {
         throw CommandFailed.usage(
-            place + ": put the whole value in one pair of quotes, or in none, not " + rest);
+            location + ": put the whole value in one pair of quotes, or in none, not " + rest);
       }
       return rest.substring(1, end);
     }
     Matcher comment = COMMENT.matcher(rest);
     String value = TypedText.word(comment.find() ? rest.substring(0, comment.start()) : rest);
     if (LIST.matcher(value).matches()) {
-      throw CommandFailed.usage(place + ": write a list as a, b, c, without brackets and quotes");
+      throw CommandFailed.usage(location + ": write a list as a, b, c, without brackets and quotes");
     }
     return value;
   }

@@ -82,24 +82,24 @@ final class Settings {
       return new Settings(root, root, commandLineArgs);
     }
     Settings settings = new Settings(root, command, commandLineArgs);
-    ParseResult given = settings.parse();
-    if (given != null) {
-      settings.readVariables(given, environment);
-      given = settings.parse();
+    ParseResult parsed = settings.parse();
+    if (parsed != null) {
+      settings.readVariables(parsed, environment);
+      parsed = settings.parse();
     }
-    Path file = given == null ? null : given.matchedOptionValue(CONFIG, null);
-    if (given != null && file != null && readable.test(file)) {
-      settings.readFile(given, file);
+    Path file = parsed == null ? null : parsed.matchedOptionValue(CONFIG, null);
+    if (parsed != null && file != null && readable.test(file)) {
+      settings.readFile(parsed, file);
     }
     return settings;
   }
 
   /// Returns one option's raw value, even if other options are invalid, or "" if it is not set.
   static String find(String option, String[] commandLineArgs, Map<String, String> environment) {
-    String given = given(option, commandLineArgs, environment);
-    String file = given(CONFIG, commandLineArgs, environment);
-    if (!given.isEmpty() || file.isEmpty()) {
-      return given;
+    String value = fromArgumentsOrEnvironment(option, commandLineArgs, environment);
+    String file = fromArgumentsOrEnvironment(CONFIG, commandLineArgs, environment);
+    if (!value.isEmpty() || file.isEmpty()) {
+      return value;
     }
     try {
       return OptionsFile.read(Path.of(file)).stream()
@@ -113,7 +113,7 @@ final class Settings {
   }
 
   /// Returns an option's value from the command line or the environment, or "" if it is not set.
-  private static String given(
+  private static String fromArgumentsOrEnvironment(
       String option, String[] commandLineArgs, Map<String, String> environment) {
     for (int i = 0; i < commandLineArgs.length; i++) {
       if (commandLineArgs[i].startsWith(option + "=")) {
@@ -135,15 +135,15 @@ final class Settings {
 
   /// Adds a location to an error message. If the message quotes the value of a setting, it is
   /// prefixed with the variable or the line that set the value.
-  String located(String sentence) {
+  String withOrigin(String message) {
     return used.stream()
         .filter(
             each ->
-                sentence.contains('"' + each.value + '"')
-                    || sentence.contains(each.option + " " + each.value))
+                message.contains('"' + each.value + '"')
+                    || message.contains(each.option + " " + each.value))
         .findFirst()
-        .map(each -> each.origin + ": " + sentence)
-        .orElse(sentence);
+        .map(each -> each.origin + ": " + message)
+        .orElse(message);
   }
 
   /// Parses the options so far. Returns null if the command will reject them or show its help.
@@ -155,8 +155,8 @@ final class Settings {
         return null;
       }
     }
-    ParseResult given = command.getParseResult();
-    return given.isUsageHelpRequested() ? null : given;
+    ParseResult parsed = command.getParseResult();
+    return parsed.isUsageHelpRequested() ? null : parsed;
   }
 
   /// Whether the only error is a missing option, which another source may still supply.
@@ -166,13 +166,13 @@ final class Settings {
 
   /// Adds options from environment variables. Unknown `DCORE_` variables are ignored, because
   /// Kubernetes sets `DCORE_PORT` and others for a service named dcore.
-  private void readVariables(ParseResult given, Map<String, String> environment)
+  private void readVariables(ParseResult parsed, Map<String, String> environment)
       throws CommandFailed {
     for (OptionSpec option : command.getCommandSpec().options()) {
       String name = option.longestName();
       String variable = variable(name);
       String text = TypedText.word(environment.getOrDefault(variable, ""));
-      if (!text.isEmpty() && !option.usageHelp() && !given.hasMatchedOption(option)) {
+      if (!text.isEmpty() && !option.usageHelp() && !parsed.hasMatchedOption(option)) {
         for (String value : text.lines().toList()) {
           use(validate(new Setting(variable, name, value(option, value))));
         }
@@ -180,31 +180,31 @@ final class Settings {
     }
   }
 
-  private void readFile(ParseResult given, Path file) throws CommandFailed {
-    Map<String, Integer> first = new HashMap<>();
+  private void readFile(ParseResult parsed, Path file) throws CommandFailed {
+    Map<String, Integer> firstLineByOption = new HashMap<>();
     for (OptionsFile.Line line : OptionsFile.read(file)) {
       String name = line.option();
-      String place = OptionsFile.place(file, line.number());
+      String location = OptionsFile.location(file, line.number());
       OptionSpec option = command.getCommandSpec().findOption(name);
       if (option == null) {
         // Let the parser report the unknown option.
-        validate(new Setting(place, name, ""));
+        validate(new Setting(location, name, ""));
         continue;
       }
       if (option.usageHelp() || name.equals(CONFIG)) {
         throw CommandFailed.usage(
-            place + ": " + name + " cannot be set in a file: delete the line");
+            location + ": " + name + " cannot be set in a file: delete the line");
       }
-      Integer before = first.putIfAbsent(name, line.number());
-      if (before != null && !option.isMultiValue()) {
+      Integer earlierLine = firstLineByOption.putIfAbsent(name, line.number());
+      if (earlierLine != null && !option.isMultiValue()) {
         throw CommandFailed.usage(
-            place + ": " + name + " is already set in line " + before + ": delete one of them");
+            location + ": " + name + " is already set in line " + earlierLine + ": delete one of them");
       }
       String value = value(option, line.value());
       boolean isPath = option.auxiliaryTypes()[0] == Path.class;
       Setting setting =
-          validate(new Setting(place, name, isPath ? resolveAgainst(file, value) : value));
-      if (!given.hasMatchedOption(option)) {
+          validate(new Setting(location, name, isPath ? resolveAgainst(file, value) : value));
+      if (!parsed.hasMatchedOption(option)) {
         use(setting);
       }
     }
@@ -220,7 +220,8 @@ final class Settings {
     return switch (value == null ? "true" : value.toLowerCase(Locale.ROOT)) {
       case "yes", "on", "1" -> "true";
       case "no", "off", "0" -> "false";
-      // An empty argument would set the flag, so pass a value that is rejected.
+      // picocli would treat an empty value as true. Substitute an invalid word, so that it reports
+      // an error instead.
       case "" -> "nothing";
       case String other -> other;
     };
@@ -234,8 +235,8 @@ final class Settings {
     }
     Path directory = file.getParent();
     boolean absolute = path.startsWith("/") || new File(path).isAbsolute();
-    boolean complete = path.isEmpty() || absolute || directory == null;
-    return complete ? path : directory + "/" + path;
+    boolean useAsIs = path.isEmpty() || absolute || directory == null;
+    return useAsIs ? path : directory + "/" + path;
   }
 
   private Setting validate(Setting setting) throws CommandFailed {
@@ -243,7 +244,7 @@ final class Settings {
       root.parseArgs(command.getCommandName(), setting.argument());
     } catch (ParameterException error) {
       if (!isOnlyMissingOption(error)) {
-        throw CommandFailed.usage(setting.origin + ": " + WrongArguments.sentence(error));
+        throw CommandFailed.usage(setting.origin + ": " + WrongArguments.message(error));
       }
     }
     return setting;

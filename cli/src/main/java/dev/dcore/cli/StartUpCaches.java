@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 /// The key file is written last. It is written even if training fails, so that training is not
 /// retried after every command.
 final class StartUpCaches {
-  static final String OF_COMMANDS = "dcore.aot";
-  static final String OF_AGENTS = "agent.aot";
+  static final String COMMAND_CACHE = "dcore.aot";
+  static final String AGENT_CACHE = "agent.aot";
 
   private static final String KEY = "dcore.aot.key";
 
@@ -107,7 +107,7 @@ final class StartUpCaches {
     // Keep the new caches only if the jars did not change during training. Otherwise the next
     // command trains again.
     if (jarsModifiedAt.equals(Files.getLastModifiedTime(lib))) {
-      for (String cache : List.of(OF_COMMANDS, OF_AGENTS)) {
+      for (String cache : List.of(COMMAND_CACHE, AGENT_CACHE)) {
         if (Files.exists(scratch.resolve(cache))) {
           Files.move(scratch.resolve(cache), directory.resolve(cache), ATOMIC_MOVE);
         }

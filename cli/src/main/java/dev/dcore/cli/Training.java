@@ -18,15 +18,16 @@ import java.util.Optional;
 /// answers a few commands, and leaves.
 final class Training {
   /// The time limit for each step. Training runs at the lowest priority, perhaps on a busy machine.
-  private static final Duration STEP_MAX = Duration.ofMinutes(5);
+  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
 
   private final String classPath;
   private final Path scratch;
   private final Path log;
   private final List<Process> started = new ArrayList<>();
 
-  /// An agent that cannot outlive the training process, because it halts when its standard input
-  /// closes. A byte of input shuts it down gracefully, since not every system has SIGTERM.
+  /// Runs an agent that cannot outlive the training process: it halts when its standard input
+  /// closes. Writing a byte to its input shuts it down gracefully. This replaces SIGTERM, which not
+  /// every operating system has.
   static final class TiedAgent {
     /// The exit code that a shell reports for SIGKILL.
     static final int ORPHANED = 137;
@@ -63,7 +64,7 @@ final class Training {
     Training training = new Training(classPath, scratch, log);
     try {
       training.record();
-      training.assemble();
+      training.buildCaches();
     } finally {
       for (Process each : training.started) {
         each.destroyForcibly().waitFor();
@@ -83,15 +84,15 @@ final class Training {
     String common = " --quiet --voters " + String.join(",", voters);
     Process agent =
         agent(
-            withRecordingFlags(JvmFlags.common(), StartUpCaches.OF_AGENTS),
+            withRecordingFlags(JvmFlags.common(), StartUpCaches.AGENT_CACHE),
             "trained",
             "3s",
             common);
     String joinOptions = common + " --join " + addressOf(agent, "trained");
 
-    // Record a join and a failover too. Otherwise all agents of a real cluster would load those
-    // classes and link their lambdas at the same moment. The election timeouts make the recorded
-    // agent vote and follow first, and become the leader afterwards.
+    // Record a join and a failover too. Otherwise all agents of a real cluster would have to load
+    // that code at the same moment. The agent with the shortest election timeout (500 ms) leads
+    // first. Once it is killed, the recorded agent (3 s) takes over.
     Process leader = agent(JvmFlags.ofCommands(), "leader", "500ms", joinOptions);
     Process other = agent(JvmFlags.ofCommands(), "other", "10s", joinOptions);
     command("join " + addressOf(leader, "leader") + " --data-dir trained");
@@ -103,7 +104,7 @@ final class Training {
     command("kv get trained --data-dir other");
     command("metrics --data-dir trained");
 
-    List<String> flags = withRecordingFlags(JvmFlags.ofCommands(), StartUpCaches.OF_COMMANDS);
+    List<String> flags = withRecordingFlags(JvmFlags.ofCommands(), StartUpCaches.COMMAND_CACHE);
     await(start(flags, Main.class, "members --data-dir trained"));
     agent.getOutputStream().write('\n');
     agent.getOutputStream().flush();
@@ -119,39 +120,39 @@ final class Training {
     return start(flags, TiedAgent.class, words + options);
   }
 
-  private void assemble() throws IOException, InterruptedException {
-    Process ofCommands = assembling(JvmFlags.ofCommands(), StartUpCaches.OF_COMMANDS);
-    Process ofAgents = assembling(JvmFlags.common(), StartUpCaches.OF_AGENTS);
-    renameIfBuilt(ofCommands, StartUpCaches.OF_COMMANDS);
-    renameIfBuilt(ofAgents, StartUpCaches.OF_AGENTS);
+  private void buildCaches() throws IOException, InterruptedException {
+    Process commandCacheBuild = startCacheBuild(JvmFlags.ofCommands(), StartUpCaches.COMMAND_CACHE);
+    Process agentCacheBuild = startCacheBuild(JvmFlags.common(), StartUpCaches.AGENT_CACHE);
+    renameIfBuilt(commandCacheBuild, StartUpCaches.COMMAND_CACHE);
+    renameIfBuilt(agentCacheBuild, StartUpCaches.AGENT_CACHE);
   }
 
   /// Adds the flags that make a JVM record which classes it loads.
   private static List<String> withRecordingFlags(List<String> flags, String cache) {
-    List<String> all = new ArrayList<>(flags);
-    all.addAll(List.of("-XX:AOTMode=record", "-XX:AOTConfiguration=" + cache + ".config"));
-    return all;
+    List<String> arguments = new ArrayList<>(flags);
+    arguments.addAll(List.of("-XX:AOTMode=record", "-XX:AOTConfiguration=" + cache + ".config"));
+    return arguments;
   }
 
   /// Starts a JVM that builds the cache from the recording.
-  private Process assembling(List<String> flags, String cache) throws IOException {
-    List<String> all = new ArrayList<>(flags);
-    all.addAll(List.of("-XX:AOTMode=create", "-XX:AOTConfiguration=" + cache + ".config"));
-    all.addAll(List.of("-XX:AOTCache=" + cache + ".new", "-cp", classPath));
-    return java(all);
+  private Process startCacheBuild(List<String> flags, String cache) throws IOException {
+    List<String> arguments = new ArrayList<>(flags);
+    arguments.addAll(List.of("-XX:AOTMode=create", "-XX:AOTConfiguration=" + cache + ".config"));
+    arguments.addAll(List.of("-XX:AOTCache=" + cache + ".new", "-cp", classPath));
+    return java(arguments);
   }
 
   /// Gives the cache its final name, but only if it was built completely.
-  private void renameIfBuilt(Process assembling, String cache)
+  private void renameIfBuilt(Process build, String cache)
       throws IOException, InterruptedException {
-    if (await(assembling) == 0) {
+    if (await(build) == 0) {
       Files.move(scratch.resolve(cache + ".new"), scratch.resolve(cache));
     }
   }
 
   /// Waits until the agent listens, and returns its cluster address.
   private String addressOf(Process agent, String name) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + STEP_MAX.toNanos();
+    long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
     while (!agent.waitFor(Duration.ofMillis(50)) && System.nanoTime() - deadline < 0) {
       Optional<AgentFacts> facts = AgentFacts.read(scratch.resolve(name));
       if (facts.isPresent()) {
@@ -168,17 +169,17 @@ final class Training {
   }
 
   private static int await(Process process) throws IOException, InterruptedException {
-    if (!process.waitFor(STEP_MAX)) {
-      throw new IOException("a step of the training did not end");
+    if (!process.waitFor(STEP_TIMEOUT)) {
+      throw new IOException("a training step timed out");
     }
     return process.exitValue();
   }
 
   private Process start(List<String> flags, Class<?> main, String words) throws IOException {
-    List<String> all = new ArrayList<>(flags);
-    all.addAll(List.of("-cp", classPath, main.getName()));
-    all.addAll(List.of(words.split(" ")));
-    return java(all);
+    List<String> arguments = new ArrayList<>(flags);
+    arguments.addAll(List.of("-cp", classPath, main.getName()));
+    arguments.addAll(List.of(words.split(" ")));
+    return java(arguments);
   }
 
   private Process java(List<String> arguments) throws IOException {

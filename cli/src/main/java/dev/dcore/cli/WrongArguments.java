@@ -56,7 +56,7 @@ final class WrongArguments {
   }
 
   /// Returns the error message, on one line.
-  static String sentence(ParameterException error) {
+  static String message(ParameterException error) {
     CommandLine command = error.getCommandLine();
     String message = describe(error, command);
     String help = command.getCommandSpec().qualifiedName() + " --help";
@@ -90,17 +90,17 @@ final class WrongArguments {
   }
 
   /// Restores the spelling that the user typed. picocli always reports an option's longest name.
-  private static String asTyped(String sentence, ParameterException error) {
+  private static String asTyped(String message, ParameterException error) {
     ParseResult parsed = error.getCommandLine().getParseResult();
     if (parsed != null && error.getArgSpec() instanceof OptionSpec option) {
       for (String argument : parsed.originalArgs()) {
         String name = argument.replaceFirst("(?s)=.*", "");
         if (name.startsWith("--") && List.of(option.names()).contains(name)) {
-          return sentence.replace("'" + option.longestName() + "'", "'" + name + "'");
+          return message.replace("'" + option.longestName() + "'", "'" + name + "'");
         }
       }
     }
-    return sentence;
+    return message;
   }
 
   private static String describeUnknown(List<String> words, CommandSpec command) {
@@ -118,10 +118,10 @@ final class WrongArguments {
     if (!command.subcommands().isEmpty() && command.positionalParameters().isEmpty()) {
       List<String> commands = new ArrayList<>(command.subcommands().keySet());
       if (command.parent() == null) {
-        if (CompletionCommand.OF_LAUNCHER.contains(typed)) {
+        if (CompletionCommand.LAUNCHER_COMMANDS.contains(typed)) {
           return "'" + typed + "' is only available in a source checkout";
         }
-        commands.addAll(CompletionCommand.OF_LAUNCHER);
+        commands.addAll(CompletionCommand.LAUNCHER_COMMANDS);
       }
       return "unknown command '" + typed + "'" + suggestion(equivalent, typed, commands);
     }

@@ -151,9 +151,9 @@ public final class CommandLineTest {
   /// As a script gives them when a variable is not set.
   @Test
   void emptyNamesAreRefused() {
-    run("backup", "").is(2, "it is empty: name a file or directory");
-    run("status", "--data-dir=").is(2, "it is empty: name a file or directory");
-    run("leave", "--agent=").is(2, "it is empty: name one, or leave the option out");
+    run("backup", "").is(2, "the path is empty: name a file or directory");
+    run("status", "--data-dir=").is(2, "the path is empty: name a file or directory");
+    run("leave", "--agent=").is(2, "the value is empty: name an agent, or omit the option");
   }
 
   @Test

@@ -13,7 +13,7 @@ class EmbeddedNodeTest {
   @Test
   void aNodeInAProgramIsNotTakenForAnAgentThatStarts(@TempDir Path home) throws Exception {
     try (Node _ = Node.builder().name("a").dataDirectory(home).start()) {
-      run("status", "--data-dir", home.toString()).is(1, "start it there with Agent.start");
+      run("status", "--data-dir", home.toString()).is(1, "call Agent.start in that program");
     }
   }
 }

@@ -73,7 +73,7 @@ class SettingsTest {
         "log-level = notible | did you mean notable?",
         "quiet = perhaps     | --quiet must be true or false, not 'perhaps'",
         "insecure =          | --insecure must be true or false, not 'nothing'",
-        "data-dir =          | it is empty: name a file or directory",
+        "data-dir =          | the path is empty: name a file or directory",
         "tag = zone          | KEY=VALUE",
         "name = n2           | --name is already set in line 1",
         "config = more.conf  | --config cannot be set in a file",

@@ -26,7 +26,7 @@ class StartUpCachesTest {
 
   private void train(String classPath, Path scratch, Path unusedLog) throws IOException {
     trainedOn.add(classPath);
-    Files.writeString(scratch.resolve(StartUpCaches.OF_AGENTS), "classes");
+    Files.writeString(scratch.resolve(StartUpCaches.AGENT_CACHE), "classes");
   }
 
   @Test
@@ -40,7 +40,7 @@ class StartUpCachesTest {
     new StartUpCaches(lib, directory).refresh(true, this::train);
 
     assertEquals(List.of(first + File.pathSeparator + second), trainedOn);
-    assertEquals("classes", Files.readString(directory.resolve(StartUpCaches.OF_AGENTS)));
+    assertEquals("classes", Files.readString(directory.resolve(StartUpCaches.AGENT_CACHE)));
     assertFalse(Files.exists(leftOver.getParent()));
   }
 
@@ -65,7 +65,7 @@ class StartUpCachesTest {
           Files.setLastModifiedTime(lib, FileTime.fromMillis(0));
         });
 
-    assertFalse(Files.exists(directory.resolve(StartUpCaches.OF_AGENTS)));
+    assertFalse(Files.exists(directory.resolve(StartUpCaches.AGENT_CACHE)));
     caches.refresh(false, this::train);
     assertEquals(2, trainedOn.size());
   }

@@ -34,11 +34,11 @@ public final class Curve {
 
       Each row is one configuration in a simulated cluster of 128 nodes. The faster a crash is declared, the more often a healthy member is declared dead by mistake.
 
-      - *patience*: multiplies the time that a suspect has to refute; 1 is the default.
-      - *detection*: seconds from a crash until the first member declares it, on average and at the 99th percentile.
-      - *mistakes*: healthy members declared dead, per hour and member, counted in each view. Meanwhile some members handle no message for a while, again and again: GRID (how many, how long, how long between; Lifeguard, arXiv 1707.00788, section V).
-      - *wronged*: the members that this happened to, in all runs.
-      - *from*, *to*: the confidence interval of 95 %, by resampling runs. Where no mistake was seen, its upper end is the rate at which three would have been seen.
+      - *patience*: the factor applied to the suspicion timeout; 1 is the default.
+      - *detection*: seconds from a crash until a member first declares the node dead, on average and at the 99th percentile.
+      - *mistakes*: healthy members declared dead, per member per hour, counted once per observer. During the run, C members repeatedly block for a time D and run for a time I: GRID (Lifeguard, arXiv 1707.00788, section V).
+      - *wronged*: how many members were wrongly declared dead, summed over all runs.
+      - *from*, *to*: the 95 % bootstrap confidence interval. If no mistake was seen, the upper bound is the rate that corresponds to three mistakes (the rule of three).
 
       """;
 
@@ -61,7 +61,7 @@ public final class Curve {
         points.add(point(contender, factor));
       }
     }
-    String head = HEAD.replace("GRID", SlowGrid.forCurve().words());
+    String head = HEAD.replace("GRID", SlowGrid.forCurve().describe());
     List<Map<?, ?>> rows = points.stream().<Map<?, ?>>map(Row::fields).toList();
     Report.write(directory, "membership-curve", head + TABLE.markdown(rows), Row.json(points));
     return points;
@@ -74,8 +74,8 @@ public final class Curve {
   private static Row point(Contender contender, double factor) {
     SwimConfig config = withScaledTimeout(contender.config(), factor);
     SlowGrid grid = SlowGrid.forCurve();
-    EqualDetection.Deaths deaths = EqualDetection.deaths(config, grid.nodes(), CRASHES);
-    Interval detection = Interval.of(deaths.seconds().sorted());
+    EqualDetection.Detections detections = EqualDetection.detections(config, grid.nodes(), CRASHES);
+    Interval detection = Interval.of(detections.seconds().sorted());
     List<SlowGrid.Count> counts = grid.run(config);
     Interval mistakes =
         Interval.ofRate(
@@ -88,27 +88,27 @@ public final class Curve {
         .with("detectionSeconds", detection.mean())
         .with("detectionLow", detection.low())
         .with("detectionHigh", detection.high())
-        .with("detectionP99", deaths.seconds().quantile(0.99))
+        .with("detectionP99", detections.seconds().quantile(0.99))
         .with("mistakesPerNodeHour", mistakes.mean())
         .with("mistakesLow", mistakes.low())
         .with("mistakesHigh", mistakes.high())
         .with("membersWronged", counts.stream().mapToInt(SlowGrid.Count::wronged).sum())
-        .with("neverDeclared", deaths.never())
-        .with("clustersNotFormed", deaths.unformed() + unformed);
+        .with("neverDeclared", detections.undetected())
+        .with("clustersNotFormed", detections.unformed() + unformed);
   }
 
   /// Returns the configuration with its suspicion timeout scaled.
   private static SwimConfig withScaledTimeout(SwimConfig config, double factor) {
-    SuspicionConfig usual = config.suspicion();
+    SuspicionConfig base = config.suspicion();
     return config.with(
         new SuspicionConfig(
-            usual.multiplier() * factor,
-            usual.minPeriods() * factor,
-            usual.maxFactor(),
-            usual.confirmations(),
-            usual.observers(),
-            usual.buddy(),
-            usual.skeptical(),
-            usual.roundNanos()));
+            base.multiplier() * factor,
+            base.minPeriods() * factor,
+            base.maxFactor(),
+            base.confirmations(),
+            base.observers(),
+            base.buddy(),
+            base.skeptical(),
+            base.roundNanos()));
   }
 }

@@ -37,20 +37,20 @@ record EqualDetection(
   /// Tunes SWIM's suspicion timeout iteratively. Detection time is a constant plus that timeout, so
   /// each step corrects the timeout by the remaining difference. One correction is usually enough.
   static EqualDetection find(int nodes, int crashes) {
-    Deaths ours = deaths(Contender.OURS.config(), nodes, crashes);
+    Detections ours = detections(Contender.OURS.config(), nodes, crashes);
     SwimConfig swim = Contender.SWIM.config();
     double secondsPerMultiplier = Math.log10(nodes) * swim.probe().periodNanos() / NANOS_PER_SECOND;
-    Deaths theirs = deaths(swim, nodes, crashes);
+    Detections theirs = detections(swim, nodes, crashes);
     for (int i = 0; i < TRIES && !equal(ours.mean(), theirs.mean()); i++) {
       double nextMultiplier =
           swim.suspicion().multiplier() + (ours.mean() - theirs.mean()) / secondsPerMultiplier;
       swim = swim.with(SuspicionConfig.fixed(Math.max(MULTIPLIER_MIN, nextMultiplier)));
-      theirs = deaths(swim, nodes, crashes);
+      theirs = detections(swim, nodes, crashes);
     }
-    @Nullable String unequal =
-        equal(ours.mean(), theirs.mean()) ? null : "no timeout makes SWIM as quick";
+    @Nullable String tuningError =
+        equal(ours.mean(), theirs.mean()) ? null : "could not tune SWIM to match our detection time";
     @Nullable String error =
-        Samples.NONE.withErrors(ours.error("ours"), theirs.error("SWIM"), unequal).error();
+        Samples.NONE.withErrors(ours.error("ours"), theirs.error("SWIM"), tuningError).error();
     return new EqualDetection(swim, ours.mean(), theirs.mean(), error);
   }
 
@@ -61,9 +61,9 @@ record EqualDetection(
   /// Detected and undetected crashes.
   ///
   /// @param seconds the detection time of each detected crash
-  /// @param never the number of undetected crashes
+  /// @param undetected the number of undetected crashes
   /// @param unformed the number of clusters that never converged
-  record Deaths(Samples seconds, int never, int unformed) {
+  record Detections(Samples seconds, int undetected, int unformed) {
     /// Returns the mean detection time in seconds. If no crash was detected, returns zero, and
     /// [#error] reports the problem.
     double mean() {
@@ -71,26 +71,26 @@ record EqualDetection(
     }
 
     /// Why the result is unreliable, or null.
-    @Nullable String error(String whose) {
+    @Nullable String error(String protocolName) {
       return Samples.NONE
           .withErrors(
-              never == 0 ? null : never + " crashes never declared dead by " + whose,
-              unformed == 0 ? null : unformed + " clusters of " + whose + " never formed")
+              undetected == 0 ? null : undetected + " crashes went undetected by " + protocolName,
+              unformed == 0 ? null : unformed + " clusters of " + protocolName + " never formed")
           .error();
     }
   }
 
-  static Deaths deaths(SwimConfig config, int nodes, int crashes) {
-    List<Deaths> each =
+  static Detections detections(SwimConfig config, int nodes, int crashes) {
+    List<Detections> perSeed =
         ParallelSeeds.run(
-            ParallelSeeds.range(1, SEEDS), seed -> deaths(config, seed, nodes, crashes / SEEDS));
-    return new Deaths(
-        new Samples(each.stream().flatMap(one -> one.seconds.sorted().stream()).toList()),
-        each.stream().mapToInt(Deaths::never).sum(),
-        each.stream().mapToInt(Deaths::unformed).sum());
+            ParallelSeeds.range(1, SEEDS), seed -> detections(config, seed, nodes, crashes / SEEDS));
+    return new Detections(
+        new Samples(perSeed.stream().flatMap(run -> run.seconds.sorted().stream()).toList()),
+        perSeed.stream().mapToInt(Detections::undetected).sum(),
+        perSeed.stream().mapToInt(Detections::unformed).sum());
   }
 
-  private static Deaths deaths(SwimConfig config, long seed, int nodes, int crashes) {
+  private static Detections detections(SwimConfig config, long seed, int nodes, int crashes) {
     MeasuredCluster cluster = new MeasuredCluster(seed, nodes, config);
     boolean formed = cluster.bootstrap(LIMIT_NANOS).isPresent();
     List<CrashDetection.Sample> samples = new CrashDetection(cluster).run(crashes);
@@ -99,6 +99,6 @@ record EqualDetection(
             .filter(sample -> sample.diedNanos() != CrashDetection.NEVER)
             .map(sample -> sample.diedNanos() / NANOS_PER_SECOND)
             .toList();
-    return new Deaths(new Samples(seconds), samples.size() - seconds.size(), formed ? 0 : 1);
+    return new Detections(new Samples(seconds), samples.size() - seconds.size(), formed ? 0 : 1);
   }
 }

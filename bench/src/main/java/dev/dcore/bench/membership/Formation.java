@@ -27,8 +27,8 @@ final class Formation {
 
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  private final List<Double> starts = new ArrayList<>();
-  private final List<Double> joins = new ArrayList<>();
+  private final List<Double> startSeconds = new ArrayList<>();
+  private final List<Double> joinSeconds = new ArrayList<>();
   private @Nullable String error;
 
   /// Runs one trial and records the duration of both phases. The cluster must not have been started
@@ -39,34 +39,36 @@ final class Formation {
     long launched = cluster.startApart();
     long started =
         board.await(
-            "each sees itself",
+            "every agent sees itself as alive",
             LIMIT,
             () ->
                 names.stream()
                     .map(List::of)
                     .allMatch(self -> board.allSee(self, self, Seen.ALIVE)));
-    starts.add((started - launched) / 1e9);
+    startSeconds.add((started - launched) / 1e9);
     Thread.sleep(SETTLING);
     long joinBegan = System.nanoTime();
-    joinAtOnce(cluster, names.subList(1, names.size()));
-    joins.add((cluster.awaitAllSeeAll(names, LIMIT) - joinBegan) / 1e9);
+    joinConcurrently(cluster, names.subList(1, names.size()));
+    joinSeconds.add((cluster.awaitAllSeeAll(names, LIMIT) - joinBegan) / 1e9);
   }
 
   void fail(TestbedFailed failure) {
     error = failure.sentence();
   }
 
+  /// Returns two rows for the given system: how long its real agents took to start, and how long
+  /// the join took until every member saw every other member.
   List<Row> rows(String system) {
     return List.of(
-        row("real, start of all agents: " + system, starts),
-        row("real, join until all see all: " + system, joins));
+        row("real, start of all agents: " + system, startSeconds),
+        row("real, join until all see all: " + system, joinSeconds));
   }
 
   private Row row(String name, List<Double> seconds) {
     return Row.of(Figure.atMost(name, "s", Figure.NONE), new Samples(seconds, error));
   }
 
-  private static void joinAtOnce(RealCluster cluster, List<String> names)
+  private static void joinConcurrently(RealCluster cluster, List<String> names)
       throws TestbedFailed, InterruptedException {
     List<Callable<String>> calls = new ArrayList<>();
     for (String name : names) {
@@ -81,7 +83,7 @@ final class Formation {
         call.get();
       }
     } catch (ExecutionException e) {
-      throw new TestbedFailed("an agent could not be told to join: " + e.getCause(), e);
+      throw new TestbedFailed("a join request to an agent failed: " + e.getCause(), e);
     }
   }
 }

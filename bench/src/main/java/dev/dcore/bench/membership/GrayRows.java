@@ -50,40 +50,40 @@ final class GrayRows {
     Figure figure =
         Figure.atMost(
             "gray (" + kindName + "), gone from the stable view, " + nodes + " nodes", "s", 30);
-    List<Double> gone = new ArrayList<>();
-    long views = 0;
-    int healthy = 0;
+    List<Double> removalSeconds = new ArrayList<>();
+    long viewChanges = 0;
+    int healthyRemoved = 0;
     int unsettled = 0;
     for (Optional<GrayFailures.Result> result : results) {
       if (result.isEmpty()) {
         unsettled++;
         continue;
       }
-      GrayFailures.Result each = result.get();
-      each.goneNanos().ifPresent(nanos -> gone.add(nanos / 1e9));
-      views = Math.max(views, each.views());
-      healthy += each.healthyRemoved();
+      GrayFailures.Result run = result.get();
+      run.goneNanos().ifPresent(nanos -> removalSeconds.add(nanos / 1e9));
+      viewChanges = Math.max(viewChanges, run.views());
+      healthyRemoved += run.healthyRemoved();
     }
-    @Nullable String error = error(results.size(), unsettled, gone.size(), views, healthy);
-    Samples seconds = new Samples(gone).withErrors(error);
+    @Nullable String error = error(results.size(), unsettled, removalSeconds.size(), viewChanges, healthyRemoved);
+    Samples seconds = new Samples(removalSeconds).withErrors(error);
     return Compared.alone(figure, seconds, Statistic.MAX, results.size())
-        .with("viewsMax", views)
-        .with("healthyRemoved", healthy);
+        .with("viewsMax", viewChanges)
+        .with("healthyRemoved", healthyRemoved);
   }
 
   /// Returns why the runs are invalid, or null. Each run must remove all gray nodes and no healthy
   /// node, in at most two view changes.
   private static @Nullable String error(
-      int runs, int unsettled, int gone, long views, int healthy) {
+      int runs, int unsettled, int completed, long viewChanges, int healthyRemoved) {
     if (unsettled > 0) {
-      return "no stable view of all in " + unsettled + " of " + runs + " runs";
+      return "the stable view never included all nodes in " + unsettled + " of " + runs + " runs";
     }
-    if (gone < runs) {
-      return "not gone within 2 minutes in " + (runs - gone) + " of " + runs + " runs";
+    if (completed < runs) {
+      return "gray nodes were not removed within 2 minutes in " + (runs - completed) + " of " + runs + " runs";
     }
-    if (healthy > 0) {
-      return healthy + " healthy nodes were removed";
+    if (healthyRemoved > 0) {
+      return healthyRemoved + " healthy nodes were removed";
     }
-    return views > 2 ? views + " views, not 2" : null;
+    return viewChanges > 2 ? viewChanges + " view changes occurred; expected at most 2" : null;
   }
 }

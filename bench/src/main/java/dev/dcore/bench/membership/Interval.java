@@ -15,7 +15,9 @@ record Interval(double mean, double low, double high) {
   /// If no event was observed, the 95 % upper bound on the expected count is three.
   static final double RULE_OF_THREE = 3;
 
-  /// @param runs one value per run; not empty
+  /// Computes the mean of the values and its confidence interval.
+  ///
+  /// @param runs one value per run; must not be empty
   static Interval of(List<Double> runs) {
     Choice random = Choices.seeded(1, "bootstrap").choice("resample");
     double[] means = new double[RESAMPLES];
@@ -33,9 +35,10 @@ record Interval(double mean, double low, double high) {
         means[(int) ((1 - TAIL) * RESAMPLES)]);
   }
 
-  /// Returns the interval of an event rate.
+  /// Returns the mean rate of an event, with its confidence interval.
   ///
-  /// @param exposure the observation time of each run
+  /// @param events the number of events in each run
+  /// @param exposure how long each run was observed
   static Interval ofRate(List<Double> events, double exposure) {
     Interval counts = of(events);
     double high =

@@ -9,13 +9,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// The membership measurements taken on one simulated cluster. All of them use the same cluster,
-/// because bootstrapping a cluster takes most of the run time.
+/// The membership measurements taken over the life of one simulated cluster. All of them use the
+/// same cluster, because bootstrapping a cluster takes most of the run time.
 ///
 /// @param bootstrapNanos the time until all nodes had the same member list; empty on a timeout
 /// @param idleBytes the bytes that each node sends per second while the cluster is idle
+/// @param idleStreamBytes the part of `idleBytes` that is sent over streams instead of datagrams
 /// @param updates how updates spread without packet loss
 /// @param lossyUpdates how updates spread with packet loss
+/// @param crashes how quickly each crash was detected
 record Life(
     OptionalLong bootstrapNanos,
     double idleBytes,

@@ -42,23 +42,23 @@ final class LifeRows {
   ///   configuration gets at most two
   /// @param progress receives a message whenever a cluster finishes
   static List<Row> measure(int seeds, Life.Plan ours, Life.Plan others, Consumer<String> progress) {
-    List<Contender> all = new ArrayList<>(Collections.nCopies(seeds, Contender.OURS));
-    all.addAll(Collections.nCopies(Math.min(2, seeds), Contender.SWIM));
-    all.addAll(Collections.nCopies(Math.min(2, seeds), Contender.MEMBERLIST));
-    progress.accept(all.size() + " clusters of " + ours.nodes());
+    List<Contender> contenders = new ArrayList<>(Collections.nCopies(seeds, Contender.OURS));
+    contenders.addAll(Collections.nCopies(Math.min(2, seeds), Contender.SWIM));
+    contenders.addAll(Collections.nCopies(Math.min(2, seeds), Contender.MEMBERLIST));
+    progress.accept(contenders.size() + " clusters of " + ours.nodes());
     List<Life> measured =
         ParallelSeeds.run(
-            ParallelSeeds.range(0, all.size()),
-            at -> {
-              Contender contender = all.get((int) at);
+            ParallelSeeds.range(0, contenders.size()),
+            index -> {
+              Contender contender = contenders.get((int) index);
               Life.Plan plan = contender == Contender.OURS ? ours : others;
-              Life life = Life.measure(contender.config(), at + 1, plan);
+              Life life = Life.measure(contender.config(), index + 1, plan);
               progress.accept("measured a cluster of " + contender.word());
               return life;
             });
     Map<Contender, List<Life>> lives = new EnumMap<>(Contender.class);
-    for (int i = 0; i < all.size(); i++) {
-      lives.computeIfAbsent(all.get(i), _ -> new ArrayList<>()).add(measured.get(i));
+    for (int i = 0; i < contenders.size(); i++) {
+      lives.computeIfAbsent(contenders.get(i), _ -> new ArrayList<>()).add(measured.get(i));
     }
     return new LifeRows(ours.nodes(), lives).rows();
   }
@@ -80,6 +80,7 @@ final class LifeRows {
         (life, _) -> life.lossyUpdates().stream().map(sample -> seconds(sample.allKnowNanos())),
         null,
         Map.of());
+    // The extra field "ofTheseStreams" is the part of the idle traffic that is sent over streams.
     Metric streams = (life, _) -> Stream.of(life.idleStreamBytes());
     add(
         Figure.atMost("idle, sent by a node, " + nodes + " nodes", "bytes/s", 250),
@@ -90,32 +91,33 @@ final class LifeRows {
     return rows;
   }
 
+  /// Adds rows for the time from a crash until a member first suspects the node, and until all
+  /// members know that it is dead.
   private void addDetection() {
     double period = Contender.OURS.config().probe().periodNanos() / NANOS_PER_SECOND;
     double probeFailureSeconds = failSeconds(Contender.OURS);
     Metric suspected = crashes(CrashDetection.Sample::suspectedNanos);
     double swimMeanSeconds = finiteMean(Contender.SWIM, suspected);
-    Map<String, Object> seconds = new LinkedHashMap<>();
+    Map<String, Object> extraFields = new LinkedHashMap<>();
     for (Contender each : lives.keySet()) {
       double mean = finiteMean(each, suspected);
       if (!Double.isNaN(mean)) {
-        seconds.put(each.word() + "Seconds", mean);
+        extraFields.put(each.word() + "Seconds", mean);
       }
     }
     if (!Double.isNaN(swimMeanSeconds)) {
-      Samples compared = samples(Contender.SWIM, suspected);
-      Interval confidence = Interval.of(compared.sorted());
-      seconds.put("swimSecondsLow", confidence.low());
-      seconds.put("swimSecondsHigh", confidence.high());
-      seconds.put("swimRuns", compared.count());
+      Samples swimSamples = samples(Contender.SWIM, suspected);
+      Interval confidence = Interval.of(swimSamples.sorted());
+      extraFields.put("swimSecondsLow", confidence.low());
+      extraFields.put("swimSecondsHigh", confidence.high());
+      extraFields.put("swimRuns", swimSamples.count());
     }
     add(
         Figure.atMost("crash to first suspicion ÷ plain SWIM", "×", 0.75),
         Statistic.MEAN,
         (life, contender) -> suspected.of(life, contender).map(each -> each / swimMeanSeconds),
         Theory.scheduledMeanSeconds(period, probeFailureSeconds)
-            / Theory.randomMeanSeconds(period, failSeconds(Contender.SWIM)),
-        seconds);
+            / Theory.randomMeanSeconds(period, failSeconds(Contender.SWIM)), extraFields);
     add(
         Figure.atMost("crash to first suspicion", "s", 2 * period + probeFailureSeconds),
         Statistic.P999,
@@ -123,9 +125,9 @@ final class LifeRows {
         Theory.scheduledMaxSeconds(period, probeFailureSeconds),
         Map.of(
             "targetIs",
-            "2 periods and what a probe takes from its start until it has failed, "
+            "2 periods plus the time that a probe takes to fail, "
                 + Row.rounded(probeFailureSeconds)
-                + " s: a direct ping, then relays"));
+                + " s for the direct and indirect pings"));
     add(
         Figure.atMost("crash until all know", "s", 6),
         Statistic.P99,
@@ -148,6 +150,8 @@ final class LifeRows {
     return (probe.timeoutNanos() + probe.indirectNanos()) / NANOS_PER_SECOND;
   }
 
+  /// Adds two rows for one loss rate: the gossip rounds until an update reaches all nodes, and the
+  /// most times that any node sent the update.
   private void addUpdates(
       String loss,
       double lossRate,
@@ -168,7 +172,7 @@ final class LifeRows {
         Theory.gossipRounds(nodes, config.gossip().fanout(), lossRate),
         lossRate == 0
             ? Map.of()
-            : Map.of("lossIs", "of datagrams, from the update until all know it"));
+            : Map.of("lossIs", "datagram loss while the update spreads"));
     add(
         Figure.atMost(name + ", sends of a node", "sends", 12),
         Statistic.MAX,
@@ -180,16 +184,16 @@ final class LifeRows {
   /// Returns two extra fields for a row: the mean number of sends per node, and the total number of
   /// anti-entropy frames over all updates.
   private Map<String, Object> sends(Function<Life, List<UpdateSpread.Sample>> updatesOf) {
-    List<UpdateSpread.Sample> all =
+    List<UpdateSpread.Sample> ourSamples =
         ours().stream().flatMap(l -> updatesOf.apply(l).stream()).toList();
     Map<String, Object> extraFields = new LinkedHashMap<>();
-    all.stream()
+    ourSamples.stream()
         .mapToDouble(UpdateSpread.Sample::sendsMean)
         .average()
         .ifPresent(mean -> extraFields.put("mean", mean));
     extraFields.put(
         "framesOfReconciliationInAll",
-        all.stream().mapToLong(UpdateSpread.Sample::reconciled).sum());
+        ourSamples.stream().mapToLong(UpdateSpread.Sample::reconciled).sum());
     return extraFields;
   }
 
@@ -208,16 +212,18 @@ final class LifeRows {
     return nanos == Long.MAX_VALUE ? Double.POSITIVE_INFINITY : nanos / NANOS_PER_SECOND;
   }
 
+  /// Adds a row for the metric. The row is omitted if there are too few samples for the statistic
+  /// and there is no error to report.
   private void add(
       Figure figure,
       Statistic statistic,
       Metric metric,
       @Nullable Double theory,
       Map<String, Object> extraFields) {
-    Samples all = samples(Contender.OURS, metric);
-    Samples finite = new Samples(all.sorted().stream().filter(Double::isFinite).toList());
-    @Nullable String error = error(all.count(), finite.count());
-    if (!all.isEmpty() && (error != null || finite.count() >= statistic.samplesMin())) {
+    Samples ourSamples = samples(Contender.OURS, metric);
+    Samples finite = new Samples(ourSamples.sorted().stream().filter(Double::isFinite).toList());
+    @Nullable String error = error(ourSamples.count(), finite.count());
+    if (!ourSamples.isEmpty() && (error != null || finite.count() >= statistic.samplesMin())) {
       rows.add(
           Compared.row(
                   figure,
@@ -233,9 +239,9 @@ final class LifeRows {
 
   /// Returns why the samples are invalid, or null if they are valid. They are invalid if a measured
   /// event never happened, or if a cluster never formed.
-  private @Nullable String error(int all, int finite) {
-    if (finite < all) {
-      return (all - finite) + " of " + all + " never completed, or had no baseline";
+  private @Nullable String error(int total, int finite) {
+    if (finite < total) {
+      return (total - finite) + " of " + total + " samples never completed, or had no baseline";
     }
     long unformed = ours().stream().filter(life -> life.bootstrapNanos().isEmpty()).count();
     return unformed == 0 ? null : unformed + " of " + ours().size() + " clusters never formed";

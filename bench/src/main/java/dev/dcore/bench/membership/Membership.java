@@ -27,8 +27,8 @@ public final class Membership {
 
       - *of*: the statistic that summarizes the runs. *seeds*: the number of simulated clusters.
       - *SWIM*: the protocol of the paper with the same period and timeouts. *memberlist*: the same protocol with the parameters of HashiCorp's `DefaultLANConfig`. Both run in the same simulator.
-      - *÷*: our value divided by SWIM's, or by what the note names.
-      - *theory*: the value by a published formula.
+      - *÷*: our value divided by SWIM's, or by the baseline named in the row's note.
+      - *theory*: the value that a published formula predicts.
       """;
 
   static final Table TABLE =
@@ -53,9 +53,11 @@ public final class Membership {
     this.progress = progress;
   }
 
+  /// Creates the benchmark.
+  ///
   /// @param progress receives a short description of each step
   public static Benchmark benchmark(Dcore dcore, Consumer<String> progress) {
-    Membership all = new Membership(progress);
+    Membership membership = new Membership(progress);
     return new Benchmark(
         "membership",
         "membership-bench",
@@ -71,20 +73,20 @@ public final class Membership {
                         new Life.Plan(NODES, 60, 15, 15, 250),
                         new Life.Plan(NODES, 60, 10, 10, 250),
                         progress)),
-            new Benchmark.Part("idle", all::idle),
+            new Benchmark.Part("idle", membership::idle),
             // Measures false positives caused by slow members, with the cluster size used in the
             // Lifeguard paper.
-            all.part("slow", () -> MistakeRows.slow(SlowGrid.ofPaper(), 200, progress)),
+            membership.part("slow", () -> MistakeRows.slow(SlowGrid.ofPaper(), 200, progress)),
             // False positives with 1,000 nodes. This takes half an hour, because a quarter of the
             // members are slow and keep the whole cluster busy.
             new Benchmark.Part(
                 "slow-large", false, () -> MistakeRows.slow(SlowGrid.coarse(NODES), 40, progress)),
-            all.part("loss", () -> MistakeRows.lossy(NODES, 4, 2_500, progress)),
+            membership.part("loss", () -> MistakeRows.lossy(NODES, 4, 2_500, progress)),
             // Measures how partly failed nodes ("gray failures") are removed from the stable
             // membership view.
-            all.part("gray", () -> GrayRows.measure(NODES, 2)),
-            all.part("split", () -> SplitRow.measure(NODES, 2, Duration.ofHours(1))),
-            all.part("simulator", () -> new SimulatorRows(dcore).measure())),
+            membership.part("gray", () -> GrayRows.measure(NODES, 2)),
+            membership.part("split", () -> SplitRow.measure(NODES, 2, Duration.ofHours(1))),
+            membership.part("simulator", () -> new SimulatorRows(dcore).measure())),
         () -> LifeRows.measure(1, QUICK, QUICK, progress),
         OMITTED_BY_QUICK);
   }
@@ -94,9 +96,9 @@ public final class Membership {
   public static List<Row> detection(Extent extent) {
     Life.Plan plan = new Life.Plan(extent.nodes(NODES), 0, 0, 0, extent.rounds(PUBLISHED_CRASHES));
     // Start the slowest simulation first, to balance the work across cores.
-    List<Contender> all = List.of(Contender.values()).reversed();
+    List<Contender> contenders = List.of(Contender.values()).reversed();
     return ParallelSeeds.run(
-            ParallelSeeds.range(0, all.size()), at -> detection(all.get((int) at), plan))
+            ParallelSeeds.range(0, contenders.size()), index -> detection(contenders.get((int) index), plan))
         .reversed();
   }
 
@@ -113,7 +115,7 @@ public final class Membership {
         new Samples(seconds)
             .withErrors(
                 life.bootstrapNanos().isEmpty() ? "the cluster never formed" : null,
-                seconds.size() < plan.crashes() ? "a crash never became known to all" : null));
+                seconds.size() < plan.crashes() ? "some members never learned of a crash" : null));
   }
 
   private Benchmark.Part part(String name, Benchmark.Measurement measurement) {

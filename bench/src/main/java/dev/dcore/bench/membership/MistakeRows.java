@@ -25,13 +25,13 @@ final class MistakeRows {
   /// count to ours. For a fair comparison, SWIM's timeout is first tuned so that both protocols
   /// detect real crashes equally fast.
   static List<Row> slow(SlowGrid grid, int crashes, Consumer<String> progress) {
-    progress.accept("SWIM's timeout for equal detection, " + grid.nodes() + " nodes");
-    EqualDetection equal = EqualDetection.find(grid.nodes(), crashes);
+    progress.accept("tuning SWIM's timeout to match our detection time, " + grid.nodes() + " nodes");
+    EqualDetection tunedSwim = EqualDetection.find(grid.nodes(), crashes);
     progress.accept("slow nodes, " + grid.nodes() + " nodes, " + grid.points().size() + " points");
     SlowGrid.Count ours = sum(grid.run(Contender.OURS.config()));
     progress.accept("ours made " + ours.declarations() + " mistakes; next, SWIM");
-    SlowGrid.Count swim = sum(grid.run(equal.config()));
-    progress.accept("SWIM made " + swim.declarations() + "; next, memberlist");
+    SlowGrid.Count swim = sum(grid.run(tunedSwim.config()));
+    progress.accept("SWIM made " + swim.declarations() + " mistakes; next, memberlist");
     SlowGrid.Count memberlist = sum(grid.run(Contender.MEMBERLIST.config()));
     Figure figure =
         Figure.atLeast(
@@ -39,7 +39,7 @@ final class MistakeRows {
     Samples ratio =
         Samples.of(ratio(swim, ours))
             .withErrors(
-                equal.error(),
+                tunedSwim.error(),
                 ours.error("ours"),
                 swim.error("SWIM"),
                 memberlist.error("memberlist"));
@@ -47,10 +47,10 @@ final class MistakeRows {
     Row row =
         Compared.row(figure, ratio, Statistic.MEDIAN, points, null, ratio(swim, memberlist), null)
             .with("points", points)
-            .with("grid", grid.words())
+            .with("grid", grid.describe())
             .with("nodeHours", grid.nodeHours())
-            .with("detectionSeconds", equal.seconds())
-            .with("swimDetectionSeconds", equal.swimSeconds())
+            .with("detectionSeconds", tunedSwim.seconds())
+            .with("swimDetectionSeconds", tunedSwim.swimSeconds())
             .with("mistakes", ours.declarations())
             .with("swimMistakes", swim.declarations())
             .with("memberlistMistakes", memberlist.declarations())
@@ -60,10 +60,10 @@ final class MistakeRows {
             .with("swimMembersWronged", swim.wronged())
             .with("suspicionsInAllViews", ours.suspicions())
             .with("swimSuspicionsInAllViews", swim.suspicions())
-            .with("swimMultiplier", equal.config().suspicion().multiplier());
+            .with("swimMultiplier", tunedSwim.config().suspicion().multiplier());
     return List.of(
         ours.declarations() == 0
-            ? row.with("ratioIs", "as if ours had made one mistake; it made none")
+            ? row.with("ratioIs", "a lower bound: we had no false positives, so the divisor is 1")
             : row);
   }
 
@@ -92,7 +92,7 @@ final class MistakeRows {
             ParallelSeeds.range(1, seeds),
             seed -> {
               SlowGrid.Count count = lossy(Contender.OURS.config(), seed, nodes, seconds);
-              progress.accept("saw " + nodes + " nodes for " + seconds + " s");
+              progress.accept("simulated " + nodes + " nodes for " + seconds + " s");
               return count;
             });
     SlowGrid.Count ours = sum(counts);
@@ -101,8 +101,7 @@ final class MistakeRows {
     double periods = seconds * 1e9 / swim.probe().periodNanos();
     double nodeSeconds = (double) nodes * seeds * seconds;
     Samples deaths = Samples.of((double) ours.declarations()).withErrors(ours.error("ours"));
-    Row row =
-        Compared.alone(figure, deaths, Statistic.MEDIAN, seeds)
+    Row row = Compared.alone(figure, deaths, Statistic.MEDIAN, seeds)
             .with("nodeSeconds", Math.round(nodeSeconds))
             .with("membersWronged", ours.wronged())
             .with("suspicionsInAllViews", ours.suspicions())

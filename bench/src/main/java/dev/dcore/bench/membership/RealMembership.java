@@ -45,9 +45,9 @@ public final class RealMembership {
 
       Agents as they are shipped, and HashiCorp's `serf` with its defaults, all on one machine. Each cluster runs alone, in a network namespace where all traffic is counted.
 
-      - *all see all*: from when the last member has its port; the median of several clusters.
-      - *killed* is SIGKILL, *frozen* is SIGSTOP. The time ends when the last of the others sees the member dead.
-      - *idle*: one minute, which begins two minutes after the join: the streams of the start have closed by then.
+      - *all see all*: median time from the last port bind until all members see each other.
+      - *killed* is SIGKILL, *frozen* is SIGSTOP. The time ends when every survivor sees the member dead.
+      - *idle*: measured for one minute, two minutes after the join. Streams opened at startup have closed by then.
       """;
 
   private static final Table TABLE =
@@ -61,7 +61,7 @@ public final class RealMembership {
   ///   cluster is first left to settle for twice this time
   private record Plan(int nodes, int joins, int losses, Duration idle) {}
 
-  /// The measured figures. The target is to beat Serf in the same run.
+  /// The quantities that are measured. The target for each is to beat Serf in the same run.
   private enum Aspect {
     JOIN("real, all see all once all are bound", "s", Double.POSITIVE_INFINITY),
     KILLED("real, a killed one is seen dead by all", "s", Double.POSITIVE_INFINITY),
@@ -74,7 +74,7 @@ public final class RealMembership {
     private final String unit;
     private final double targetMax;
 
-    /// @param targetMax an upper bound on the target, whatever Serf's result
+    /// @param targetMax caps the target, which is otherwise Serf's result
     Aspect(String title, String unit, double targetMax) {
       this.title = title;
       this.unit = unit;
@@ -130,12 +130,12 @@ public final class RealMembership {
       throws InterruptedException {
     Duration idle = extent.time(Duration.ofMinutes(1));
     Plan plan = new Plan(extent.nodes(16), extent.rounds(5), extent.rounds(3), idle);
-    return new RealMembership(dcore, progress).concurrently(plan);
+    return new RealMembership(dcore, progress).measureBothSystems(plan);
   }
 
   /// Measures both systems. Cluster formation is timed for one system at a time. The two full runs
   /// then run concurrently, because they spend most of their time waiting.
-  private List<Row> concurrently(Plan plan) throws InterruptedException {
+  private List<Row> measureBothSystems(Plan plan) throws InterruptedException {
     Formation serfFormation = new Formation();
     Formation ourFormation = new Formation();
     for (int i = 0; i < plan.joins; i++) {
@@ -159,11 +159,11 @@ public final class RealMembership {
     }
   }
 
-  private void timeFormation(String kind, Plan plan, Formation formation)
+  private void timeFormation(String system, Plan plan, Formation formation)
       throws InterruptedException {
-    progress.accept(plan.nodes + " real nodes of " + kind + " start, and then join");
+    progress.accept(plan.nodes + " real nodes of " + system + " start, and then join");
     try (Namespace namespace = Namespace.make();
-        RealCluster cluster = cluster(kind, plan, namespace)) {
+        RealCluster cluster = cluster(system, plan, namespace)) {
       formation.time(cluster, RealCluster.names(1, plan.nodes));
     } catch (TestbedFailed e) {
       formation.fail(e);
@@ -220,19 +220,19 @@ public final class RealMembership {
 
   /// Times the join of one new cluster. A failure is only logged, because the full run that follows
   /// will hit the same failure and report it.
-  private void join(String kind, Plan plan, List<Double> seconds) throws InterruptedException {
-    progress.accept(plan.nodes + " real nodes of " + kind + " join");
+  private void join(String system, Plan plan, List<Double> seconds) throws InterruptedException {
+    progress.accept(plan.nodes + " real nodes of " + system + " join");
     try (Namespace namespace = Namespace.make();
-        RealCluster cluster = cluster(kind, plan, namespace)) {
+        RealCluster cluster = cluster(system, plan, namespace)) {
       seconds.add(startAndTimeJoin(cluster, plan));
     } catch (TestbedFailed e) {
       progress.accept(e.sentence());
     }
   }
 
-  private RealCluster cluster(String kind, Plan plan, Namespace namespace) throws TestbedFailed {
-    Path directory = dcore.scratch().resolve("real-" + kind + "-" + clusters.incrementAndGet());
-    return kind.equals("serf")
+  private RealCluster cluster(String system, Plan plan, Namespace namespace) throws TestbedFailed {
+    Path directory = dcore.scratch().resolve("real-" + system + "-" + clusters.incrementAndGet());
+    return system.equals("serf")
         ? new SerfCluster(namespace, directory, plan.nodes)
         : new DcoreCluster(
             Agent.at(dcore.root(), directory, namespace, "127.0.0.1", 1, plan.nodes));
@@ -252,12 +252,12 @@ public final class RealMembership {
   /// measured yet reports that error.
   ///
   /// @param joins the join times of earlier clusters. This cluster's time is added to the list
-  private Map<Aspect, Samples> fullRun(String kind, Plan plan, List<Double> joins)
+  private Map<Aspect, Samples> fullRun(String system, Plan plan, List<Double> joins)
       throws InterruptedException {
     Map<Aspect, Samples> results = new EnumMap<>(Aspect.class);
-    progress.accept(plan.nodes + " real nodes of " + kind);
+    progress.accept(plan.nodes + " real nodes of " + system);
     try (Namespace namespace = Namespace.make();
-        RealCluster cluster = cluster(kind, plan, namespace)) {
+        RealCluster cluster = cluster(system, plan, namespace)) {
       Traffic traffic = new Traffic(namespace);
       joins.add(startAndTimeJoin(cluster, plan));
       results.put(Aspect.JOIN, new Samples(joins));
@@ -320,17 +320,17 @@ public final class RealMembership {
     Board board = cluster.board();
     for (int i = 0; i < losses; i++) {
       cluster.awaitAllSeeAll(alive, LIMIT);
-      String lost = alive.remove(VICTIM_INDEX);
+      String victim = alive.remove(VICTIM_INDEX);
       long began = System.nanoTime();
-      cluster.signal(lost, signal);
+      cluster.signal(victim, signal);
       long seen =
           board.await(
-              "all see " + lost + " dead",
+              "all see " + victim + " dead",
               LIMIT,
-              () -> board.allSee(alive, List.of(lost), Seen.DEAD));
+              () -> board.allSee(alive, List.of(victim), Seen.DEAD));
       seconds.add(seconds(began, seen));
       if (!signal.equals("KILL")) {
-        cluster.signal(lost, "KILL");
+        cluster.signal(victim, "KILL");
       }
     }
     return new Samples(seconds);

@@ -28,8 +28,8 @@ public final class SimulatedAggregates {
       progress.accept(nodes + " simulated nodes");
       AggregateSpread cluster = new AggregateSpread(nodes, SEED);
       String name = nodes + " nodes, aggregate, ";
-      // publish() makes every member publish a value, and returns the seconds until their sums
-      // converge.
+      // publish() makes every member publish a value. It returns how many seconds pass until the
+      // members' estimates of the sum converge.
       rows.add(row(name + "first values", "s", List.of(cluster.publish(1))));
       List<Double> changes = new ArrayList<>();
       for (int i = 1; i <= extent.rounds(CHANGES); i++) {
@@ -38,6 +38,7 @@ public final class SimulatedAggregates {
       rows.add(row(name + "changed values", "s", changes));
       List<Double> sent = cluster.traffic(TRAFFIC_PERIOD).stream().map(each -> each / 1e3).toList();
       rows.add(row(name + "sent by a member", "kB/s", sent));
+      // Kill a tenth of the members, and measure how long the sum takes to converge again.
       rows.add(row(name + "a tenth killed", "s", List.of(cluster.killATenth())));
     }
     return rows;

@@ -50,8 +50,8 @@ record SimulatorRows(Dcore dcore) {
   }
 
   private static Row row(Figure figure, double value, SimulatorRun run) {
-    Samples one = Samples.of(value).withErrors(run.error());
-    return Compared.alone(figure, one, Statistic.MEDIAN, 1)
+    Samples sample = Samples.of(value).withErrors(run.error());
+    return Compared.alone(figure, sample, Statistic.MEDIAN, 1)
         .with("traceHash", run.json().get("traceHash"))
         .with("onOneCore", !Machine.onOneCore().isEmpty());
   }

@@ -31,10 +31,11 @@ record SlowGrid(int nodes, List<SlowNodes.Point> points) {
     points = List.copyOf(points);
   }
 
-  /// The false positives at one point.
+  /// The false positives counted at one point of the grid.
   ///
-  /// @param declarations how often any member wrongly declared another dead (FP in the paper)
-  /// @param atHealthy how many of those declarations came from members that were not slow (FP-)
+  /// @param declarations how often any member wrongly declared another dead ("FP" in the paper)
+  /// @param atHealthy how many of those declarations came from members that were not slow ("FP-" in
+  ///   the paper)
   /// @param wronged how many distinct members were wrongly declared dead
   /// @param unformed how many clusters never converged. If nonzero, the other counts are invalid
   record Count(long declarations, long atHealthy, long suspicions, int wronged, int unformed) {
@@ -101,7 +102,7 @@ record SlowGrid(int nodes, List<SlowNodes.Point> points) {
   }
 
   /// Lists the values of C, D and I.
-  String words() {
+  String describe() {
     return "C "
         + values(SlowNodes.Point::members)
         + ", D "
@@ -115,9 +116,9 @@ record SlowGrid(int nodes, List<SlowNodes.Point> points) {
     return Duration.ofNanos(nanos).toMillis();
   }
 
-  private String values(Function<SlowNodes.Point, Number> which) {
+  private String values(Function<SlowNodes.Point, Number> parameter) {
     return points.stream()
-        .map(which)
+        .map(parameter)
         .distinct()
         .map(String::valueOf)
         .collect(Collectors.joining(" "));

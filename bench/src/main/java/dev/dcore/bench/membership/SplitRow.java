@@ -20,12 +20,12 @@ final class SplitRow {
   ///
   /// @param formed whether the cluster converged before the partition
   /// @param nanos the time to merge, or empty on a timeout
-  private record Healed(boolean formed, OptionalLong nanos) {}
+  private record Outcome(boolean formed, OptionalLong nanos) {}
 
   private SplitRow() {}
 
   static List<Row> measure(int nodes, int seeds, Duration partitionDuration) {
-    List<Healed> healed =
+    List<Outcome> outcomes =
         ParallelSeeds.run(
             ParallelSeeds.range(1, seeds),
             seed -> {
@@ -35,21 +35,21 @@ final class SplitRow {
                   formed
                       ? cluster.splitInHalves(partitionDuration.toNanos(), LIMIT_NANOS)
                       : OptionalLong.empty();
-              return new Healed(formed, nanos);
+              return new Outcome(formed, nanos);
             });
     List<Double> seconds =
-        healed.stream()
-            .map(Healed::nanos)
+        outcomes.stream()
+            .map(Outcome::nanos)
             .filter(OptionalLong::isPresent)
             .map(each -> each.getAsLong() / 1e9)
             .toList();
-    long unformed = healed.stream().filter(each -> !each.formed).count();
+    long unformed = outcomes.stream().filter(each -> !each.formed).count();
     @Nullable String error =
         unformed > 0
             ? unformed + " of " + seeds + " clusters never formed"
             : seconds.size() == seeds
                 ? null
-                : (seeds - seconds.size()) + " did not heal in 10 minutes";
+                : (seeds - seconds.size()) + " clusters did not merge within 10 minutes";
     String half = String.valueOf(nodes / 2);
     Figure figure =
         Figure.atMost(
@@ -62,7 +62,7 @@ final class SplitRow {
                 + " min, until one view",
             "s",
             60);
-    Samples healedIn = new Samples(seconds).withErrors(error);
-    return List.of(Compared.alone(figure, healedIn, Statistic.MAX, seeds));
+    Samples mergeSeconds = new Samples(seconds).withErrors(error);
+    return List.of(Compared.alone(figure, mergeSeconds, Statistic.MAX, seeds));
   }
 }

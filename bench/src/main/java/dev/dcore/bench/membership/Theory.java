@@ -41,13 +41,14 @@ final class Theory {
     return 2 * periodSeconds + failSeconds;
   }
 
-  /// The probability that a live member is suspected in a period, if each message arrives with
-  /// probability `arrives`: `q (1 - p²) (1 - q p⁴)^k e^q / (e^q - 1)`, with q = 1 (Gupta, Chandra,
+  /// The probability that a live member is falsely suspected in a period: `q (1 - p²) (1 - q p⁴)^k
+  /// e^q / (e^q - 1)`. Here p is the probability that a message is delivered, k is the number of
+  /// relays, and q is the fraction of live members, which is taken as 1 (Gupta, Chandra,
   /// Goldszmidt, "On scalable and efficient distributed failure detectors", PODC 2001, theorem 2;
   /// SWIM, section 3.1).
-  static double swimFalseSuspicion(double arrives, int relays) {
-    double direct = 1 - arrives * arrives;
-    double indirect = 1 - Math.pow(arrives, 4);
-    return direct * Math.pow(indirect, relays) * swimPeriodsToDetect();
+  static double swimFalseSuspicion(double deliveryProbability, int relays) {
+    double directFailure = 1 - deliveryProbability * deliveryProbability;
+    double indirectFailure = 1 - Math.pow(deliveryProbability, 4);
+    return directFailure * Math.pow(indirectFailure, relays) * swimPeriodsToDetect();
   }
 }

@@ -1,4 +1,5 @@
-/// `dcore bench membership`, in the simulator and with real agents. Start with [Membership].
+/// Implements `dcore bench membership`, which measures the membership protocol in the simulator and
+/// with real agents. Start with [Membership].
 ///
 /// Invariant: our simulated results use the default configuration, and depend only on the seeds.
 @NullMarked

@@ -17,9 +17,11 @@ import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.TP;
 import org.jgroups.stack.ProtocolStack;
 
-/// Messaging over JGroups' stock TCP stack with its fastest bundler. Features that contact other
-/// ports are disabled. Only one-way messages are measured. Requests merely fetch the receiver's
-/// message count, so they are sent out of band, one at a time.
+/// Messaging over JGroups' stock TCP stack with its fastest message bundler. Features that contact
+/// other ports are disabled.
+///
+/// Only one-way messages are measured. The benchmark uses requests only to fetch the receiver's
+/// message count, so they are sent one at a time and flagged as out-of-band (OOB).
 final class JGroupsLink implements Link, org.jgroups.Receiver {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final String CLUSTER = "bench";
@@ -36,7 +38,7 @@ final class JGroupsLink implements Link, org.jgroups.Receiver {
   static String receive(Receiver receiver) throws Exception {
     int port = freePort();
     JChannel channel = channel(port, port);
-    var _ = channel.setReceiver(new Answering(channel, receiver)).connect(CLUSTER);
+    var _ = channel.setReceiver(new Responder(channel, receiver)).connect(CLUSTER);
     return String.valueOf(port);
   }
 
@@ -53,8 +55,10 @@ final class JGroupsLink implements Link, org.jgroups.Receiver {
     return link;
   }
 
-  /// @param first the port of the cluster's first member, which is the receiver
-  private static JChannel channel(int port, int first) throws Exception {
+  /// Creates a channel that listens on `port`.
+  ///
+  /// @param receiverPort the port of the receiver, which is the cluster's first member
+  private static JChannel channel(int port, int receiverPort) throws Exception {
     JChannel channel = new JChannel("tcp.xml");
     ProtocolStack stack = channel.getProtocolStack();
     TP transport = stack.getTransport();
@@ -66,7 +70,7 @@ final class JGroupsLink implements Link, org.jgroups.Receiver {
     // Remove FD_SOCK2, which would probe a range of ports to find a peer.
     var _ = stack.removeProtocol(FD_SOCK2.class);
     TCPPING members = stack.findProtocol(TCPPING.class);
-    members.setInitialHosts(List.of(new InetSocketAddress(LOOPBACK, first)));
+    members.setInitialHosts(List.of(new InetSocketAddress(LOOPBACK, receiverPort)));
     return channel;
   }
 
@@ -78,7 +82,7 @@ final class JGroupsLink implements Link, org.jgroups.Receiver {
     }
   }
 
-  /// The receiver joined first, so it is the coordinator.
+  /// Returns the receiver's address. The receiver joined first, so it is the JGroups coordinator.
   private Address receiver() {
     return channel.getView().getCoord();
   }
@@ -112,7 +116,7 @@ final class JGroupsLink implements Link, org.jgroups.Receiver {
   }
 
   /// The receiving end.
-  private record Answering(JChannel channel, Receiver receiver) implements org.jgroups.Receiver {
+  private record Responder(JChannel channel, Receiver receiver) implements org.jgroups.Receiver {
     @Override
     public void receive(Message message) {
       if (!message.isFlagSet(Message.Flag.OOB)) {

@@ -42,7 +42,7 @@ final class MessageLoad {
           for (long now = System.nanoTime(); now < until; ) {
             byte[] answer = link.request(body);
             if (answer.length != BODY_BYTES) {
-              throw new IOException("an answer has " + answer.length + " bytes");
+              throw new IOException("unexpected response size: " + answer.length + " bytes");
             }
             long answeredAt = System.nanoTime();
             latencies.add(answeredAt - now);
@@ -64,14 +64,14 @@ final class MessageLoad {
       long sent = 0;
       byte[] body = new byte[BODY_BYTES];
       while (System.nanoTime() - began < duration.toNanos()) {
-        take(permits, BATCH);
+        acquire(permits, BATCH);
         for (int i = 0; i < BATCH; i++) {
           link.send(body);
         }
         sent += BATCH;
       }
       // Wait until all messages have been handled.
-      take(permits, WINDOW);
+      acquire(permits, WINDOW);
       return sent * NANOS_PER_SECOND / (System.nanoTime() - began);
     } finally {
       counter.interrupt();
@@ -89,11 +89,12 @@ final class MessageLoad {
         last = now;
       }
     } catch (IOException | InterruptedException _) {
-      // Either the run is over, or the sender will time out waiting for permits.
+      // An interrupt means that the run is over. An I/O error needs no handling here, because the
+      // sender then times out waiting for permits and fails the run.
     }
   }
 
-  private static void take(Semaphore permits, int messages)
+  private static void acquire(Semaphore permits, int messages)
       throws IOException, InterruptedException {
     if (!permits.tryAcquire(messages, LOST_AFTER.toNanos(), TimeUnit.NANOSECONDS)) {
       throw new IOException(

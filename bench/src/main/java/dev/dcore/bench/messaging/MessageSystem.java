@@ -29,7 +29,7 @@ enum MessageSystem {
   }
 
   /// Whether this system needs third-party libraries that are not on the product's class path.
-  boolean isPeer() {
+  boolean needsPeerLibraries() {
     return this == GRPC || this == JGROUPS || this == ARTERY;
   }
 
@@ -66,9 +66,9 @@ enum MessageSystem {
   /// Starts the sending end.
   Link connect(Path data, String address) throws Exception {
     return switch (this) {
-      case OURS, ENCRYPTED -> NodeLink.connect(data, address, NodeLink.Way.PLAIN);
-      case RELIABLE -> NodeLink.connect(data, address, NodeLink.Way.RELIABLE);
-      case TOPIC, STALLED -> NodeLink.connect(data, address, NodeLink.Way.TOPIC);
+      case OURS, ENCRYPTED -> NodeLink.connect(data, address, NodeLink.Delivery.PLAIN);
+      case RELIABLE -> NodeLink.connect(data, address, NodeLink.Delivery.RELIABLE);
+      case TOPIC, STALLED -> NodeLink.connect(data, address, NodeLink.Delivery.TOPIC);
       case NETTY -> NettyLink.connect(address);
       case GRPC -> GrpcLink.connect(address);
       case JGROUPS -> JGroupsLink.connect(address);

@@ -41,20 +41,20 @@ public final class Messaging {
 
       Written by `./dcore bench messaging --report DIRECTORY`; do not edit.
 
-      - Each system has two processes on one host, one sends and one receives. Messages have 128 bytes. Both share the processors.
+      - Each system has two processes on one host: a sender and a receiver. Messages have 128 bytes. The two processes share the CPUs.
       - A request is sent by a virtual thread that waits for the answer; the row says how many are in flight.
       - Messages without an answer come from one thread, with at most 8,000 sent and not yet handled.
-      - *Netty* is Netty alone: one connection, one thread at each end, and requests are answered on virtual threads.
+      - *Netty* is plain Netty: one connection, one thread at each end, and requests are answered on virtual threads.
       - *Encrypted* nodes have certificates, and use TLS.
-      - *gRPC* has its defaults, and answers on virtual threads, too.
-      - *JGroups* has the stack that it ships for TCP, with the bundler `transfer-queue`, and without `FD_SOCK2` and diagnostics. *Pekko Artery* has its defaults over TCP, except for a longer outbound queue.
-      - The systems take turns, in an order that changes. A value is the median of its turns; a ratio is the median of the ratios of the rounds.
+      - *gRPC* uses its defaults, but also answers on virtual threads.
+      - *JGroups* uses its stock TCP stack, with the bundler `transfer-queue`, and without `FD_SOCK2` and diagnostics. *Pekko Artery* uses its defaults over TCP, except for a longer outbound queue.
+      - The systems take turns, in a varying order. A value is the median of its turns; a ratio is the median of the per-round ratios.
       """;
 
   private static final Table TABLE =
       Table.of("figure|value|unit|runs|p50Micros=p50, µs|target|met");
 
-  private static final List<String> SLOW =
+  private static final List<String> OMITTED_BY_QUICK =
       List.of("gRPC", "JGroups", "Pekko Artery", "reliable messages", "topics");
 
   private static final int ROUNDS = 9;
@@ -111,10 +111,10 @@ public final class Messaging {
         HEAD,
         TABLE,
         List.of(
-            new Benchmark.Part("requests", () -> messaging.race(REQUESTS, ROUNDS, TURN, WARM_UP)),
-            new Benchmark.Part("messages", () -> messaging.race(MESSAGES, ROUNDS, TURN, WARM_UP))),
-        () -> messaging.race(quickComparisons(), QUICK_ROUNDS, QUICK_TURN, QUICK_WARM_UP),
-        SLOW);
+            new Benchmark.Part("requests", () -> messaging.compare(REQUESTS, ROUNDS, TURN, WARM_UP)),
+            new Benchmark.Part("messages", () -> messaging.compare(MESSAGES, ROUNDS, TURN, WARM_UP))),
+        () -> messaging.compare(quickComparisons(), QUICK_ROUNDS, QUICK_TURN, QUICK_WARM_UP),
+        OMITTED_BY_QUICK);
   }
 
   /// Measures the figures that the documentation publishes: the rates of requests and of one-way
@@ -124,10 +124,10 @@ public final class Messaging {
     List<Row> rows = new ArrayList<>();
     int rounds = extent.rounds(PUBLISHED_ROUNDS);
     for (Comparison each : PUBLISHED) {
-      Path own = dcore.scratch().resolve("load-" + each.inFlight());
+      Path directory = dcore.scratch().resolve("load-" + each.inFlight());
       rows.addAll(
-          new Messaging(dcore.in(own), progress)
-              .race(List.of(each), rounds, PUBLISHED_TURN, extent.time(PUBLISHED_WARM_UP)));
+          new Messaging(dcore.in(directory), progress)
+              .compare(List.of(each), rounds, PUBLISHED_TURN, extent.time(PUBLISHED_WARM_UP)));
     }
     return rows;
   }
@@ -135,26 +135,26 @@ public final class Messaging {
   /// Returns the comparisons for a quick run, which are only those with Netty.
   private static List<Comparison> quickComparisons() {
     return Stream.concat(REQUESTS.stream(), MESSAGES.stream())
-        .filter(each -> each.those() == NETTY)
+        .filter(each -> each.baseline() == NETTY)
         .toList();
   }
 
   /// Starts and warms up the compared systems, measures them in turns, and returns the results.
-  private List<Row> race(List<Comparison> comparisons, int rounds, Duration turn, Duration warmUp)
+  private List<Row> compare(List<Comparison> comparisons, int rounds, Duration turn, Duration warmUp)
       throws InterruptedException {
     List<Integer> loads = comparisons.stream().map(Comparison::inFlight).distinct().toList();
     Map<MessageSystem, Pair> pairs = new EnumMap<>(MessageSystem.class);
     try {
       for (MessageSystem system :
           comparisons.stream()
-              .flatMap(each -> Stream.of(each.these(), each.those()))
+              .flatMap(each -> Stream.of(each.subject(), each.baseline()))
               .distinct()
               .toList()) {
-        progress.accept("two processes: " + system.title());
+        progress.accept("starting the sender and receiver: " + system.title());
         Pair pair = Pair.start(dcore, system);
         pairs.put(system, pair);
         for (int load : loads) {
-          pair.take(load, warmUp, false);
+          pair.takeTurn(load, warmUp, false);
         }
       }
       List<Row> rows = new ArrayList<>();
@@ -162,10 +162,10 @@ public final class Messaging {
         progress.accept(Comparison.load(load));
         for (int round = 0; round < rounds; round++) {
           for (Pair pair : Rounds.order(List.copyOf(pairs.values()), round)) {
-            pair.take(load, turn, true);
+            pair.takeTurn(load, turn, true);
           }
         }
-        pairs.values().forEach(pair -> rows.add(own(pair, load)));
+        pairs.values().forEach(pair -> rows.add(systemRow(pair, load)));
       }
       comparisons.forEach(each -> rows.add(ratio(each, pairs)));
       return rows;
@@ -175,7 +175,7 @@ public final class Messaging {
   }
 
   /// Returns the row with one system's absolute results under the given load.
-  private static Row own(Pair pair, int load) {
+  private static Row systemRow(Pair pair, int load) {
     String name = Comparison.load(load) + ": " + pair.system().title();
     Samples rates = new Samples(pair.values(load, Pair.Turn::perSecond)).withErrors(pair.error());
     Row row =
@@ -188,13 +188,13 @@ public final class Messaging {
 
   /// Returns the median of the per-round ratios.
   private static Row ratio(Comparison comparison, Map<MessageSystem, Pair> pairs) {
-    Pair these = Objects.requireNonNull(pairs.get(comparison.these()));
-    Pair those = Objects.requireNonNull(pairs.get(comparison.those()));
-    ToDoubleFunction<Pair.Turn> of =
+    Pair subject = Objects.requireNonNull(pairs.get(comparison.subject()));
+    Pair baseline = Objects.requireNonNull(pairs.get(comparison.baseline()));
+    ToDoubleFunction<Pair.Turn> metric =
         comparison.latency() ? Pair.Turn::p50Micros : Pair.Turn::perSecond;
     Samples ratios =
         Samples.ratios(
-            these.values(comparison.inFlight(), of), those.values(comparison.inFlight(), of));
-    return Row.of(comparison.figure(), ratios.withErrors(these.error(), those.error()));
+            subject.values(comparison.inFlight(), metric), baseline.values(comparison.inFlight(), metric));
+    return Row.of(comparison.figure(), ratios.withErrors(subject.error(), baseline.error()));
   }
 }

@@ -24,7 +24,7 @@ final class NodeLink implements Link {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// How one-way messages are sent.
-  enum Way {
+  enum Delivery {
     PLAIN,
     RELIABLE,
     TOPIC
@@ -33,13 +33,13 @@ final class NodeLink implements Link {
   private final Messages messages;
   private final ReliableChannel reliable;
   private final Topic<byte[]> topic;
-  private final Way way;
+  private final Delivery delivery;
 
-  private NodeLink(Messages messages, Way way) {
+  private NodeLink(Messages messages, Delivery delivery) {
     this.messages = messages;
     this.reliable = messages.reliable(CHANNEL);
     this.topic = messages.topic(CHANNEL, byte[].class);
-    this.way = way;
+    this.delivery = delivery;
   }
 
   /// Issues a certificate to the receiving node. The sending node then obtains its own
@@ -82,7 +82,7 @@ final class NodeLink implements Link {
   }
 
   /// Starts the sending node, and waits until it has joined the receiving node at `address`.
-  static Link connect(Path data, String address, Way way) throws NodeFailed, InterruptedException {
+  static Link connect(Path data, String address, Delivery delivery) throws NodeFailed, InterruptedException {
     Node node =
         Node.builder()
             .name(SENDER)
@@ -91,7 +91,7 @@ final class NodeLink implements Link {
             .dataDirectory(data)
             .start()
             .awaitUp(TIMEOUT);
-    return new NodeLink(node.messages(), way);
+    return new NodeLink(node.messages(), delivery);
   }
 
   @Override
@@ -106,7 +106,7 @@ final class NodeLink implements Link {
   @Override
   public void send(byte[] body) {
     var _ =
-        switch (way) {
+        switch (delivery) {
           case PLAIN -> messages.send(RECEIVER, body);
           case RELIABLE -> reliable.send(RECEIVER, body);
           case TOPIC -> topic.publish(body);

@@ -15,14 +15,13 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the sender and receiver processes of one messaging system, and collects the results of its
-/// timed runs ("turns"). This is also the main class of both processes. After a failure, the error
-/// is saved and further turns are skipped. Not thread-safe.
+/// timed runs ("turns"). After a failure, the error is saved and further turns are skipped. Not
+/// thread-safe.
 ///
-/// The receiver answers any line of input with its address. The sender runs one turn for each line:
-///
-/// ```text
-///   REQUESTS MILLIS    answers with operations per second and the median latency in nanoseconds
-/// ```
+/// This is also the main class of both processes, which read commands from standard input. The
+/// receiver replies to any line with its address. The sender reads lines of the form `IN_FLIGHT
+/// MILLIS`. For each line, it runs one turn, and replies with the operations per second and the
+/// median latency in nanoseconds.
 final class Pair implements AutoCloseable {
   /// The JVM flags, which are the same for all systems. The heap is large enough for all messages
   /// in flight.
@@ -55,20 +54,20 @@ final class Pair implements AutoCloseable {
     Pair pair = new Pair(system);
     try {
       pair.version = system.version(dcore);
-      String address = pair.process(dcore, "receive", "").ask("address", TIMEOUT_MARGIN);
-      var _ = pair.process(dcore, "send", address);
+      String address = pair.startProcess(dcore, "receive", "").ask("address", TIMEOUT_MARGIN);
+      var _ = pair.startProcess(dcore, "send", address);
     } catch (TestbedFailed e) {
       pair.fail(e);
     }
     return pair;
   }
 
-  private Child process(Dcore dcore, String role, String address) throws TestbedFailed {
+  private Child startProcess(Dcore dcore, String role, String address) throws TestbedFailed {
     Path home = dcore.scratch().resolve(system.name()).resolve(role);
     List<String> arguments = List.of(system.name(), role, home.toString(), address);
-    String path = system.isPeer() ? dcore.peersClassPath() : dcore.classPath();
+    String path = system.needsPeerLibraries() ? dcore.peersClassPath() : dcore.classPath();
     List<String> command = dcore.jvm(JVM, path, Pair.class.getName(), arguments);
-    Child child = Child.start(system.title() + ", " + role, command, home.resolve("said"));
+    Child child = Child.start(system.title() + ", " + role, command, home.resolve("output.log"));
     processes.add(child);
     return child;
   }
@@ -96,8 +95,8 @@ final class Pair implements AutoCloseable {
     if (inFlight == 0) {
       return load.messages(turn) + " 0";
     }
-    Latencies all = load.requests(inFlight, turn);
-    return all.perSecond() + " " + all.quantile(0.5);
+    Latencies latencies = load.requests(inFlight, turn);
+    return latencies.perSecond() + " " + latencies.quantile(0.5);
   }
 
   MessageSystem system() {
@@ -118,7 +117,7 @@ final class Pair implements AutoCloseable {
   ///
   /// @param inFlight the number of requests in flight, or 0 for one-way messages
   /// @param recorded whether to keep the result; false for a warm-up turn
-  void take(int inFlight, Duration turn, boolean recorded) throws InterruptedException {
+  void takeTurn(int inFlight, Duration turn, boolean recorded) throws InterruptedException {
     if (error != null) {
       return;
     }
@@ -142,8 +141,8 @@ final class Pair implements AutoCloseable {
 
   /// Returns one metric of each recorded turn that had `inFlight` requests in flight, in the order
   /// in which the turns ran.
-  List<Double> values(int inFlight, ToDoubleFunction<Turn> of) {
-    return turns.getOrDefault(inFlight, List.of()).stream().mapToDouble(of).boxed().toList();
+  List<Double> values(int inFlight, ToDoubleFunction<Turn> metric) {
+    return turns.getOrDefault(inFlight, List.of()).stream().mapToDouble(metric).boxed().toList();
   }
 
   @Override

@@ -1,8 +1,8 @@
-/// Compares messaging between two processes in our system and in others. Start with [Messaging],
+/// Compares our messaging between two processes with that of other systems. Start with [Messaging],
 /// then [Link].
 ///
-/// Invariant: this package never compares systems with different messages, nor with different
-/// numbers in flight.
+/// Invariant: this package never varies the message size or the number of messages in flight
+/// between the systems that it compares.
 @NullMarked
 package dev.dcore.bench.messaging;
 

@@ -54,7 +54,7 @@ public final class BenchmarkPages {
       int from = page.indexOf(begin);
       int to = page.indexOf(end);
       if (from < 0 || to < from) {
-        throw new IOException(file + " needs the marks " + begin + " and " + end);
+        throw new IOException(file + " must contain the markers " + begin + " and " + end);
       }
       page =
           page.substring(0, from) + begin + "\n\n" + section.getValue() + "\n" + page.substring(to);

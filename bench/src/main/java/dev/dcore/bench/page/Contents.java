@@ -52,9 +52,8 @@ final class Contents {
   static final List<Measurement> HEADLINES =
       List.of(JETCD_WRITES, WRITES.against(AERON), LOCKS.against(CURATOR), FAILOVER, MEMORY);
 
-  /// The measurements of the simulator's speed. Rows in the saved results are normally named `LOAD:
-  /// SYSTEM`. These rows are named `LOAD`, because the simulator is not compared with other
-  /// systems.
+  /// The measurements of the simulator's speed. The simulator has no peers, so its rows in the
+  /// saved results are named after the load alone, without the usual `: SYSTEM` suffix.
   static final List<Measurement> SIMULATOR =
       List.of(
           new Measurement(

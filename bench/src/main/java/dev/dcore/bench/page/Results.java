@@ -13,9 +13,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The JSON results that `dcore bench all --report` saved. Each benchmark (a *part*) has one row
-/// per measured quantity (a *figure*). A benchmark may be repeated with fresh processes. Each
-/// repetition is called a *start*, and each timed run within it a *turn*.
+/// Reads the JSON results that `dcore bench descriptions --report` saved. They use these terms:
+///
+/// - A *part* is one benchmark of the suite.
+/// - A *figure* is a measured quantity. A part has one row per figure.
+/// - A *start* is one repetition of a part, with fresh processes.
+/// - A *turn* is one timed run within a start.
 ///
 /// @param parts maps each benchmark's name to its results, in the order of first measurement
 record Results(Map<String, Object> parts) {
@@ -80,10 +83,10 @@ record Results(Map<String, Object> parts) {
   /// Returns a description of each compared system: its version, client and settings. A description
   /// is omitted if a longer one begins with the same text.
   List<String> peers() {
-    List<String> all =
+    List<String> descriptions =
         field("version").filter(version -> !version.startsWith("distributed-core")).toList();
-    return all.stream()
-        .filter(one -> all.stream().filter(other -> other.startsWith(one)).count() == 1)
+    return descriptions.stream()
+        .filter(prefix -> descriptions.stream().filter(other -> other.startsWith(prefix)).count() == 1)
         .toList();
   }
 
@@ -92,7 +95,7 @@ record Results(Map<String, Object> parts) {
   }
 
   /// Returns a field of a benchmark's metadata, such as the commit that was measured.
-  String of(String part, String field) {
+  String metadata(String part, String field) {
     return String.valueOf(((Map<?, ?>) required(parts, part)).get(field));
   }
 

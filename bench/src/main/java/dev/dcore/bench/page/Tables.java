@@ -10,11 +10,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Renders saved benchmark results as Markdown tables for [BenchmarkPages].
+/// Renders saved benchmark results as Markdown tables for [BenchmarkPages]. It uses these terms:
 ///
-/// A [Measurement] describes one workload, or *load*. It supplies the names of the *figures*, the
-/// measured values that are looked up in [Results]. A *peer* is a system that distributed-core is
-/// compared with, and a *part* is one benchmark of the suite.
+/// - A *load* is a workload, which a [Measurement] describes.
+/// - A *figure* is a measured value, which is looked up by name in [Results].
+/// - A *peer* is a system that distributed-core is compared with.
+/// - A *part* is one benchmark of the suite.
 record Tables(Results results) {
   private static final String MISSING = "not measured";
 
@@ -104,7 +105,7 @@ record Tables(Results results) {
     Optional<Value> theirs = results.value(measurement.figure(peer));
     return results
         .ratio(Ratio.name(peer, measurement.load()))
-        .or(() -> ours.flatMap(one -> theirs.map(one::dividedBy)))
+        .or(() -> ours.flatMap(ourValue -> theirs.map(ourValue::dividedBy)))
         .orElse("-");
   }
 
@@ -113,13 +114,14 @@ record Tables(Results results) {
   String runs() {
     Map<List<String>, List<String>> partsByRun = new LinkedHashMap<>();
     for (String part : results.parts().keySet()) {
-      String machine = results.of(part, "machine").replaceFirst(", load .* begins", "");
+      // Drop the load average from the description, because it differs from run to run.
+      String machine = results.metadata(part, "machine").replaceFirst(", load .* begins", "");
       List<String> run =
           List.of(
               String.valueOf(results.starts(part)),
-              "`" + results.of(part, "commit") + "`",
-              results.of(part, "date"),
-              machine + ", " + results.of(part, "hardware"));
+              "`" + results.metadata(part, "commit") + "`",
+              results.metadata(part, "date"),
+              machine + ", " + results.metadata(part, "hardware"));
       partsByRun.computeIfAbsent(run, _ -> new ArrayList<>()).add("`" + part + "`");
     }
     List<List<String>> rows = new ArrayList<>();
@@ -129,7 +131,7 @@ record Tables(Results results) {
             rows.add(Stream.concat(Stream.of(String.join(", ", parts)), run.stream()).toList()));
     StringBuilder text = new StringBuilder(table(rows));
     if (!results.errors().isEmpty()) {
-      text.append("\nThese errors left figures unmeasured, or with fewer starts:\n\n")
+      text.append("\nBecause of these errors, some figures are missing or have fewer repetitions:\n\n")
           .append(list(results.errors()));
     }
     return text.toString();
@@ -145,7 +147,7 @@ record Tables(Results results) {
     return text.toString();
   }
 
-  /// @param rows the header row, followed by the data rows
+  /// Renders a Markdown table. The first row is the header.
   private static String table(List<List<String>> rows) {
     List<List<String>> lines = new ArrayList<>(rows);
     lines.add(1, Collections.nCopies(rows.getFirst().size(), "---"));

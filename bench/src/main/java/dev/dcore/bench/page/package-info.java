@@ -1,6 +1,7 @@
-/// The tables of `docs/reference/benchmarks.md` and the README. Start with [BenchmarkPages].
+/// Generates the benchmark tables in `docs/reference/benchmarks.md` and the README. Start with
+/// [BenchmarkPages].
 ///
-/// Invariant: this package never measures; what it writes depends only on the saved results.
+/// Invariant: this package never runs a benchmark. Its output depends only on the saved results.
 @NullMarked
 package dev.dcore.bench.page;
 

@@ -60,8 +60,8 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
     }
   }
 
-  /// Builds the startup caches unless they are current. A user's first command does this
-  /// automatically, but a benchmark's commands do not.
+  /// Builds the JVM startup caches unless they are up to date. The CLI normally builds them on
+  /// first use, but not when a benchmark runs it.
   public void makeStartUpCaches() throws TestbedFailed {
     var _ = run(CACHE_BUILD_TIMEOUT, "caches");
   }
@@ -101,16 +101,16 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
   }
 
   private List<String> jars() throws TestbedFailed {
-    List<String> all = new ArrayList<>(List.of(benchClasses()));
+    List<String> jars = new ArrayList<>(List.of(benchClasses()));
     for (String folder : List.of("peers", "lib")) {
-      all.addAll(jarsIn(root.resolve("bench/target").resolve(folder)));
+      jars.addAll(jarsIn(root.resolve("bench/target").resolve(folder)));
     }
-    return all;
+    return jars;
   }
 
   private static List<String> jarsIn(Path directory) throws TestbedFailed {
-    try (Stream<Path> each = Files.list(directory)) {
-      return each.map(Path::toString).filter(jar -> jar.endsWith(".jar")).sorted().toList();
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.map(Path::toString).filter(jar -> jar.endsWith(".jar")).sorted().toList();
     } catch (IOException e) {
       throw new TestbedFailed(directory + " cannot be read: build the benchmarks again", e);
     }

@@ -15,7 +15,7 @@ public record Scratch(Path directory) implements AutoCloseable {
       return new Scratch(Files.createTempDirectory("dcore-bench"));
     } catch (IOException e) {
       throw new CommandFailed(
-          "no temporary directory can be made (" + e.getMessage() + "): set TMPDIR to one of yours",
+          "cannot create a temporary directory (" + e.getMessage() + "): set TMPDIR to a writable directory",
           e);
     }
   }
@@ -29,7 +29,7 @@ public record Scratch(Path directory) implements AutoCloseable {
       }
       return new Scratch(Files.createTempDirectory(memory, "dcore-bench"));
     } catch (IOException e) {
-      throw new TestbedFailed("no directory can be made in " + memory + ": " + e, e);
+      throw new TestbedFailed("cannot create a directory in " + memory + ": " + e, e);
     }
   }
 

@@ -41,9 +41,9 @@ public record SimulatorRun(Map<String, Object> json) {
     return parse(Child.run(TIMEOUT, command, SCENARIO_FAILED, "").out());
   }
 
-  public static SimulatorRun parse(String printed) throws TestbedFailed {
+  public static SimulatorRun parse(String output) throws TestbedFailed {
     try {
-      return new SimulatorRun(JSON.std.mapFrom(printed));
+      return new SimulatorRun(JSON.std.mapFrom(output));
     } catch (IOException e) {
       throw new TestbedFailed("the output of dcore sim is not JSON", e);
     }
@@ -53,7 +53,7 @@ public record SimulatorRun(Map<String, Object> json) {
     if (json.get(name) instanceof Number number) {
       return number.doubleValue();
     }
-    throw new TestbedFailed("dcore sim printed no " + name);
+    throw new TestbedFailed("the output of dcore sim has no numeric field " + name);
   }
 
   /// Returns virtual seconds per real second.

@@ -1,4 +1,5 @@
-/// The built product and its simulator, as a benchmark runs them. Start with [Dcore].
+/// Launches the built product and its simulator as child processes for the benchmarks. Start with
+/// [Dcore].
 ///
 /// Invariant: this package never writes outside the benchmark's scratch directory.
 @NullMarked

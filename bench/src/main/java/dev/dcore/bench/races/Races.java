@@ -49,7 +49,7 @@ public final class Races {
 
   /// The source template for a search with our simulator. It tries 10,000 seeds, to match
   /// Lincheck's default number of schedules.
-  private static final String BY_SIMULATOR =
+  private static final String SIMULATOR_SEARCH =
       """
       for (long seed = 1; seed <= 10_000; seed++) {
         dev.dcore.sim.program.Simulated.run(seed, () -> {
@@ -59,7 +59,7 @@ public final class Races {
       }
       """;
 
-  private static final String BY_LINCHECK =
+  private static final String LINCHECK_SEARCH =
       """
       org.jetbrains.lincheck.Lincheck.runConcurrentTest(() -> {
         try {
@@ -113,8 +113,8 @@ public final class Races {
     try {
       List<Tool> tools =
           List.of(
-              new Tool("ours", BY_SIMULATOR, dcore.classPath(), null),
-              new Tool("Lincheck", BY_LINCHECK, download(dcore), "Lincheck " + LINCHECK_VERSION));
+              new Tool("ours", SIMULATOR_SEARCH, dcore.classPath(), null),
+              new Tool("Lincheck", LINCHECK_SEARCH, download(dcore), "Lincheck " + LINCHECK_VERSION));
       for (Tool tool : tools) {
         compile(dcore, tool);
       }
@@ -175,21 +175,21 @@ public final class Races {
 
   private static Time time(Dcore dcore, Search search) throws TestbedFailed {
     String classPath = dcore.scratch().resolve(search.tool.name) + ":" + search.tool.classPath;
-    Child.Ended ended =
+    Child.Ended result =
         Child.run(LIMIT, dcore.jvm(FLAGS, classPath, search.className(), List.of()));
-    if (!Pattern.compile(search.bug.failure).matcher(ended.out()).find()) {
+    if (!Pattern.compile(search.bug.failure).matcher(result.out()).find()) {
       throw new TestbedFailed(search.className() + " did not report " + search.bug.failure);
     }
-    long millis = Long.parseLong(ended.out().lines().toList().getLast());
-    return new Time(ended.seconds(), millis / 1e3);
+    long millis = Long.parseLong(result.out().lines().toList().getLast());
+    return new Time(result.seconds(), millis / 1e3);
   }
 
   private static List<Row> rows(Map<Search, List<Time>> times) {
     List<Row> rows = new ArrayList<>();
     times.forEach(
-        (search, taken) -> {
-          rows.add(row(search, "wall", taken.stream().map(Time::wallSeconds).toList()));
-          rows.add(row(search, "CPU", taken.stream().map(Time::cpuSeconds).toList()));
+        (search, samples) -> {
+          rows.add(row(search, "wall", samples.stream().map(Time::wallSeconds).toList()));
+          rows.add(row(search, "CPU", samples.stream().map(Time::cpuSeconds).toList()));
         });
     return rows;
   }

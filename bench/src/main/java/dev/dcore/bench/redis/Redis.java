@@ -35,9 +35,9 @@ public final class Redis {
 
       - Three agents run the example as three processes on one host. A write is on the disks of a majority before it is answered, and a read is linearizable.
       - `redis-server` is one process that writes nothing to the disk.
-      - The load is `redis-benchmark` with 256 clients, values of 256 bytes and 10,000 keys; for *replicated writes* it is that of `./dcore bench kv`, on the same agents. All share the processors.
-      - That load has its 256 writes in flight on one connection. A client of `redis-benchmark` has one on each, unless it pipelines.
-      - They take turns, in an order that changes. A value is the median of its turns; a ratio is the median of the ratios of the rounds.
+      - The load is `redis-benchmark` with 256 clients, values of 256 bytes and 10,000 keys; for *replicated writes* it is `./dcore bench kv`, on the same agents. All share the CPUs.
+      - `bench kv` keeps 256 writes in flight on one connection. `redis-benchmark` keeps one request in flight per connection, unless it pipelines.
+      - The loads take turns, in a varying order. A value is the median of its turns; a ratio is the median of the per-round ratios.
       """;
 
   private static final Table TABLE = Table.of("figure|value|unit|runs|target|met");
@@ -69,13 +69,15 @@ public final class Redis {
       this.title = title;
     }
 
-    boolean isOfPeer() {
+    boolean targetsRedisServer() {
       return this == REDIS_GET || this == REDIS_SET;
     }
   }
 
   private Redis() {}
 
+  /// Creates the benchmark.
+  ///
   /// @param progress receives a short description of each step
   public static Benchmark benchmark(Dcore dcore, Consumer<String> progress) {
     return new Benchmark(
@@ -97,14 +99,15 @@ public final class Redis {
 
   private static List<Row> rows(Dcore dcore, Consumer<String> progress, int rounds, Duration turn)
       throws InterruptedException {
-    progress.accept("three agents with the example, and a redis-server");
+    progress.accept("starting three agents with the example, and a redis-server");
     Map<Load, List<Double>> ratesByLoad = new EnumMap<>(Load.class);
     try (KvSystem agents = new KvSystem(place(dcore));
-        RedisServer real = RedisServer.start(dcore.scratch())) {
+        RedisServer redisServer = RedisServer.start(dcore.scratch())) {
       agents.start();
       try (KvLoader kv = agents.loader()) {
         RedisLoad ours = RedisLoad.ofAgent(agents.home(agents.leader()));
-        double _ = real.load().run("set", turn);
+        // Populate the keys, so that GET finds values.
+        double _ = redisServer.load().run("set", turn);
         // Rounds with a negative number are the warm-up. They make up about a third of all rounds.
         for (int round = -Math.ceilDiv(rounds, 2); round < rounds; round++) {
           progress.accept(round < 0 ? "warming up" : "round " + (round + 1));
@@ -119,8 +122,8 @@ public final class Redis {
                   case SET -> ours.run("set", turn);
                   case PIPELINED -> ours.run("set", PIPELINE, turn);
                   case GET -> ours.run("get", turn);
-                  case REDIS_GET -> real.load().run("get", turn);
-                  case REDIS_SET -> real.load().run("set", turn);
+                  case REDIS_GET -> redisServer.load().run("get", turn);
+                  case REDIS_SET -> redisServer.load().run("set", turn);
                 };
             if (round >= 0) {
               ratesByLoad.computeIfAbsent(load, _ -> new ArrayList<>()).add(rate);
@@ -134,6 +137,7 @@ public final class Redis {
     }
   }
 
+  /// Returns the setup for a cluster of agents that run the Redis example.
   private static KvPlace place(Dcore dcore) throws TestbedFailed {
     try {
       // Compile the example once here, instead of in each agent.
@@ -147,13 +151,13 @@ public final class Redis {
     }
   }
 
-  private static List<Row> rows(Map<Load, List<Double>> ratesByLoad, String redis) {
+  private static List<Row> rows(Map<Load, List<Double>> ratesByLoad, String redisVersion) {
     List<Row> rows = new ArrayList<>();
     ratesByLoad.forEach(
         (load, rates) ->
             rows.add(
                 Row.of(Figure.atLeast(load.title, "/s", Figure.NONE), new Samples(rates))
-                    .with("version", load.isOfPeer() ? redis : null)));
+                    .with("version", load.targetsRedisServer() ? redisVersion : null)));
     rows.add(
         Row.of(
             Figure.atLeast("SET ÷ replicated writes", "×", SET_RATIO_TARGET),

@@ -22,7 +22,7 @@ final class RedisLoad {
 
   private static final int VALUE_BYTES = 256;
   private static final int KEYS = 10_000;
-  private static final Duration START_MAX = Duration.ofSeconds(60);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /// The throughput assumed for the first run.
@@ -42,7 +42,7 @@ final class RedisLoad {
   ///
   /// @param home the agent's data directory
   static RedisLoad ofAgent(Path home) throws TestbedFailed, InterruptedException {
-    return Child.await("an agent that serves Redis", START_MAX, List.of(), () -> find(home));
+    return Child.await("an agent that serves Redis", START_TIMEOUT, List.of(), () -> find(home));
   }
 
   private static Optional<RedisLoad> find(Path home) throws TestbedFailed {
@@ -61,6 +61,8 @@ final class RedisLoad {
     }
   }
 
+  /// Runs one test without pipelining.
+  ///
   /// @param test `set` or `get`
   /// @param duration the approximate duration
   /// @return operations per second
@@ -74,7 +76,7 @@ final class RedisLoad {
   /// @param pipeline how many operations each client sends at once
   double run(String test, int pipeline, Duration duration) throws TestbedFailed {
     String load = test + pipeline;
-    double expected =
+    double requestCount =
         rates.getOrDefault(load, INITIAL_OPS_PER_SECOND) * duration.toMillis() / 1_000;
     List<String> command =
         List.of(
@@ -86,7 +88,7 @@ final class RedisLoad {
             "-P",
             String.valueOf(pipeline),
             "-n",
-            String.valueOf(Math.max(CLIENTS, (long) expected)),
+            String.valueOf(Math.max(CLIENTS, (long) requestCount)),
             "-d",
             String.valueOf(VALUE_BYTES),
             "-r",
@@ -98,7 +100,7 @@ final class RedisLoad {
     String last = Child.run(LIMIT, command).out().lines().reduce("", (_, line) -> line);
     String[] fields = last.replace("\"", "").split(",", -1);
     if (fields.length < 2) {
-      throw new TestbedFailed("redis-benchmark says \"" + last + "\"");
+      throw new TestbedFailed("unexpected output from redis-benchmark: \"" + last + "\"");
     }
     double rate = Double.parseDouble(fields[1]);
     rates.put(load, rate);

@@ -15,7 +15,7 @@ import java.util.Optional;
 ///
 /// @param load the load generator for this server
 record RedisServer(Child process, RedisLoad load) implements AutoCloseable {
-  private static final Duration START_MAX = Duration.ofSeconds(20);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
   static RedisServer start(Path directory) throws TestbedFailed, InterruptedException {
     int port = ThisHost.freePorts(1).getFirst();
@@ -32,12 +32,12 @@ record RedisServer(Child process, RedisLoad load) implements AutoCloseable {
             directory.toString());
     Child process = Child.start("redis-server", command, directory.resolve("redis-server.out"));
     boolean _ =
-        Child.await("redis-server listens", START_MAX, List.of(process), () -> listens(port));
+        Child.await("redis-server listens", START_TIMEOUT, List.of(process), () -> listens(port));
     return new RedisServer(process, new RedisLoad(port));
   }
 
   static String version() throws TestbedFailed {
-    String output = Child.run(START_MAX, List.of("redis-server", "--version")).out();
+    String output = Child.run(START_TIMEOUT, List.of("redis-server", "--version")).out();
     return "Redis " + output.replaceFirst("(?s).*? v=(\\S+).*", "$1");
   }
 

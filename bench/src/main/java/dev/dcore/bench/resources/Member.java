@@ -17,12 +17,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The main class of a process that hosts resources for [Restarts]. It accepts three commands:
+/// The main class of a cluster member that hosts resources for the [Restarts] benchmark. It accepts
+/// three commands:
 ///
 /// - `name` returns the node's name.
 /// - `close` hands over all resources and closes the node.
-/// - `rehearsed` ends a training run: it closes the node and exits, so that the JVM writes its
-///   startup cache.
+/// - `exit` closes the node and exits. The benchmark uses it to end a training run, because the JVM
+///   writes its startup cache on exit.
 final class Member {
   static final String TYPE = "unit";
   private static final List<String> JVM =
@@ -44,13 +45,13 @@ final class Member {
   /// A handler that times handovers. The old owner passes its stop time as the resource's state,
   /// and the new owner subtracts it from the current time. This works because processes on one host
   /// share the monotonic clock.
-  private static final class Units implements ResourceHandler {
+  private static final class HandoverTimer implements ResourceHandler {
     private final Map<String, Owner> owners = new ConcurrentHashMap<>();
 
     @Override
     public void start(OwnedResource resource, byte[] state) {
-      long took = state.length == 0 ? 0 : System.nanoTime() - ByteBuffer.wrap(state).getLong();
-      owners.put(resource.name(), new Owner(resource.fencingToken(), took));
+      long handoverNanos = state.length == 0 ? 0 : System.nanoTime() - ByteBuffer.wrap(state).getLong();
+      owners.put(resource.name(), new Owner(resource.fencingToken(), handoverNanos));
     }
 
     @Override
@@ -69,13 +70,13 @@ final class Member {
   public static void main(String[] arguments) throws Exception {
     Node node = DcoreClient.node(List.of(arguments), NodeBuilder::voters);
     node.awaitUp(Duration.ofSeconds(60));
-    node.resources().type(TYPE, new Units());
+    node.resources().type(TYPE, new HandoverTimer());
     Child.serve(
         line -> {
           if (!line.equals("name")) {
             node.close();
           }
-          if (line.equals("rehearsed")) {
+          if (line.equals("exit")) {
             Thread.ofPlatform().start(() -> System.exit(0));
           }
           return node.name();
@@ -85,12 +86,12 @@ final class Member {
   /// Starts a member in a new JVM.
   ///
   /// @param connectionDetails the servers' connection details, from
-  ///   [dev.dcore.bench.kv.KvSystem#known]
-  /// @param cache the JVM flag that selects a startup cache
-  static Child start(Dcore dcore, List<String> connectionDetails, int number, String cache)
+  ///   [dev.dcore.bench.kv.KvSystem#connectionDetails]
+  /// @param cacheFlag the JVM flag that selects a startup cache
+  static Child start(Dcore dcore, List<String> connectionDetails, int number, String cacheFlag)
       throws TestbedFailed {
     List<String> flags = new ArrayList<>(JVM);
-    flags.add(cache);
+    flags.add(cacheFlag);
     List<String> arguments = new ArrayList<>(connectionDetails);
     // The first argument is the data directory, which must differ for each member.
     arguments.set(0, dcore.scratch().resolve("member-" + number).toString());

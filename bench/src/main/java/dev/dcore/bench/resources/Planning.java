@@ -33,17 +33,18 @@ final class Planning {
     List<Double> seconds = new ArrayList<>();
     SortedMap<String, Resource> placed = new TreeMap<>();
     for (int run = 0; run < RUNS; run++) {
-      SortedMap<String, Resource> fresh = new TreeMap<>();
+      SortedMap<String, Resource> unplaced = new TreeMap<>();
       for (int i = 0; i < RESOURCES; i++) {
-        fresh.put("resource-" + i, Resource.fresh(ResourceSpec.of("shard")));
+        unplaced.put("resource-" + i, Resource.fresh(ResourceSpec.of("shard")));
       }
       long began = System.nanoTime();
-      List<Planner.Move> moves = Planner.plan(hosts, fresh, Strategy.LEAST, false);
+      List<Planner.Move> moves = Planner.plan(hosts, unplaced, Strategy.LEAST, false);
       seconds.add((System.nanoTime() - began) / NANOS_PER_SECOND);
-      placed = applyMoves(fresh, moves);
+      placed = applyMoves(unplaced, moves);
     }
     double mean = (double) RESOURCES / NODES;
     double maxResourcesPerNode = maxResourcesPerNode(placed);
+    // Add one node, and count the moves that are needed to rebalance.
     hosts.add(host(NODES));
     int moves = Planner.plan(hosts, placed, Strategy.LEAST, true).size();
     double minimumMoves = Math.floor((double) RESOURCES / (NODES + 1));
@@ -65,9 +66,9 @@ final class Planning {
 
   private static SortedMap<String, Resource> applyMoves(
       SortedMap<String, Resource> resources, List<Planner.Move> moves) {
-    SortedMap<String, Resource> all = new TreeMap<>(resources);
+    SortedMap<String, Resource> placed = new TreeMap<>(resources);
     for (Planner.Move move : moves) {
-      all.put(
+      placed.put(
           move.resource(),
           new Resource(
               ResourceSpec.of("shard"),
@@ -80,7 +81,7 @@ final class Planning {
               move.reason(),
               List.of()));
     }
-    return all;
+    return placed;
   }
 
   private static double maxResourcesPerNode(SortedMap<String, Resource> placed) {

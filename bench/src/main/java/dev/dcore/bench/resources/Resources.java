@@ -16,8 +16,8 @@ public final class Resources {
 
       Written by `./dcore bench resources --report DIRECTORY`; do not edit.
 
-      - A plan is for 100,000 equal resources on 100 nodes, and then for one node more.
-      - *Restarts*: five processes run 20 resources, and each resource is asked 40 times a second. Before that another resource has moved 200 times among them. Each process is replaced: another one starts, then it closes. The replicated store is on three agents. All share the processors.
+      - The planner places 100,000 equal resources on 100 nodes, then rebalances onto 101.
+      - *Restarts*: five processes run 20 resources, and each resource gets 40 requests a second. As a warm-up, another resource is first moved 200 times. Each process is replaced: its successor starts before it stops. The replicated store is on three agents. All share the processors.
       - A handover lasts from the `stop` of a resource at its old owner to its `start`, with its state, at the new one.
       - *Between two answers* is the time from the last answer of the old owner to the first of the new one. It includes the 25 ms that the client waits between two requests.
       """;
@@ -26,6 +26,8 @@ public final class Resources {
 
   private Resources() {}
 
+  /// Creates the benchmark.
+  ///
   /// @param progress receives a short description of each step
   public static Benchmark benchmark(Dcore dcore, Consumer<String> progress) {
     return new Benchmark(
@@ -38,7 +40,7 @@ public final class Resources {
             new Benchmark.Part(
                 "restarts",
                 () -> {
-                  progress.accept("five processes are replaced");
+                  progress.accept("replacing five processes");
                   return Restarts.rows(dcore);
                 })),
         Planning::rows,

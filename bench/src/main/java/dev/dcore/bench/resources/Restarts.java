@@ -47,6 +47,8 @@ final class Restarts {
   private final AtomicBoolean finished = new AtomicBoolean();
   private final AtomicInteger failures = new AtomicInteger();
   private final List<Double> handovers = new ArrayList<>();
+  /// For each handover, the milliseconds between the old owner's last reply and the new owner's
+  /// first reply.
   private final List<Double> gaps = new ArrayList<>();
   private final AtomicInteger movesMax = new AtomicInteger();
 
@@ -91,12 +93,12 @@ final class Restarts {
     Deque<Child> members = new ArrayDeque<>();
     try (KvSystem servers = new KvSystem(place)) {
       servers.start();
-      List<String> known = servers.connectionDetails();
-      try (Node node = DcoreClient.node(known, NodeBuilder::voters);
+      List<String> connectionDetails = servers.connectionDetails();
+      try (Node node = DcoreClient.node(connectionDetails, NodeBuilder::voters);
           ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-        String cache = buildStartupCache(dcore, known, node);
+        String cache = buildStartupCache(dcore, connectionDetails, node);
         for (int i = 0; i < MEMBERS; i++) {
-          members.add(startMember(dcore, known, i, cache));
+          members.add(startMember(dcore, connectionDetails, i, cache));
         }
         warmUp(node, members);
         for (int i = 0; i < RESOURCES; i++) {
@@ -104,11 +106,11 @@ final class Restarts {
         }
         for (int i = 0; i < RESOURCES; i++) {
           String name = "unit-" + i;
-          clients.execute(() -> ask(node, name));
+          clients.execute(() -> sendRequests(node, name));
         }
         Thread.sleep(SETTLE_TIME);
         for (int i = 0; i < MEMBERS; i++) {
-          members.add(startMember(dcore, known, MEMBERS + i, cache));
+          members.add(startMember(dcore, connectionDetails, MEMBERS + i, cache));
           Thread.sleep(SETTLE_TIME); // Lets the new member become known and warm up.
           try (Child old = members.remove()) {
             String _ = old.ask("close", LIMIT);
@@ -130,11 +132,11 @@ final class Restarts {
   /// the cache during a training run, in which a member acquires resources and hands them over.
   ///
   /// @return the JVM flag that uses the cache
-  private static String buildStartupCache(Dcore dcore, List<String> known, Node node)
+  private static String buildStartupCache(Dcore dcore, List<String> connectionDetails, Node node)
       throws TestbedFailed, KvStoreFailed, InterruptedException {
     Path cache = dcore.scratch().resolve("member.aot");
-    try (Child first = startMember(dcore, known, 2 * MEMBERS, "-XX:AOTCacheOutput=" + cache);
-        Child _ = startMember(dcore, known, 2 * MEMBERS + 1, "-Xshare:auto")) {
+    try (Child first = startMember(dcore, connectionDetails, 2 * MEMBERS, "-XX:AOTCacheOutput=" + cache);
+        Child _ = startMember(dcore, connectionDetails, 2 * MEMBERS + 1, "-Xshare:auto")) {
       for (int i = 0; i < MEMBERS; i++) {
         var _ = node.resources().create("rehearsal-" + i, ResourceSpec.of(Member.TYPE));
       }
@@ -148,7 +150,7 @@ final class Restarts {
       CountDownLatch ended = new CountDownLatch(1);
       first.whenEnded(ended::countDown);
       // This request makes the member exit, at which point its JVM writes the cache.
-      String _ = first.ask("rehearsed", LIMIT);
+      String _ = first.ask("exit", LIMIT);
       ended.await();
       for (int i = 0; i < MEMBERS; i++) {
         node.resources().delete("rehearsal-" + i);
@@ -157,7 +159,8 @@ final class Restarts {
     return "-XX:AOTCache=" + cache;
   }
 
-  /// Warms up agents and members, since a real cluster has run for a while before it is replaced.
+  /// Warms up the JVMs by moving one resource among the members many times. A production cluster
+  /// would also be warm by the time its nodes are replaced.
   private static void warmUp(Node node, Deque<Child> members)
       throws TestbedFailed, KvStoreFailed, InterruptedException {
     List<String> names = new ArrayList<>();
@@ -171,17 +174,17 @@ final class Restarts {
     node.resources().delete(WARM_UP_RESOURCE);
   }
 
-  private static Child startMember(Dcore dcore, List<String> known, int number, String cache)
+  private static Child startMember(Dcore dcore, List<String> connectionDetails, int number, String cache)
       throws TestbedFailed, InterruptedException {
-    Child member = Member.start(dcore, known, number, cache);
+    Child member = Member.start(dcore, connectionDetails, number, cache);
     String _ = member.ask("name", LIMIT);
     return member;
   }
 
   /// Sends requests to one resource until the run ends, and records each change of owner.
-  private void ask(Node node, String name) {
-    long owner = 0;
-    long last = 0;
+  private void sendRequests(Node node, String name) {
+    long previousToken = 0;
+    long previousReplyNanos = 0;
     int moves = 0;
     try {
       while (!finished.get()) {
@@ -190,15 +193,16 @@ final class Restarts {
               node.resources().request(name, "who", Member.Owner.class, TIMEOUT).join();
           long now = System.nanoTime();
           long token = answer.token();
-          if (owner != 0 && token != owner) {
+          // A different fencing token means a new owner. The token is 0 before the first reply.
+          if (previousToken != 0 && token != previousToken) {
             moves++;
             synchronized (handovers) {
               handovers.add(answer.handoverNanos() / NANOS_PER_MILLI);
-              gaps.add((now - last) / NANOS_PER_MILLI);
+              gaps.add((now - previousReplyNanos) / NANOS_PER_MILLI);
             }
           }
-          owner = token;
-          last = now;
+          previousToken = token;
+          previousReplyNanos = now;
         } catch (CompletionException e) {
           if (failures.incrementAndGet() == 1) {
             System.err.println("a request failed: " + e.getCause());
@@ -209,7 +213,6 @@ final class Restarts {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    int all = moves;
-    var _ = movesMax.accumulateAndGet(all, Math::max);
+    var _ = movesMax.accumulateAndGet(moves, Math::max);
   }
 }

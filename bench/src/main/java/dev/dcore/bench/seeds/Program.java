@@ -36,6 +36,7 @@ record Program(String name, Path file, String classPath) {
       Pattern.compile(
           ".*/(zookeeper|metrics-core|snappy-java|commons-io|slf4j-api|logback|netty)-[^/]*");
 
+  /// Returns a program that runs a ZooKeeper ensemble under injected faults.
   static Program zooKeeper(Dcore dcore, ReleasedCheckout release)
       throws IOException, TestbedFailed {
     Path sources = release.root().resolve("checks/src/test/java/dev/dcore/checks/libraries");
@@ -56,15 +57,17 @@ record Program(String name, Path file, String classPath) {
         "ZooKeeper", write(file, text, "Ensemble.underFaults(true)"), resources + ":" + jars);
   }
 
+  /// Returns a program that places orders in the Spring Boot shop example. Builds the example on
+  /// first use.
   static Program shop(Dcore dcore, ReleasedCheckout release)
       throws IOException, InterruptedException, TestbedFailed {
     Path shop = release.root().resolve("examples/shop");
-    Path done = shop.resolve("built");
-    if (Files.notExists(done)) {
+    Path builtMarker = shop.resolve("built");
+    if (Files.notExists(builtMarker)) {
       release.build("integrations/spring-boot-starter");
       OutsideProject.in(dcore.scratch().resolve("maven"), release.root())
           .maven("-f", shop.resolve("pom.xml").toString(), "package", "-Dmaven.test.skip=true");
-      Files.createFile(done);
+      Files.createFile(builtMarker);
     }
     String text =
         Files.readString(shop.resolve("src/test/java/shop/ShopTest.java"))
@@ -83,6 +86,8 @@ record Program(String name, Path file, String classPath) {
     return Files.write(file, lines);
   }
 
+  /// Returns the source of a test that simulates `call`. The test then steps outside the simulation
+  /// to print the passing seed on the real standard output.
   private static String test(String call) {
     return """
       class Measured {

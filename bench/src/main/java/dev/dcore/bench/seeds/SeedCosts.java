@@ -56,15 +56,16 @@ public final class SeedCosts {
     return rows;
   }
 
-  /// Measures the same seeds in both simulators. The released simulator gets only one warm-up seed:
-  /// it reloads the program's classes for each seed, so a longer warm-up would not help.
+  /// Measures the same seeds in both simulators. The released simulator reloads the program's
+  /// classes for each seed, so a long warm-up would not help it. It therefore starts at the last
+  /// warm-up seed, and its cost for seed 1 is measured in a separate run.
   private List<Row> compare(Program program, Size size) throws TestbedFailed, InterruptedException {
     int warmUp = extent.rounds(size.warmUp);
     int last = warmUp + extent.rounds(size.measured);
     String name = program.name();
-    progress.accept("seeds of " + name);
+    progress.accept("running seeds of " + name);
     Costs currentCosts = ours.run(program, 1, last);
-    progress.accept("seeds of " + name + " in " + Dcore.RELEASE);
+    progress.accept("running seeds of " + name + " in " + Dcore.RELEASE);
     Costs releaseCosts = released.run(program, warmUp, last);
     Costs releaseColdCosts = warmUp == 1 ? releaseCosts : released.run(program, 1, 1);
     List<Integer> warmSeeds =
@@ -90,7 +91,7 @@ public final class SeedCosts {
             .average();
     return mean.isPresent()
         ? Samples.of(mean.getAsDouble())
-        : Samples.NONE.withErrors("the measured seeds fail");
+        : Samples.NONE.withErrors("no timing is available, because seeds failed");
   }
 
   private static Row row(String figure, String unit, Samples samples) {

@@ -13,7 +13,7 @@ import java.util.concurrent.SynchronousQueue;
 /// preallocated file, and syncs after each write.
 final class RawDisk implements AutoCloseable {
   private static final int FILE_BYTES = 64 << 20;
-  private static final int PIECE_BYTES = 1 << 20;
+  private static final int CHUNK_BYTES = 1 << 20;
 
   /// The operation that is timed repeatedly.
   private interface Step {
@@ -25,8 +25,8 @@ final class RawDisk implements AutoCloseable {
 
   RawDisk(Path file) throws IOException {
     channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    ByteBuffer zeros = ByteBuffer.allocateDirect(PIECE_BYTES);
-    for (int at = 0; at < FILE_BYTES; at += PIECE_BYTES) {
+    ByteBuffer zeros = ByteBuffer.allocateDirect(CHUNK_BYTES);
+    for (int at = 0; at < FILE_BYTES; at += CHUNK_BYTES) {
       channel.write(zeros.clear(), at);
     }
     channel.force(true);
@@ -83,15 +83,15 @@ final class RawDisk implements AutoCloseable {
 
   private static Latencies measure(long nanos, Step step) throws IOException, InterruptedException {
     Latencies latencies = new Latencies();
-    long begun = System.nanoTime();
-    long now = begun;
-    while (now - begun < nanos) {
+    long start = System.nanoTime();
+    long now = start;
+    while (now - start < nanos) {
       step.run();
       long after = System.nanoTime();
       latencies.add(after - now);
       now = after;
     }
-    latencies.took(now - begun);
+    latencies.took(now - start);
     return latencies;
   }
 

@@ -32,7 +32,7 @@ final class RocksLog implements AutoCloseable {
       return new RocksLog(options, new WriteOptions().setSync(true), store);
     } catch (RocksDBException e) {
       options.close();
-      throw new IOException("RocksDB does not open: " + e.getMessage(), e);
+      throw new IOException("cannot open RocksDB: " + e.getMessage(), e);
     }
   }
 
@@ -55,7 +55,7 @@ final class RocksLog implements AutoCloseable {
       try {
         store.put(synced, key, value);
       } catch (RocksDBException e) {
-        throw new IOException("RocksDB does not write: " + e.getMessage(), e);
+        throw new IOException("cannot write to RocksDB: " + e.getMessage(), e);
       }
       long after = System.nanoTime();
       latencies.add(after - now);

@@ -29,11 +29,11 @@ public final class Wal {
       Written by `./dcore bench wal --report DIRECTORY`; do not edit.
 
       - Two producers append records of 256 bytes. Each has half of the records that are in flight.
-      - *raw*: one thread writes to a file whose blocks are allocated, and syncs it with `force(false)`. It writes as many bytes per sync as the log did just before.
+      - *raw*: one thread writes to a file with preallocated blocks, and syncs it with `force(false)`. It writes as many bytes per sync as the log did just before.
       - *behind a hand-off*: the same, but another thread hands over the bytes and waits.
-      - All take turns of 0.4 s. A ratio is the median of the ratios of the rounds.
-      - Rows with *no flags* are of a JVM without flags, as a program may have that embeds the log. The others have the flags of an agent.
-      - *crash matrix* and *byte flips* measure no time. They crash a log in the simulator at every point of a workload and flip every byte of its files, and count what is lost or not noticed.
+      - The systems take turns of 0.4 s. A ratio is the median of the per-round ratios.
+      - Rows with *no flags* use a default JVM, like an application that embeds the log. The other rows use an agent's JVM flags.
+      - *crash matrix* and *byte flips* are not timed. They crash a log in the simulator at every point of a workload and flip every byte of its files, and count what is lost or not noticed.
       """;
 
   private static final Table TABLE =
@@ -56,8 +56,8 @@ public final class Wal {
     Wal wal = new Wal(dcore);
     List<String> agentFlags = JvmFlags.ofAgents();
     // The checkpoint part needs a heap that holds two copies of its state.
-    List<String> large = new ArrayList<>(agentFlags);
-    large.add("-Xmx4g");
+    List<String> largeHeapFlags = new ArrayList<>(agentFlags);
+    largeHeapFlags.add("-Xmx4g");
     // The JVM's defaults, apart from silencing a warning.
     List<String> defaultFlags = List.of("--enable-native-access=ALL-UNNAMED");
     return new Benchmark(
@@ -70,7 +70,7 @@ public final class Wal {
             wal.part("application", defaultFlags),
             wal.part("recovery", agentFlags),
             wal.part("large", agentFlags),
-            wal.part("checkpoint", large),
+            wal.part("checkpoint", largeHeapFlags),
             wal.part("crashes", defaultFlags)),
         () -> wal.measure("appends", "quick", agentFlags),
         SLOW_MEASUREMENTS);
@@ -94,7 +94,7 @@ public final class Wal {
     List<String> command = dcore.jvm(flags, dcore.classPath(), Wal.class.getName(), List.of());
     try (Scratch scratch = new Scratch(Files.createDirectories(directory));
         Child jvm =
-            Child.start("the part " + part, command, directory.resolve("said"), Wal::print)) {
+            Child.start("the part " + part, command, directory.resolve("output.log"), Wal::print)) {
       String rows = jvm.ask(part + " " + extent + " " + scratch.directory(), LIMIT);
       return Row.parse(rows);
     } catch (TestbedFailed | IOException e) {
@@ -122,7 +122,7 @@ public final class Wal {
       case "large" -> new WalRecovery(directory).large();
       case "checkpoint" -> new WalCheckpoint(directory).measure();
       case "crashes" -> WalCrashes.count();
-      default -> throw new IllegalArgumentException("there is no part " + part);
+      default -> throw new IllegalArgumentException("unknown benchmark part: " + part);
     };
   }
 

@@ -62,7 +62,7 @@ final class WalAppends {
   /// @param rocks RocksDB's result, or null if RocksDB is not measured under this load
   private record Round(
       Turn ours, LogCounts counts, Turn raw, @Nullable Turn handedOff, @Nullable Turn rocks) {
-    double perSync() {
+    double recordsPerSync() {
       return (double) counts.records() / counts.syncs();
     }
 
@@ -72,11 +72,13 @@ final class WalAppends {
 
     /// The log's syncs per second, divided by the raw disk's.
     double syncRateRatio() {
-      return ours.perSecond / perSync() / raw.perSecond;
+      return ours.perSecond / recordsPerSync() / raw.perSecond;
     }
   }
 
-  /// @param suffix a suffix for the names of the figures
+  /// Creates the benchmark.
+  ///
+  /// @param suffix the text to append to the name of each result row
   WalAppends(Path directory, String suffix) {
     this.directory = directory;
     this.suffix = suffix;
@@ -108,35 +110,38 @@ final class WalAppends {
   }
 
   private static Round round(
-      WalLoad load, WriteAheadLog log, RawDisk raw, RocksLog rocks, long nanos, boolean rocksFirst)
+      WalLoad load, WriteAheadLog log, RawDisk raw, RocksLog rocks, long nanos, boolean baselinesFirst)
       throws IOException, InterruptedException {
     boolean measureRocks = ROCKS_LOADS.contains(load.outstanding());
     Turn rocksTurn =
-        measureRocks && rocksFirst ? Turn.of(rocks.run(load.outstanding(), nanos)) : null;
+        measureRocks && baselinesFirst ? Turn.of(rocks.run(load.outstanding(), nanos)) : null;
     WalLoad.Run run = load.run(log, nanos);
     Turn ours = Turn.of(run.latencies());
     int bytes = run.bytesPerSync();
     boolean single = load.outstanding() == 1;
-    Turn handedOff = single && rocksFirst ? Turn.of(raw.runHandedOff(bytes, nanos)) : null;
+    Turn handedOff = single && baselinesFirst ? Turn.of(raw.runHandedOff(bytes, nanos)) : null;
     Turn rawTurn = Turn.of(raw.run(bytes, nanos));
-    if (single && !rocksFirst) {
+    if (single && !baselinesFirst) {
       handedOff = Turn.of(raw.runHandedOff(bytes, nanos));
     }
-    if (measureRocks && !rocksFirst) {
+    if (measureRocks && !baselinesFirst) {
       rocksTurn = Turn.of(rocks.run(load.outstanding(), nanos));
     }
     return new Round(ours, run.counts(), rawTurn, handedOff, rocksTurn);
   }
 
+  /// Adds the result rows for one load. In the row names, "raw, as many bytes a sync" is the raw
+  /// disk writing as many bytes per sync as the log, and "raw behind a hand-off" is the raw disk
+  /// written by a second thread while the caller waits.
   private void addRows(List<Row> rows, int outstanding, List<Round> rounds) {
-    String of = ", " + outstanding + " under way" + suffix;
+    String label = ", " + outstanding + " under way" + suffix;
     // The targets for throughput and bytes written apply only with 1,000 appends in flight.
-    // Otherwise they are multiplied by NONE, which is NaN, and so become NONE (no target) too.
-    double targetFactor = outstanding == 1_000 ? 1 : Figure.NONE;
-    ToDoubleFunction<Round> rawRate = r -> r.raw.perSecond * r.perSync();
+    double rawTarget = outstanding == 1_000 ? RAW_TARGET : Figure.NONE;
+    double writtenTarget = outstanding == 1_000 ? WRITTEN_TARGET : Figure.NONE;
+    ToDoubleFunction<Round> rawRate = r -> r.raw.perSecond * r.recordsPerSync();
     rows.add(
         Row.of(
-                Figure.atLeast("appends" + of, "records/s", Figure.NONE),
+                Figure.atLeast("appends" + label, "records/s", Figure.NONE),
                 samples(rounds, r -> r.ours.perSecond),
                 Statistic.MEDIAN,
                 "raw, as many bytes a sync",
@@ -145,20 +150,20 @@ final class WalAppends {
     rows.add(
         row(
             Figure.atLeast(
-                "appends ÷ raw, as many bytes a sync" + of, "ratio", targetFactor * RAW_TARGET),
+                "appends ÷ raw, as many bytes a sync" + label, "ratio", rawTarget),
             rounds,
             Round::syncRateRatio));
-    rows.add(row(rate(of, "raw file"), rounds, rawRate));
-    rows.add(latency("p50" + of, rounds, turn -> turn.p50));
-    rows.add(latency("p99" + of, rounds, turn -> turn.p99));
+    rows.add(row(rate(label, "raw file"), rounds, rawRate));
+    rows.add(latency("p50" + label, rounds, turn -> turn.p50));
+    rows.add(latency("p99" + label, rounds, turn -> turn.p99));
     rows.add(
         row(
-            Figure.atMost("syncs a record" + of, "syncs", Figure.NONE),
+            Figure.atMost("syncs a record" + label, "syncs", Figure.NONE),
             rounds,
-            r -> 1 / r.perSync()));
+            r -> 1 / r.recordsPerSync()));
     rows.add(
         row(
-            Figure.atMost("bytes written ÷ payload" + of, "ratio", targetFactor * WRITTEN_TARGET),
+            Figure.atMost("bytes written ÷ payload" + label, "ratio", writtenTarget),
             rounds,
             r -> (double) r.counts.writtenBytes() / r.counts.payloadBytes()));
     if (rounds.getFirst().handedOff != null) {
@@ -166,7 +171,7 @@ final class WalAppends {
       rows.add(
           row(
                   Figure.atMost(
-                      "append, p50 ÷ raw behind a hand-off" + of, "ratio", HAND_OFF_TARGET),
+                      "append, p50 ÷ raw behind a hand-off" + label, "ratio", HAND_OFF_TARGET),
                   rounds,
                   r -> r.ours.p50 / requireMeasured(r.handedOff).p50)
               .with("raw behind a hand-off, µs", p50));
@@ -174,24 +179,24 @@ final class WalAppends {
     if (rounds.getFirst().rocks != null) {
       rows.add(
           row(
-              Figure.atLeast("appends ÷ RocksDB, synced" + of, "ratio", ROCKS_TARGET),
+              Figure.atLeast("appends ÷ RocksDB, synced" + label, "ratio", ROCKS_TARGET),
               rounds,
               r -> r.ours.perSecond / requireMeasured(r.rocks).perSecond));
       rows.add(
-          row(rate(of, "RocksDB"), rounds, r -> requireMeasured(r.rocks).perSecond)
+          row(rate(label, "RocksDB"), rounds, r -> requireMeasured(r.rocks).perSecond)
               .with("version", RocksLog.version()));
     }
   }
 
-  private static Figure rate(String of, String peer) {
-    return Figure.atLeast("appends" + of + ": " + peer, "records/s", Figure.NONE);
+  private static Figure rate(String label, String peer) {
+    return Figure.atLeast("appends" + label + ": " + peer, "records/s", Figure.NONE);
   }
 
-  private static Row latency(String what, List<Round> rounds, ToDoubleFunction<Turn> of) {
-    double raw = samples(rounds, round -> of.applyAsDouble(round.raw)).median();
+  private static Row latency(String name, List<Round> rounds, ToDoubleFunction<Turn> metric) {
+    double raw = samples(rounds, round -> metric.applyAsDouble(round.raw)).median();
     return Row.of(
-        Figure.atMost("append, " + what, "µs", Figure.NONE),
-        samples(rounds, round -> of.applyAsDouble(round.ours)),
+        Figure.atMost("append, " + name, "µs", Figure.NONE),
+        samples(rounds, round -> metric.applyAsDouble(round.ours)),
         Statistic.MEDIAN,
         "raw",
         raw);
@@ -199,16 +204,16 @@ final class WalAppends {
 
   private static Turn requireMeasured(@Nullable Turn measured) {
     if (measured == null) {
-      throw new IllegalStateException("it is measured in every round or in none");
+      throw new IllegalStateException("a baseline of the first round is missing in a later round");
     }
     return measured;
   }
 
-  private static Samples samples(List<Round> rounds, ToDoubleFunction<Round> of) {
-    return new Samples(rounds.stream().mapToDouble(of).boxed().toList());
+  private static Samples samples(List<Round> rounds, ToDoubleFunction<Round> metric) {
+    return new Samples(rounds.stream().mapToDouble(metric).boxed().toList());
   }
 
-  private static Row row(Figure figure, List<Round> rounds, ToDoubleFunction<Round> of) {
-    return Row.of(figure, samples(rounds, of));
+  private static Row row(Figure figure, List<Round> rounds, ToDoubleFunction<Round> metric) {
+    return Row.of(figure, samples(rounds, metric));
   }
 }

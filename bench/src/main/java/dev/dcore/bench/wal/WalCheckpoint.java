@@ -54,7 +54,12 @@ final class WalCheckpoint {
   private static final StoreLimits LIMITS =
       new StoreLimits(1 << 10, 512 << 10, 768 << 10, 128, 2L << 30);
 
-  /// The results of one checkpoint. Both percentiles are in microseconds.
+  /// The results of one checkpoint.
+  ///
+  /// @param p99 the p99 write latency during the checkpoint, in microseconds
+  /// @param p99Without the p99 write latency just before the checkpoint, in microseconds
+  /// @param seconds how long the checkpoint took
+  /// @param bytes how many bytes the checkpoint wrote
   private record Round(double p99, double p99Without, double seconds, long bytes) {}
 
   private final Path directory;
@@ -80,7 +85,7 @@ final class WalCheckpoint {
   }
 
   private Row measure(Node node) throws IOException {
-    Wal.progress("a state of 1 GiB");
+    Wal.progress("writing 1 GiB of state");
     write(node.keyValues().bytes(), 1);
     List<Round> rounds = new ArrayList<>();
     // The first round is a warm-up.
@@ -99,35 +104,35 @@ final class WalCheckpoint {
         .with("seconds of a checkpoint", samples(rounds, Round::seconds).median());
   }
 
-  private static Samples samples(List<Round> rounds, ToDoubleFunction<Round> of) {
-    return new Samples(rounds.stream().mapToDouble(of).boxed().toList());
+  private static Samples samples(List<Round> rounds, ToDoubleFunction<Round> metric) {
+    return new Samples(rounds.stream().mapToDouble(metric).boxed().toList());
   }
 
   private static Round round(Node node) throws IOException {
     long until = System.nanoTime() + BASELINE_NANOS;
     Latencies without = measurePuts(node.keyValues().bytes(), () -> System.nanoTime() >= until);
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     CompletableFuture<CheckpointEffect.Completed> checkpoint =
         node.group().orElseThrow().checkpoint();
     Latencies during = measurePuts(node.keyValues().bytes(), checkpoint::isDone);
-    double seconds = (System.nanoTime() - begun) / 1e9;
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
     long bytes = await(checkpoint).bytesWritten();
     return new Round(during.quantile(0.99) / 1e3, without.quantile(0.99) / 1e3, seconds, bytes);
   }
 
-  /// Keeps [#OUTSTANDING] small writes in flight until `over` is true.
-  private static Latencies measurePuts(KeyValues store, BooleanSupplier over) throws IOException {
+  /// Keeps [#OUTSTANDING] small writes in flight until `done` is true.
+  private static Latencies measurePuts(KeyValues store, BooleanSupplier done) throws IOException {
     Latencies latencies = new Latencies();
     ArrayDeque<CompletableFuture<KvAnswer.Stored>> inFlight = new ArrayDeque<>();
-    long[] begun = new long[OUTSTANDING];
+    long[] startNanos = new long[OUTSTANDING];
     int next = 0;
-    while (!over.getAsBoolean()) {
+    while (!done.getAsBoolean()) {
       int slot = next % OUTSTANDING;
       if (inFlight.size() == OUTSTANDING) {
         await(inFlight.remove());
-        latencies.add(System.nanoTime() - begun[slot]);
+        latencies.add(System.nanoTime() - startNanos[slot]);
       }
-      begun[slot] = System.nanoTime();
+      startNanos[slot] = System.nanoTime();
       inFlight.add(put(store, "small-" + next % SMALL_KEYS, new byte[WalLoad.RECORD_BYTES]));
       next++;
     }
@@ -160,7 +165,7 @@ final class WalCheckpoint {
     try {
       return answer.join();
     } catch (CompletionException e) {
-      throw new IOException("the store does not write: " + e.getCause(), e);
+      throw new IOException("cannot write to the store: " + e.getCause(), e);
     }
   }
 }

@@ -16,17 +16,17 @@ final class WalCrashes {
 
   static List<Row> count() {
     CrashMatrix<?> matrix = CrashMatrix.of(new LogWorkload());
-    Wal.progress("every crash point of a log");
+    Wal.progress("crashing the log at every possible point");
     Row lost = row("crash matrix: acknowledged writes lost", matrix.run());
-    Wal.progress("every byte of its files");
+    Wal.progress("flipping every byte of the log's files");
     return List.of(lost, row("byte flips: damage not detected", matrix.runFlips()));
   }
 
   private static Row row(String figure, CrashReport report) {
-    @Nullable String first =
+    @Nullable String firstFailure =
         report.failures().isEmpty() ? null : report.failures().getFirst().toString();
     return Row.of(
         Figure.atMost(figure, "of " + report.tried() + " cases", 0),
-        Samples.of((double) report.failed()).withErrors(first));
+        Samples.of((double) report.failed()).withErrors(firstFailure));
   }
 }

@@ -16,7 +16,7 @@ record WalLoad(int outstanding) {
   private static final int PRODUCERS = 2;
 
   /// The log is truncated after this many records, so that its segment files are recycled.
-  private static final long KEPT_RECORDS = 200_000;
+  private static final long TRUNCATE_INTERVAL = 200_000;
 
   /// The result of one run.
   ///
@@ -31,11 +31,11 @@ record WalLoad(int outstanding) {
     int producers = Math.min(PRODUCERS, outstanding);
     LogCounts initialCounts = log.counts();
     long until = System.nanoTime() + nanos;
-    Latencies all =
+    Latencies latencies =
         Latencies.together(
             producers,
             threadLatencies -> produce(log, outstanding / producers, until, threadLatencies));
-    return new Run(all, log.counts().since(initialCounts));
+    return new Run(latencies, log.counts().since(initialCounts));
   }
 
   private static void produce(WriteAheadLog log, int window, long until, Latencies latencies)
@@ -56,8 +56,8 @@ record WalLoad(int outstanding) {
       Appended appended = log.append(bytes);
       inFlight.add(appended);
       slot = slot + 1 == window ? 0 : slot + 1;
-      if (appended.sequence() % KEPT_RECORDS == 0) {
-        log.truncatePrefix(0, appended.sequence() - KEPT_RECORDS / 2);
+      if (appended.sequence() % TRUNCATE_INTERVAL == 0) {
+        log.truncatePrefix(0, appended.sequence() - TRUNCATE_INTERVAL / 2);
       }
     } while (now < until);
     while (!inFlight.isEmpty()) {
@@ -71,7 +71,7 @@ record WalLoad(int outstanding) {
       appended.durable().join();
     } catch (CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new IOException("the log does not write: " + cause.getMessage(), e);
+      throw new IOException("cannot write to the log: " + cause.getMessage(), e);
     }
   }
 }

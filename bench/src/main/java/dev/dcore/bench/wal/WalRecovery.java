@@ -31,10 +31,10 @@ final class WalRecovery {
   /// so the expected growth is 144 KiB.
   private static final double HEAP_MIB = 1;
 
-  private static final Figure RECOVERED =
+  private static final Figure RECOVERY_SPEED =
       Figure.atLeast("recovery of 1 GiB ÷ reading with checksum", "ratio", SPEED_RATIO_TARGET);
 
-  private static final Figure LARGE =
+  private static final Figure HEAP_GROWTH =
       Figure.atMost("heap of a log of 10 GiB beyond that of 1 GiB", "MiB", HEAP_MIB);
 
   private final Path directory;
@@ -50,25 +50,25 @@ final class WalRecovery {
       fill(log, GIB);
       return List.of(recovery(log));
     } catch (IOException e) {
-      return List.of(failed(RECOVERED, e));
+      return List.of(failed(RECOVERY_SPEED, e));
     }
   }
 
   List<Row> large() {
     Path log = directory.resolve("large");
     try {
-      Wal.progress("the memory of a log of 1 GiB");
+      Wal.progress("measuring the heap usage of a log of 1 GiB");
       fill(log, GIB);
       double small = heapMibWithLogOpen(log);
-      Wal.progress("the memory of a log of " + LARGE_GIB + " GiB");
+      Wal.progress("measuring the heap usage of a log of " + LARGE_GIB + " GiB");
       fill(log, (LARGE_GIB - 1) * GIB);
       double large = heapMibWithLogOpen(log);
       return List.of(
-          Row.of(LARGE, Samples.of(Math.max(0, large - small)))
+          Row.of(HEAP_GROWTH, Samples.of(Math.max(0, large - small)))
               .with("1 GiB, MiB", small)
               .with("10 GiB, MiB", large));
     } catch (IOException e) {
-      return List.of(failed(LARGE, e));
+      return List.of(failed(HEAP_GROWTH, e));
     }
   }
 
@@ -112,7 +112,7 @@ final class WalRecovery {
         }
       }
     }
-    return Row.of(RECOVERED, new Samples(speedRatios))
+    return Row.of(RECOVERY_SPEED, new Samples(speedRatios))
         .with("recovery, ms", new Samples(recoveryMillis).median())
         .with("reading, ms", new Samples(readMillis).median());
   }

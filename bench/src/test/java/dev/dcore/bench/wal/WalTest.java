@@ -34,7 +34,7 @@ class WalTest {
     WriteAheadLog log = closed();
 
     IOException failure = assertThrows(IOException.class, () -> new WalLoad(16).run(log, MOMENT));
-    assertEquals("the log does not write: the log is closed", failure.getMessage());
+    assertEquals("cannot write to the log: the log is closed", failure.getMessage());
   }
 
   @Test

@@ -28,12 +28,13 @@ final class AgentAccess {
     this.options = options;
   }
 
-  /// Returns the CA with which to verify the agent. Remote agents are called over TLS if a CA is
-  /// known. Without a CA, [AdminClient] sends the token to a remote agent only if that agent runs
-  /// with `--insecure`.
+  /// Returns the CA with which to verify the agent, or null to use plain HTTP.
+  ///
+  /// TLS is used if the user asks for HTTPS or passes `--authority`. It is also used for a remote
+  /// agent if a CA is found in `DCORE_AUTHORITY` or the data directory. Over plain HTTP,
+  /// [AdminClient] sends the token to a remote agent only if that agent runs with `--insecure`.
   ///
   /// @param https whether the user explicitly asked for HTTPS
-  /// @return null for plain HTTP
   @Nullable Trust trust(Address address, boolean https) throws CommandFailed {
     String variable = AgentOptions.authorityInEnvironment();
     Path defaultFile =

@@ -51,17 +51,17 @@ public final class AgentCalls {
   /// Calls the agent, and turns an error response or a connection failure into [CommandFailed].
   public static <T> T ask(AdminClient agent, Question<T> question)
       throws CommandFailed, InterruptedException {
-    return ask(agent, question, refused -> failed(agent, refused));
+    return ask(agent, question, refusal -> failed(agent, refusal));
   }
 
-  /// Calls the agent, and uses `refused` to convert an error response into the exception to throw.
+  /// Calls the agent, and uses `toFailure` to convert an error response into an exception.
   public static <T> T ask(
-      AdminClient agent, Question<T> question, Function<AdminClient.Refused, CommandFailed> refused)
+      AdminClient agent, Question<T> question, Function<AdminClient.Refused, CommandFailed> toFailure)
       throws CommandFailed, InterruptedException {
     try {
       return question.ask(agent);
     } catch (AdminClient.Refused e) {
-      throw refused.apply(e);
+      throw toFailure.apply(e);
     } catch (IOException e) {
       throw failed(agent, e);
     }
@@ -94,11 +94,11 @@ public final class AgentCalls {
             throw new CommandFailed(NOT_KNOWN + failed(agent, e).getMessage(), e);
           }
         },
-        refused -> {
-          boolean usage = refused.status() == BAD_REQUEST || refused.status() == TOO_LARGE;
+        refusal -> {
+          boolean usage = refusal.status() == BAD_REQUEST || refusal.status() == TOO_LARGE;
           return usage
-              ? CommandFailed.usage(refused.code(), String.valueOf(refused.getMessage()))
-              : refused(refused);
+              ? CommandFailed.usage(refusal.code(), String.valueOf(refusal.getMessage()))
+              : refused(refusal);
         });
   }
 

@@ -33,7 +33,7 @@ final class AgentList {
     @Override
     public String convert(String text) {
       if (entries(text).isEmpty()) {
-        throw new TypeConversionException("it is empty: name one, or leave the option out");
+        throw new TypeConversionException("the value is empty: name an agent, or omit the option");
       }
       return text;
     }
@@ -44,7 +44,9 @@ final class AgentList {
   /// The error of each unavailable agent, keyed by the agent's display name.
   private final Map<String, CommandFailed> failures = new LinkedHashMap<>();
 
-  /// @throws CommandFailed if an entry is invalid; a stopped agent is not an error
+  /// Creates a client for each entry. A stopped agent is only recorded as unavailable.
+  ///
+  /// @throws CommandFailed if an entry is invalid
   AgentList(List<String> entries, Lookup lookup) throws CommandFailed {
     for (String entry : entries) {
       try {

@@ -46,7 +46,8 @@ public final class Agents {
   private final KnownAgents known;
   private final AgentChoice chooser = new AgentChoice();
 
-  /// @param options the command's options, which picocli may fill in after this call
+  /// Creates the selector. The options are read lazily, because picocli fills them in after this
+  /// call.
   Agents(AgentOptions options) {
     this.options = options;
     this.known = new KnownAgents(options);
@@ -73,9 +74,9 @@ public final class Agents {
 
   /// Like [#failOver(boolean, Choice, Attempt)], but starts with the given agent.
   public <T, E extends Exception> T failOver(
-      AdminClient first, boolean idempotent, Choice choice, Attempt<T, E> call)
+      AdminClient preferred, boolean idempotent, Choice choice, Attempt<T, E> call)
       throws E, CommandFailed, InterruptedException {
-    AdminClient agent = first;
+    AdminClient agent = preferred;
     try {
       while (true) {
         try {
@@ -150,8 +151,8 @@ public final class Agents {
     return failOver(false, () -> ofStore(""), agent -> AgentCalls.askStore(agent, question));
   }
 
-  /// Selects an agent for a store request. If the agents share a store, any of them will do.
-  /// Otherwise it selects the agent that the user specified.
+  /// Selects an agent for a store request. If the agents share a store, any agent will do.
+  /// Otherwise the user must name an agent, unless only one is running.
   ///
   /// @param lastChoice the name of an agent to use only if no other responds, or `""` for no
   ///   preference
@@ -163,6 +164,7 @@ public final class Agents {
     if (cluster.filter(each -> !each.voters().isEmpty()).isPresent()) {
       return any(lastChoice);
     }
+    // Each agent has its own store, so the user must choose one. The error message explains why.
     return one(
         cluster
             .filter(each -> each.coordinatedElsewhere() || each.sharedKeys())
@@ -199,8 +201,8 @@ public final class Agents {
     Caller caller = Caller.of(agent.within(AgentCalls.STORE_TIMEOUT));
     try {
       var coordinator = caller.call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED);
-      boolean keysElsewhere = !coordinator.coordinator().equals("raft");
-      if (coordinator.sharesKeys() && (!wholeStore || !keysElsewhere || hasReplica(caller))) {
+      boolean keysOutsideRaft = !coordinator.coordinator().equals("raft");
+      if (coordinator.sharesKeys() && (!wholeStore || !keysOutsideRaft || hasReplica(caller))) {
         return agent;
       }
     } catch (IOException e) {
@@ -215,16 +217,15 @@ public final class Agents {
       var _ = agent.call(GroupApi.STATUS);
       return true;
     } catch (AdminClient.Refused e) {
-      // These errors do not mean that the store is standalone. Either it is not bootstrapped yet,
-      // or the token is limited to name prefixes and may not read the store's status.
+      // Assume that the agent has a replica if the store is not bootstrapped yet (UNAVAILABLE), or
+      // if the token may not read the store's status (PERMISSION_DENIED).
       return e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.PERMISSION_DENIED;
     }
   }
 
-  /// Returns a client for all agents that the command targets (see [#meant]). The caller must close
-  /// it.
+  /// Returns a client for all of the command's [#targets]. The caller must close it.
   public DcoreClient connect() throws IOException {
-    return DcoreClient.of(() -> lookUp(this::meant));
+    return DcoreClient.of(() -> lookUp(this::targets));
   }
 
   /// Connects to the agent that [#ofStore] selects, and to the agents that share its store. The
@@ -238,7 +239,7 @@ public final class Agents {
 
   private List<AdminClient> agentsSharingStore() throws CommandFailed {
     AdminClient chosen = ofStore("");
-    return meanOne() ? List.of(chosen) : first(chosen);
+    return hasSingleTarget() ? List.of(chosen) : withFallbacks(chosen);
   }
 
   private static List<AdminClient> lookUp(Lookup lookup) throws IOException {
@@ -286,7 +287,7 @@ public final class Agents {
                     "no agent of "
                         + directory()
                         + " answers: start one with "
-                        + options.directory().starter()
+                        + options.directory().startCommand()
                         + ", or name one with --agent"));
   }
 
@@ -304,18 +305,18 @@ public final class Agents {
   }
 
   /// Whether the command targets exactly one agent, by name or through that agent's data directory.
-  public boolean meanOne() {
-    return options.named() != null || (!options.listsSeveral() && known.single().isPresent());
+  public boolean hasSingleTarget() {
+    return options.named() != null || (!options.listsSeveral() && known.singleAgent().isPresent());
   }
 
   /// Returns all agents that the command targets: those listed in `--agent`, or otherwise those
   /// recorded in the data directory.
-  public List<AdminClient> meant() throws CommandFailed {
+  public List<AdminClient> targets() throws CommandFailed {
     if (options.listsSeveral()) {
       List<AdminClient> running = known.list(options.listed()).agents();
       return running.isEmpty() ? List.of(any()) : running;
     }
-    return meanOne() ? List.of(any()) : known.recorded();
+    return hasSingleTarget() ? List.of(any()) : known.recorded();
   }
 
   /// Returns the target of a command that acts on a single agent. The user must name the agent,
@@ -326,8 +327,8 @@ public final class Agents {
 
   /// Like [#one], with a custom error message.
   ///
-  /// @param why explains why the user must name an agent
-  public AdminClient one(String why) throws CommandFailed {
+  /// @param reason explains why the user must name an agent
+  public AdminClient one(String reason) throws CommandFailed {
     options.refuseSeveral();
     String named = options.named();
     if (named != null) {
@@ -335,24 +336,27 @@ public final class Agents {
     }
     List<AdminClient> running = known.recorded();
     if (running.size() > 1) {
-      throw CommandFailed.usage(why + ": choose one with --agent NAME");
+      throw CommandFailed.usage(reason + ": choose one with --agent NAME");
     }
     return any();
   }
 
-  /// Returns the running agents, starting with the one that `--agent` selects. If `--agent` lists
-  /// several, only those are returned. If it names one agent that the data directory does not
-  /// record, only that agent is returned.
+  /// Returns the running agents, starting with the one that `--agent` selects. The rest depends on
+  /// that option:
+  ///
+  /// - If it lists several agents, the other listed agents follow.
+  /// - If it names an agent of the data directory, the directory's other agents follow.
+  /// - If it names any other agent, none follow.
   public List<AdminClient> namedFirst() throws CommandFailed {
-    return options.listed().isEmpty() ? known.recorded() : first(any());
+    return options.listed().isEmpty() ? known.recorded() : withFallbacks(any());
   }
 
   /// Returns the given agent, followed by the agents to fail over to.
-  private List<AdminClient> first(AdminClient first) throws CommandFailed {
-    List<AdminClient> all = new ArrayList<>(options.listsSeveral() ? meant() : known.beside(first));
-    all.removeIf(each -> each.address().equals(first.address()));
-    all.addFirst(first);
-    return all;
+  private List<AdminClient> withFallbacks(AdminClient preferred) throws CommandFailed {
+    List<AdminClient> agents = new ArrayList<>(options.listsSeveral() ? targets() : known.inSameCluster(preferred));
+    agents.removeIf(each -> each.address().equals(preferred.address()));
+    agents.addFirst(preferred);
+    return agents;
   }
 
   /// Returns the agent with this name or address, after checking that it responds.

@@ -130,7 +130,8 @@ public record ClusterFile(
     return !coordinator.equals("raft") && !coordinator.equals("gossip");
   }
 
-  /// @return empty if the directory has no such file
+  /// Reads the file from a data directory. Returns empty if the file does not exist.
+  ///
   /// @throws CommandFailed if the file cannot be read
   public static Optional<ClusterFile> read(Path dataDirectory) throws CommandFailed {
     requireOwn(dataDirectory);
@@ -146,7 +147,9 @@ public record ClusterFile(
     }
   }
 
-  /// @throws CommandFailed if another user owns the directory
+  /// Checks that the current user owns the directory.
+  ///
+  /// @throws CommandFailed if another user owns it
   static void requireOwn(Path dataDirectory) throws CommandFailed {
     try {
       PrivateFiles.requireOwn(dataDirectory);
@@ -261,13 +264,13 @@ public record ClusterFile(
     }
   }
 
-  public ClusterFile with(List<RecordedNode> newer) {
-    return with("nodes", newer.stream().map(RecordedNode::json).toList());
+  public ClusterFile with(List<RecordedNode> newNodes) {
+    return with("nodes", newNodes.stream().map(RecordedNode::json).toList());
   }
 
-  /// @param newer the ids of all voters
-  public ClusterFile withVoters(List<String> newer) {
-    return with("voters", newer);
+  /// Returns a copy in which the given node ids are the voters.
+  public ClusterFile withVoters(List<String> ids) {
+    return with("voters", ids);
   }
 
   /// Returns a copy in which the agents have certificates and encrypt all traffic.
@@ -326,10 +329,10 @@ public record ClusterFile(
 
   /// Returns the command-line arguments that pass the cluster-wide settings to an agent.
   ///
-  /// @param first the voters that the agent's replica was created with, or empty if the agent has
+  /// @param initialVoters the voters that the agent's replica was created with; empty if it has
   ///   no replica. An existing replica must be restarted with this same list, and learns the
   ///   current voters from its log
-  public List<String> arguments(List<NodeId> first) {
+  public List<String> arguments(List<NodeId> initialVoters) {
     List<String> arguments = new ArrayList<>(detection);
     if (!transport.isEmpty()) {
       arguments.addAll(List.of("--transport", transport));
@@ -349,7 +352,7 @@ public record ClusterFile(
     }
     if (!voters.isEmpty()) {
       List<String> initial =
-          first.isEmpty() ? voters : first.stream().map(NodeId::toString).toList();
+          initialVoters.isEmpty() ? voters : initialVoters.stream().map(NodeId::toString).toList();
       arguments.add("--voters");
       arguments.add(String.join(",", initial));
     }
@@ -417,13 +420,13 @@ public record ClusterFile(
     }
 
     JsonObject json() {
-      AgentProcess known = process;
+      AgentProcess recorded = process;
       return new JsonObject()
           .with("name", name)
           .with("address", address)
           .with("admin", admin)
-          .with("pid", known == null ? null : known.pid())
-          .with("startedAt", known == null ? null : known.startedAt().toString());
+          .with("pid", recorded == null ? null : recorded.pid())
+          .with("startedAt", recorded == null ? null : recorded.startedAt().toString());
     }
 
     public RecordedNode with(@Nullable AgentProcess started) {

@@ -23,7 +23,9 @@ public final class ClusterLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /// @throws CommandFailed if the directory is unusable, or another command holds the lock too long
+  /// Acquires the lock of a data directory, and waits if another command holds it.
+  ///
+  /// @throws CommandFailed if the directory is unusable, or the wait times out
   public static ClusterLock take(Path dataDirectory) throws CommandFailed, InterruptedException {
     ClusterFile.requireOwn(dataDirectory);
     FileChannel channel;

@@ -14,9 +14,12 @@ public final class DataDirectory {
   private static final Path DEFAULT = Path.of(".dcore");
 
   /// Matches a backquoted `dcore` command in a message, so that `--data-dir` can be appended to it.
-  /// Three commands are excluded: `certs init` has no such option, `certs issue` uses the option
-  /// for another agent's directory, and `restore` without arguments is not meant to be run as
-  /// printed.
+  /// It does not match:
+  ///
+  /// - a command that already has the option;
+  /// - `certs init`, which has no such option;
+  /// - `certs issue`, where the option names another agent's directory;
+  /// - `restore` without arguments, which is not meant to be run as printed.
   private static final Pattern COMMAND =
       Pattern.compile("`(dcore (?!certs init|certs issue|restore`|[^`]*--data-dir)[^`]+)`");
 
@@ -41,29 +44,28 @@ public final class DataDirectory {
 
   private String noClusterMessage() {
     if (!isOfOneAgent(path)) {
-      return "no cluster is recorded in " + path + ": start one with " + starter();
+      return "no cluster is recorded in " + path + ": start one with " + startCommand();
     }
     if (KnownAgents.process(path).isPresent()) {
       return path
-          + " belongs to one running agent, not to a cluster of `up`: to stop that agent, run"
-          + " `dcore leave`";
+          + " belongs to one running agent, not to a cluster started by `up`: to stop that agent," + " run `dcore leave`";
     }
     // Detect a node that is embedded in a program. Every running node writes its pid to `lock`, but
     // only an agent writes `agent.log`.
     if (path.resolve("lock").toFile().length() > 0 && Files.notExists(path.resolve("agent.log"))) {
       return "the node of "
           + path
-          + " runs in a program, without an admin API: start it there with Agent.start, so"
-          + " that commands reach it";
+          + " runs in a program, without an admin API: call Agent.start in that program, so"
+          + " that commands can reach the node";
     }
     return "the agent of "
         + path
         + " is not listening yet: wait a moment, or start it with "
-        + starter();
+        + startCommand();
   }
 
   /// Returns the command that starts this directory's agents, for use in error messages.
-  String starter() {
+  String startCommand() {
     return isOfOneAgent(path) ? "`dcore agent`" : "`dcore up --detach`";
   }
 

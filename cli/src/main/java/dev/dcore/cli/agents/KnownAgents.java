@@ -42,10 +42,10 @@ public final class KnownAgents {
 
   /// Returns a client for each recorded agent that is running, without checking that it responds.
   public List<AdminClient> recorded() throws CommandFailed {
-    Optional<AgentFacts> single = single();
-    if (single.isPresent()) {
-      return AgentProcess.of(single.get()).runsIn(directory.path())
-          ? List.of(access.client(single.get(), directory.path()))
+    Optional<AgentFacts> singleAgent = singleAgent();
+    if (singleAgent.isPresent()) {
+      return AgentProcess.of(singleAgent.get()).runsIn(directory.path())
+          ? List.of(access.client(singleAgent.get(), directory.path()))
           : List.of();
     }
     List<AdminClient> clients = new ArrayList<>();
@@ -64,13 +64,14 @@ public final class KnownAgents {
     SortedMap<String, Path> homes = new TreeMap<>(NaturalOrder.BY_NAME);
     String named = options.named();
     Path dataDirectory = directory.path();
-    Optional<AgentFacts> single = single();
-    if (single.isPresent()) {
-      homes.put(single.get().name(), dataDirectory);
+    Optional<AgentFacts> singleAgent = singleAgent();
+    if (singleAgent.isPresent()) {
+      homes.put(singleAgent.get().name(), dataDirectory);
     } else if (DataDirectory.isOfOneAgent(dataDirectory)) {
-      // After a clean shutdown, the directory no longer records the agent's name.
-      Path last = dataDirectory.toAbsolutePath().normalize().getFileName();
-      homes.put(named == null ? String.valueOf(last) : named, dataDirectory);
+      // After a clean shutdown, the directory no longer records the agent's name. Use the name that
+      // the user gave, or else the directory's name.
+      Path directoryName = dataDirectory.toAbsolutePath().normalize().getFileName();
+      homes.put(named == null ? String.valueOf(directoryName) : named, dataDirectory);
     } else {
       ClusterFile.read(dataDirectory).map(ClusterFile::nodes).orElse(List.of()).stream()
           .forEach(node -> homes.put(node.name(), node.directory(dataDirectory)));
@@ -100,8 +101,8 @@ public final class KnownAgents {
   /// Returns the running local agents of the same cluster as `agent`, including `agent` itself.
   /// Returns an empty list if `agent` is not among the [#recorded] agents, since it may then belong
   /// to another cluster.
-  public List<AdminClient> beside(AdminClient agent) throws CommandFailed {
-    if (single().isEmpty() && ClusterFile.read(directory.path()).isEmpty()) {
+  public List<AdminClient> inSameCluster(AdminClient agent) throws CommandFailed {
+    if (singleAgent().isEmpty() && ClusterFile.read(directory.path()).isEmpty()) {
       return List.of();
     }
     List<AdminClient> recorded = recorded();
@@ -111,24 +112,24 @@ public final class KnownAgents {
 
   /// Returns the `agent.json` of a data directory that belongs to a single agent.
   public AgentFacts facts() throws CommandFailed {
-    return single()
+    return singleAgent()
         .orElseThrow(() -> new CommandFailed("no agent is recorded in " + directory.path()));
   }
 
   /// Resolves a name or an address, without checking that the agent responds. A name is looked up
   /// at the listed addresses, in the data directory, and at the addresses in `DCORE_AGENT`.
   AdminClient find(String entry) throws CommandFailed {
-    return AgentList.isAddress(entry) ? atAddress(entry) : ofName(entry);
+    return AgentList.isAddress(entry) ? atAddress(entry) : findByName(entry);
   }
 
   AgentList list(List<String> entries) throws CommandFailed {
     return new AgentList(
-        entries, entry -> AgentList.isAddress(entry) ? atAddress(entry) : recordedAs(entry));
+        entries, entry -> AgentList.isAddress(entry) ? atAddress(entry) : findRecorded(entry));
   }
 
-  private AdminClient ofName(String name) throws CommandFailed {
+  private AdminClient findByName(String name) throws CommandFailed {
     boolean recorded =
-        single().filter(facts -> facts.name().equals(name)).isPresent()
+        singleAgent().filter(facts -> facts.name().equals(name)).isPresent()
             || ClusterFile.read(directory.path())
                 .flatMap(cluster -> cluster.node(name))
                 .isPresent();
@@ -136,26 +137,27 @@ public final class KnownAgents {
     if (addresses.isEmpty() && !recorded) {
       addresses = AgentOptions.inEnvironment().stream().filter(AgentList::isAddress).toList();
     }
-    // If the user listed several agents and this name is not among them, search the listed
-    // addresses. A recorded agent with the same name may belong to another cluster.
+    // Prefer the recorded agent, unless the user listed several agents and this name is not among
+    // them. In that case the recorded agent may belong to another cluster, so search the listed
+    // addresses instead.
     if (addresses.isEmpty()
         || (recorded && (!options.listsSeveral() || options.listed().contains(name)))) {
-      return recordedAs(name);
+      return findRecorded(name);
     }
-    AgentList known = list(addresses);
+    AgentList candidates = list(addresses);
     String missing = "no agent named " + name + " answers at " + String.join(", ", addresses);
-    return known.find(name).orElseThrow(() -> known.failure(missing));
+    return candidates.find(name).orElseThrow(() -> candidates.failure(missing));
   }
 
-  private AdminClient recordedAs(String name) throws CommandFailed {
-    Optional<AgentFacts> single = single();
-    if (single.isPresent() && single.get().name().equals(name)) {
-      return runningClient(single, name, directory.path());
+  private AdminClient findRecorded(String name) throws CommandFailed {
+    Optional<AgentFacts> singleAgent = singleAgent();
+    if (singleAgent.isPresent() && singleAgent.get().name().equals(name)) {
+      return runningClient(singleAgent, name, directory.path());
     }
-    if (single.isPresent()) {
+    if (singleAgent.isPresent()) {
       throw CommandFailed.usage(
           "%s knows only the agent %s: run the command on the machine of %s, or name its admin address with --agent HOST:PORT"
-              .formatted(directory.path(), single.get().name(), name));
+              .formatted(directory.path(), singleAgent.get().name(), name));
     }
     ClusterFile cluster = directory.cluster();
     RecordedNode node =
@@ -168,7 +170,7 @@ public final class KnownAgents {
                             + name
                             + " is recorded in "
                             + directory.path()
-                            + ": it has "
+                            + ": choose one of "
                             + String.join(", ", cluster.names())));
     return runningClient(node.facts(directory.path()), name, node.directory(directory.path()));
   }
@@ -176,13 +178,13 @@ public final class KnownAgents {
   private AdminClient atAddress(String text) throws CommandFailed {
     boolean https = text.startsWith(HTTPS);
     boolean http = text.startsWith(HTTP);
-    String listed = https || http ? text.substring(text.indexOf("//") + 2) : text;
-    if (listed.contains("/") && !listed.contains("://")) {
+    String hostAndPort = https || http ? text.substring(text.indexOf("//") + 2) : text;
+    if (hostAndPort.contains("/") && !hostAndPort.contains("://")) {
       throw CommandFailed.usage("\"" + text + "\" is not HOST:PORT; leave out the path");
     }
     Address address;
     try {
-      address = Address.parse(listed);
+      address = Address.parse(hostAndPort);
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     }
@@ -193,13 +195,13 @@ public final class KnownAgents {
       Path home = file.toAbsolutePath().getParent();
       return home != null && isLocalHome(home, address) ? client.recordedIn(home) : client;
     }
-    Optional<AgentFacts> single = single().filter(facts -> facts.admin().equals(listed));
-    if (single.isPresent()) {
-      return runningClient(single, text, directory.path()).over(trust);
+    Optional<AgentFacts> singleAgent = singleAgent().filter(facts -> facts.admin().equals(hostAndPort));
+    if (singleAgent.isPresent()) {
+      return runningClient(singleAgent, text, directory.path()).over(trust);
     }
     for (RecordedNode node :
         ClusterFile.read(directory.path()).map(ClusterFile::nodes).orElse(List.of())) {
-      if (node.adminNow(directory.path()).equals(listed)) {
+      if (node.adminNow(directory.path()).equals(hostAndPort)) {
         return runningClient(node.facts(directory.path()), text, node.directory(directory.path()))
             .over(trust);
       }
@@ -209,7 +211,7 @@ public final class KnownAgents {
       return new AdminClient(text, address, token.get(), trust);
     }
     throw new CommandFailed(
-        listed
+        hostAndPort
             + " is not an admin address recorded in "
             + directory.path()
             + ": add --token-file with the file that holds a token for it");
@@ -247,12 +249,12 @@ public final class KnownAgents {
                         "the agent "
                             + named
                             + " is not running: start it with "
-                            + directory.starter())),
+                            + directory.startCommand())),
         home);
   }
 
   /// Returns `agent.json` if the data directory belongs to a single agent.
-  Optional<AgentFacts> single() {
+  Optional<AgentFacts> singleAgent() {
     try {
       return AgentFacts.read(directory.path());
     } catch (IOException _) {

@@ -23,7 +23,7 @@ public final class NextPage {
     boolean unsafe =
         system == OperatingSystem.WINDOWS && WINDOWS_METACHARACTERS.matcher(last).find();
     return "there are more: continue with --after "
-        + (unsafe ? "and the last one above" : Output.quoted(last))
+        + (unsafe ? "followed by the last name listed above" : Output.quoted(last))
         + "\n";
   }
 }

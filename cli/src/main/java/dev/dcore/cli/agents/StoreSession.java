@@ -16,17 +16,19 @@ import org.jspecify.annotations.Nullable;
 public final class StoreSession implements AutoCloseable {
   private final Remote remote;
 
+  /// Opens a session and tries to connect.
+  ///
   /// @throws CommandFailed on a usage error in the agent options
   public StoreSession(Agents agents) throws CommandFailed {
     this.remote = agents.connectStore();
     try {
-      // Connect now, to report usage errors early. Other failures, which have exit code 1, are
-      // ignored here because later requests connect again.
+      // Connect now, so that usage errors are reported early. Ordinary failures (exit code 1) are
+      // ignored, because the next request reconnects.
       var _ = remote.failover().current();
     } catch (IOException e) {
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        if (cause instanceof CommandFailed usage && usage.exitCode() != 1) {
-          throw usage;
+        if (cause instanceof CommandFailed failure && failure.exitCode() != 1) {
+          throw failure;
         }
       }
     }
@@ -41,10 +43,10 @@ public final class StoreSession implements AutoCloseable {
   /// @param limit how long to retry while no agent responds; null for no limit
   public static Retry retry(@Nullable Duration limit) {
     return new Retry(
-        Scheduler.SYSTEM, why -> System.err.println("dcore: " + why + "; trying again"), limit);
+        Scheduler.SYSTEM, reason -> System.err.println("dcore: " + reason + "; trying again"), limit);
   }
 
-  /// Converts a store error into a command failure. Call it once retrying has been given up.
+  /// Converts a store error that will not be retried into a command failure.
   public static CommandFailed failed(DcoreException e) {
     return e.code() == ErrorCode.INVALID_ARGUMENT
         ? CommandFailed.usage(e.sentence())

@@ -41,30 +41,32 @@ public final class AppCommand extends CommandGroup {
     }
 
     // One instance of an application, and the node that it runs on.
-    record NodeRun(@Field(flat = true) ApplicationReport run, String node) {}
+    record Instance(@Field(flat = true) ApplicationReport run, String node) {}
 
     /// The applications of all members.
     ///
     /// @param silent the members that did not answer, as a map from the member's name to the reason
-    record Listing(List<NodeRun> applications, Map<String, String> silent) {}
+    record Listing(List<Instance> applications, Map<String, String> silent) {}
 
     private static Listing listing(Overview overview) {
-      List<NodeRun> all = new ArrayList<>();
+      List<Instance> instances = new ArrayList<>();
       for (MemberReport member : overview.members()) {
-        member.applications().forEach(run -> all.add(new NodeRun(run, member.name())));
+        member.applications().forEach(run -> instances.add(new Instance(run, member.name())));
       }
-      all.sort(
-          Comparator.comparing((NodeRun each) -> each.run.name())
+      instances.sort(
+          Comparator.comparing((Instance each) -> each.run.name())
               .thenComparingInt(each -> each.run.share())
-              .thenComparing(NodeRun::node, NaturalOrder.BY_NAME));
-      return new Listing(all, overview.silent());
+              .thenComparing(Instance::node, NaturalOrder.BY_NAME));
+      return new Listing(instances, overview.silent());
     }
 
     private static String table(Listing answer) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("APPLICATION", "VERSION", "NODE", "STATE", "SINCE", "ADDRESS", "NOTE"));
-      for (NodeRun row : answer.applications()) {
+      for (Instance row : answer.applications()) {
         ApplicationReport each = row.run();
+        // A share is one partition of an application. The index is negative if it is not
+        // partitioned.
         long share = each.share();
         rows.add(
             List.of(

@@ -45,7 +45,7 @@ public final class ApplicationFiles {
   private static final int FILES_MAX = 5_000;
 
   /// A file of the application, with its path relative to the class path root.
-  private record Part(Path file, String path) {
+  private record InputFile(Path file, String path) {
     boolean isSource() {
       return path.endsWith(".java");
     }
@@ -55,11 +55,11 @@ public final class ApplicationFiles {
 
   /// Compiles or copies an application into a folder, unless this version is already there.
   ///
-  /// @return the copy, or `given` itself if that is already a copy
-  public static Path keep(Path given, Path folder) throws CommandFailed {
-    Path source = given.toAbsolutePath().normalize();
+  /// @return the copy, or `applicationPath` itself if that is already a copy
+  public static Path keep(Path applicationPath, Path folder) throws CommandFailed {
+    Path source = applicationPath.toAbsolutePath().normalize();
     if (!Files.exists(source)) {
-      throw new CommandFailed("there is no application " + given);
+      throw new CommandFailed("there is no application " + applicationPath);
     }
     String name = source.getFileName().toString();
     if (source.endsWith(Path.of(FOLDER, name))
@@ -67,16 +67,16 @@ public final class ApplicationFiles {
       return source;
     }
     try {
-      List<Part> parts = parts(source);
-      List<Path> sources = parts.stream().filter(Part::isSource).map(Part::file).toList();
-      boolean jar = isNamed(source, ".jar") && Files.isRegularFile(source);
+      List<InputFile> inputFiles = inputFiles(source);
+      List<Path> sources = inputFiles.stream().filter(InputFile::isSource).map(InputFile::file).toList();
+      boolean jar = hasExtension(source, ".jar") && Files.isRegularFile(source);
       if (!jar && sources.isEmpty()) {
         throw new CommandFailed(
-            given
+            applicationPath
                 + " is not an application: give a JAR, a Java source or a directory with sources");
       }
       String baseName = name.replaceFirst("\\.[A-Za-z]+$", "");
-      Path copy = folder.resolve(baseName + "-" + hash(parts) + (jar ? ".jar" : ""));
+      Path copy = folder.resolve(baseName + "-" + hash(inputFiles) + (jar ? ".jar" : ""));
       if (Files.notExists(copy)) {
         Files.createDirectories(folder);
         Path stagingDirectory = Files.createTempDirectory(folder, ".new");
@@ -85,45 +85,45 @@ public final class ApplicationFiles {
           PrivateFiles.move(stagingDirectory.resolve(name), copy);
           Files.delete(stagingDirectory);
         } else {
-          compile(parts, sources, stagingDirectory);
+          compile(inputFiles, sources, stagingDirectory);
           PrivateFiles.move(stagingDirectory, copy);
         }
       }
       return copy;
     } catch (IOException e) {
-      throw new CommandFailed("the application " + given + " cannot be read: " + e, e);
+      throw new CommandFailed("the application " + applicationPath + " cannot be read: " + e, e);
     }
   }
 
-  private static boolean isNamed(Path file, String ending) {
-    return file.getFileName().toString().toLowerCase(Locale.ROOT).endsWith(ending);
+  private static boolean hasExtension(Path file, String extension) {
+    return file.getFileName().toString().toLowerCase(Locale.ROOT).endsWith(extension);
   }
 
-  private static List<Part> parts(Path source) throws IOException, CommandFailed {
+  private static List<InputFile> inputFiles(Path source) throws IOException, CommandFailed {
     Path project = source.resolve("src/main");
-    List<Part> parts = new ArrayList<>();
+    List<InputFile> inputFiles = new ArrayList<>();
     if (Files.isDirectory(project.resolve("java"))) {
-      add(project.resolve("java"), parts);
+      add(project.resolve("java"), inputFiles);
       if (Files.isDirectory(project.resolve("resources"))) {
-        add(project.resolve("resources"), parts);
+        add(project.resolve("resources"), inputFiles);
       }
     } else if (Files.isDirectory(source)) {
-      add(source, parts);
+      add(source, inputFiles);
     } else {
-      parts.add(new Part(source, source.getFileName().toString()));
+      inputFiles.add(new InputFile(source, source.getFileName().toString()));
     }
-    return parts;
+    return inputFiles;
   }
 
   /// Adds the files below a directory, without hidden ones.
-  private static void add(Path root, List<Part> parts) throws IOException, CommandFailed {
-    try (Stream<Path> all = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
-      for (Path each : (Iterable<Path>) all.sorted()::iterator) {
+  private static void add(Path root, List<InputFile> inputFiles) throws IOException, CommandFailed {
+    try (Stream<Path> files = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
+      for (Path each : (Iterable<Path>) files.sorted()::iterator) {
         String path = pathIn(root, each);
         if (Files.isRegularFile(each) && !path.startsWith(".") && !path.contains("/.")) {
-          parts.add(new Part(each, path));
+          inputFiles.add(new InputFile(each, path));
         }
-        if (parts.size() > FILES_MAX) {
+        if (inputFiles.size() > FILES_MAX) {
           throw new CommandFailed(
               root + " has more than " + FILES_MAX + " files: give the application's own folder");
         }
@@ -136,10 +136,10 @@ public final class ApplicationFiles {
     return root.relativize(file).toString().replace('\\', '/');
   }
 
-  private static String hash(List<Part> parts) throws IOException {
+  private static String hash(List<InputFile> inputFiles) throws IOException {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (Part each : parts) {
+      for (InputFile each : inputFiles) {
         byte[] content = Files.readAllBytes(each.file());
         String head = each.path() + " " + content.length + "\n";
         digest.update(head.getBytes(StandardCharsets.UTF_8));
@@ -152,10 +152,10 @@ public final class ApplicationFiles {
   }
 
   /// Compiles the sources, and copies the resources next to the classes.
-  private static void compile(List<Part> parts, List<Path> sources, Path classes)
+  private static void compile(List<InputFile> inputFiles, List<Path> sources, Path classes)
       throws IOException, CommandFailed {
     SourceCompiler.compile(sources, classes);
-    for (Part each : parts) {
+    for (InputFile each : inputFiles) {
       if (!each.isSource()) {
         Path copy = classes.resolve(each.path());
         Files.createDirectories(copy.getParent());
@@ -171,9 +171,9 @@ public final class ApplicationFiles {
 
   private static List<String> applicationsIn(Path classes) throws IOException {
     List<String> found = new ArrayList<>();
-    try (Stream<Path> all = Files.walk(classes);
+    try (Stream<Path> files = Files.walk(classes);
         URLClassLoader loader = loader(classes)) {
-      for (Path file : (Iterable<Path>) all.filter(each -> isNamed(each, ".class"))::iterator) {
+      for (Path file : (Iterable<Path>) files.filter(each -> hasExtension(each, ".class"))::iterator) {
         String path = pathIn(classes, file);
         String name = path.substring(0, path.length() - ".class".length()).replace('/', '.');
         Class<?> type = Class.forName(name, false, loader);
@@ -189,16 +189,16 @@ public final class ApplicationFiles {
     return found;
   }
 
-  private static URLClassLoader loader(Path kept) throws IOException {
+  private static URLClassLoader loader(Path copy) throws IOException {
     return new URLClassLoader(
-        new URL[] {kept.toUri().toURL()}, ApplicationFiles.class.getClassLoader());
+        new URL[] {copy.toUri().toURL()}, ApplicationFiles.class.getClassLoader());
   }
 
   /// Copies applications into a data directory and loads them from there. Their classes stay loaded
   /// until the process exits.
-  public static List<Application> load(List<Path> given, Path dataDirectory) throws CommandFailed {
+  public static List<Application> load(List<Path> applicationPaths, Path dataDirectory) throws CommandFailed {
     List<Application> found = new ArrayList<>();
-    for (Path copy : keepOnly(given, dataDirectory)) {
+    for (Path copy : keepOnly(applicationPaths, dataDirectory)) {
       found.addAll(load(copy));
     }
     return found;
@@ -207,9 +207,9 @@ public final class ApplicationFiles {
   /// Copies applications into a folder, and checks that a node can run them together.
   ///
   /// @return the names of the copies
-  public static List<String> check(List<Path> given, Path folder) throws CommandFailed {
+  public static List<String> check(List<Path> applicationPaths, Path folder) throws CommandFailed {
     List<String> names = new ArrayList<>();
-    for (Path each : given) {
+    for (Path each : applicationPaths) {
       names.add(keep(each, folder).getFileName().toString());
     }
     try {
@@ -220,7 +220,7 @@ public final class ApplicationFiles {
     return names;
   }
 
-  /// @param copies the names of application copies in `folder`
+  /// Loads the named application copies from `folder`, and returns their specifications.
   static List<ApplicationSpec> specs(Path folder, List<String> copies) throws CommandFailed {
     List<ApplicationSpec> specs = new ArrayList<>();
     for (String copy : copies) {
@@ -264,10 +264,10 @@ public final class ApplicationFiles {
   }
 
   /// Copies applications into a data directory, and deletes all other copies there.
-  private static List<Path> keepOnly(List<Path> given, Path dataDirectory) throws CommandFailed {
+  private static List<Path> keepOnly(List<Path> applicationPaths, Path dataDirectory) throws CommandFailed {
     Path folder = dataDirectory.toAbsolutePath().normalize().resolve(FOLDER);
     List<Path> copies = new ArrayList<>();
-    for (Path each : given) {
+    for (Path each : applicationPaths) {
       copies.add(keep(each, folder));
     }
     retain(folder, copies.stream().map(each -> String.valueOf(each.getFileName())).toList());
@@ -276,14 +276,14 @@ public final class ApplicationFiles {
 
   /// Deletes the unused copies in a folder.
   ///
-  /// @param kept the names of the copies to keep
-  public static void retain(Path folder, Collection<String> kept) throws CommandFailed {
+  /// @param inUse the names of the copies to keep
+  public static void retain(Path folder, Collection<String> inUse) throws CommandFailed {
     if (Files.notExists(folder)) {
       return;
     }
     try (Stream<Path> copies = Files.list(folder)) {
       for (Path copy :
-          copies.filter(each -> !kept.contains(each.getFileName().toString())).toList()) {
+          copies.filter(each -> !inUse.contains(each.getFileName().toString())).toList()) {
         if (Files.isRegularFile(copy)) {
           // Windows cannot delete a JAR that a process has loaded. A later start deletes it.
           boolean _ = copy.toFile().delete();

@@ -25,7 +25,7 @@ public final class ApplicationStart {
   /// Waiting stops after this many consecutive failures of an application that runs on every node.
   private static final int FAILURES_MAX = 3;
 
-  /// Describes an application that is not fully running yet.
+  /// The startup status of the applications: which one is not fully running yet, if any.
   ///
   /// @param reason a message that says what is not running and why; empty if everything is running
   /// @param failed whether an instance has failed, as opposed to being slow
@@ -51,11 +51,11 @@ public final class ApplicationStart {
     List<ApplicationSpec> specs = ApplicationFiles.specs(folder, copies);
     long startedAt = System.nanoTime();
     long reportedAt = startedAt;
-    boolean failed = false; // Sticky, since a share briefly shows no failures after it moves.
+    boolean failed = false; // Never reset: a failed share briefly looks healthy after it moves.
     while (true) {
       Missing missing;
       try {
-        missing = missing(runs(overviews.next()), specs, agents);
+        missing = missing(reportsByMember(overviews.next()), specs, agents);
       } catch (IOException e) {
         missing = new Missing("the applications cannot be listed: " + e.getMessage(), false, false);
       }
@@ -73,7 +73,7 @@ public final class ApplicationStart {
     }
   }
 
-  private static Map<String, List<ApplicationReport>> runs(Overview overview) {
+  private static Map<String, List<ApplicationReport>> reportsByMember(Overview overview) {
     Map<String, List<ApplicationReport>> byMember = new LinkedHashMap<>();
     overview.members().forEach(member -> byMember.put(member.name(), member.applications()));
     return byMember;
@@ -81,23 +81,24 @@ public final class ApplicationStart {
 
   static Missing missing(
       Map<String, List<ApplicationReport>> byMember, List<ApplicationSpec> specs, int agents) {
-    Missing first = new Missing("", false, false);
+    Missing result = new Missing("", false, false);
     for (ApplicationSpec spec : specs) {
       // A "placed" application runs one instance per share. Any other runs one instance per agent.
       Missing missing = missing(byMember, spec, spec.isPlaced() ? spec.shares() : agents);
       if (missing.hopeless) {
         return missing;
       }
-      first = first.reason.isEmpty() || (missing.failed && !first.failed) ? missing : first;
+      // Report the first application that has failed, or else the first that is not running yet.
+      result = result.reason.isEmpty() || (missing.failed && !result.failed) ? missing : result;
     }
-    return first;
+    return result;
   }
 
   private static Missing missing(
-      Map<String, List<ApplicationReport>> byMember, ApplicationSpec spec, int runs) {
+      Map<String, List<ApplicationReport>> byMember, ApplicationSpec spec, int expectedInstances) {
     int running = 0;
     String reason = "the application " + spec.name() + " is not running";
-    String why = " yet";
+    String detail = " yet";
     boolean failed = false;
     for (Map.Entry<String, List<ApplicationReport>> member : byMember.entrySet()) {
       for (ApplicationReport run : member.getValue()) {
@@ -107,15 +108,15 @@ public final class ApplicationStart {
         if (run.state().equals("running")) {
           running++;
         } else if (!run.note().isEmpty()) {
-          why = " on " + member.getKey() + ": " + run.note();
+          detail = " on " + member.getKey() + ": " + run.note();
           failed |= run.failures() > 0;
           if (!spec.isPlaced() && run.failures() >= FAILURES_MAX) {
-            return new Missing(reason + why, true, true);
+            return new Missing(reason + detail, true, true);
           }
         }
       }
     }
-    boolean allRunning = running >= runs;
-    return new Missing(allRunning ? "" : reason + why, failed && !allRunning, false);
+    boolean allRunning = running >= expectedInstances;
+    return new Missing(allRunning ? "" : reason + detail, failed && !allRunning, false);
   }
 }

@@ -31,7 +31,7 @@ final class NewCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIRECTORY",
-      description = "The directory to create. The project takes its name.")
+      description = "The directory to create. The project is named after it.")
   private Path directory = Path.of("");
 
   /// Maps the path of each generated file to the name of its template. The name is empty for the

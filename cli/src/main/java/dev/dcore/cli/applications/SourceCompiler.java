@@ -48,9 +48,9 @@ public final class SourceCompiler {
       throws CommandFailed, IOException {
     List<String> options = new ArrayList<>();
     if (!libraries.isEmpty()) {
-      Stream<String> all =
+      Stream<String> entries =
           Stream.concat(libraries.stream().map(Path::toString), Stream.of(classPath()));
-      options.addAll(List.of("-cp", all.collect(Collectors.joining(File.pathSeparator))));
+      options.addAll(List.of("-cp", entries.collect(Collectors.joining(File.pathSeparator))));
     }
     try {
       // Try without a source path first. Otherwise an unrelated file in the same directory, such as
@@ -72,7 +72,7 @@ public final class SourceCompiler {
         : directory;
   }
 
-  private static void compile(List<Path> sources, Path classes, List<String> more)
+  private static void compile(List<Path> sources, Path classes, List<String> extraOptions)
       throws CommandFailed {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
@@ -88,7 +88,7 @@ public final class SourceCompiler {
           new ArrayList<>(
               List.of(
                   "-d", classes.toString(), "-cp", classPath(), "-proc:none", "-parameters", "-g"));
-      options.addAll(more);
+      options.addAll(extraOptions);
       List<JavaFileObject> texts = new ArrayList<>();
       for (Path each : sources) {
         texts.add(read(each));
@@ -142,10 +142,9 @@ public final class SourceCompiler {
 
   private static String text(Diagnostic<? extends JavaFileObject> error) {
     JavaFileObject source = error.getSource();
-    String message = error.getMessage(Locale.ROOT).lines().map(String::strip).toList().toString();
-    String words = message.substring(1, message.length() - 1);
+    String message = error.getMessage(Locale.ROOT).lines().map(String::strip).collect(Collectors.joining(", "));
     return source == null
-        ? words
-        : Path.of(source.toUri()).getFileName() + ":" + error.getLineNumber() + ": " + words;
+        ? message
+        : Path.of(source.toUri()).getFileName() + ":" + error.getLineNumber() + ": " + message;
   }
 }

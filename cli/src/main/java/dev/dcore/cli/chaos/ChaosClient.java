@@ -41,12 +41,12 @@ final class ChaosClient {
   /// Injects a fault for the given duration.
   ///
   /// @return the injected fault, whose `missing` field lists the agents that could not be notified
-  Injected begin(Fault fault, Duration lasts, boolean force)
+  Injected begin(Fault fault, Duration duration, boolean force)
       throws CommandFailed, InterruptedException {
     String text = fault.toString();
     Injected injected =
-        call(agents.any(fault.victim()), ChaosApi.INJECT, new Inject(text, lasts, force, null));
-    Inject direct = new Inject(text, lasts, false, injected.id());
+        call(agents.any(fault.victim()), ChaosApi.INJECT, new Inject(text, duration, force, null));
+    Inject direct = new Inject(text, duration, false, injected.id());
     List<String> missing = notify(injected.missing(), ChaosApi.INJECT, direct);
     return new Injected(injected.id(), injected.fault(), injected.lasts(), missing);
   }
@@ -61,13 +61,13 @@ final class ChaosClient {
     return call(agents.any(), ChaosApi.LIST, None.NONE);
   }
 
-  boolean runs(String name) throws CommandFailed {
+  boolean isRunning(String name) throws CommandFailed {
     return agents.known().recorded().stream().anyMatch(each -> each.name().equals(name));
   }
 
   /// Waits for a killed agent to exit, which it does only after notifying the others. Returns at
   /// once for a remote agent, whose process cannot be observed.
-  void awaitEnd(String name) throws CommandFailed, InterruptedException {
+  void awaitExit(String name) throws CommandFailed, InterruptedException {
     Optional<RecordedNode> node =
         ClusterFile.read(agents.directory()).flatMap(cluster -> cluster.node(name));
     if (node.isPresent() && !AgentRestart.ends(agents.directory(), node.get())) {
@@ -77,7 +77,7 @@ final class ChaosClient {
 
   /// Kills an agent if it is running, and restarts it.
   void restart(String name) throws CommandFailed, InterruptedException {
-    if (runs(name)) {
+    if (isRunning(name)) {
       var _ = begin(new Fault.Kill(name), Chaos.LASTS, true);
     }
     start(name);
@@ -90,9 +90,9 @@ final class ChaosClient {
     for (AdminClient started : agents.known().recorded()) {
       for (ActiveFault fault : active) {
         if (started.name().equals(name) && !name.equals(fault.victim())) {
-          Duration left = fault.left().isPositive() ? fault.left() : Duration.ofMillis(1);
+          Duration remaining = fault.left().isPositive() ? fault.left() : Duration.ofMillis(1);
           var _ =
-              call(started, ChaosApi.INJECT, new Inject(fault.fault(), left, false, fault.id()));
+              call(started, ChaosApi.INJECT, new Inject(fault.fault(), remaining, false, fault.id()));
         }
       }
     }
@@ -104,19 +104,19 @@ final class ChaosClient {
   /// @return the names of the agents that have still not received the request
   private <Q> List<String> notify(List<String> missing, Endpoint<Q, ?> endpoint, Q request)
       throws CommandFailed {
-    List<String> left = new ArrayList<>(missing);
+    List<String> remaining = new ArrayList<>(missing);
     for (AdminClient agent :
         missing.isEmpty() ? List.<AdminClient>of() : agents.known().recorded()) {
       if (missing.contains(agent.name())) {
         try {
           var _ = Caller.of(agent.within(TIMEOUT)).call(endpoint, request);
-          left.remove(agent.name());
+          remaining.remove(agent.name());
         } catch (IOException _) {
           // The agent is unreachable, so it stays in the result.
         }
       }
     }
-    return left;
+    return remaining;
   }
 
   private static <Q, A> A call(AdminClient agent, Endpoint<Q, A> endpoint, Q request)

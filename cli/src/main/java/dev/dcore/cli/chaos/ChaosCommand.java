@@ -47,7 +47,7 @@ public final class ChaosCommand extends CommandGroup {
         "Separate the sides with a slash: n1,n2 / n3,n4,n5. A single side is isolated from "
             + "all other agents."
       })
-  static final class Partition extends FaultCommand.Lasting {
+  static final class Partition extends FaultCommand.Timed {
     @Parameters(
         arity = "1..*",
         paramLabel = "AGENT,…",
@@ -69,7 +69,7 @@ public final class ChaosCommand extends CommandGroup {
         "The reverse direction is not affected. On streams, loss delays messages instead of "
             + "dropping them."
       })
-  static final class Net extends FaultCommand.Lasting {
+  static final class Net extends FaultCommand.Timed {
     @Parameters(
         index = "0",
         paramLabel = "WAY",
@@ -118,7 +118,7 @@ public final class ChaosCommand extends CommandGroup {
         "After a failed sync or on a full disk, the replica stops until its agent restarts: "
             + "see `dcore chaos restart`."
       })
-  static final class Disk extends FaultCommand.Lasting {
+  static final class Disk extends FaultCommand.Timed {
     @Parameters(
         index = "0",
         paramLabel = "AGENT",
@@ -159,10 +159,10 @@ public final class ChaosCommand extends CommandGroup {
       name = "pause",
       description = {
         "Pauses an agent temporarily.",
-        "The agent neither hears nor answers other members. Its admin API answers only "
+        "The agent stops exchanging messages with other members. Its admin API answers only "
             + "chaos requests."
       })
-  static final class Pause extends FaultCommand.Lasting {
+  static final class Pause extends FaultCommand.Timed {
     @Parameters(
         index = "0",
         paramLabel = "AGENT",
@@ -199,7 +199,7 @@ public final class ChaosCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       int code = super.call();
-      new ChaosClient(agents).awaitEnd(agent);
+      new ChaosClient(agents).awaitExit(agent);
       return code;
     }
   }
@@ -214,7 +214,7 @@ public final class ChaosCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       ChaosClient chaos = new ChaosClient(agents);
-      if (chaos.runs(agent)) {
+      if (chaos.isRunning(agent)) {
         var _ = begin(chaos);
       }
       chaos.start(agent);

@@ -53,19 +53,21 @@ record ChaosSchedule(List<Step> steps) {
     steps = List.copyOf(steps);
   }
 
+  /// Generates the schedule for a seed.
+  ///
   /// @param agents the agents' names; all are treated as voters
   static ChaosSchedule of(long seed, List<String> agents, Duration duration) {
-    Choices all = Choices.seeded(seed, "chaos");
+    Choices root = Choices.seeded(seed, "chaos");
     List<Step> steps = new ArrayList<>();
     int slot = 0;
     for (Duration at = Duration.ZERO; at.compareTo(duration) < 0; at = at.plus(SLOT)) {
-      Choices choices = all.of("fault-" + slot++);
+      Choices choices = root.of("fault-" + slot++);
       if (!choices.choice("happens").chance(FAULT_PROBABILITY)) {
         continue;
       }
-      long left = duration.minus(at).toMillis();
+      long remainingMillis = duration.minus(at).toMillis();
       long lasts = 100 * choices.choice("tenths").between(DURATION_TENTHS_MIN, DURATION_TENTHS_MAX);
-      Step step = new Step(at, fault(choices, agents), Duration.ofMillis(Math.min(left, lasts)));
+      Step step = new Step(at, fault(choices, agents), Duration.ofMillis(Math.min(remainingMillis, lasts)));
       if (leavesMajority(steps, step, agents)) {
         steps.add(step);
       }
@@ -116,8 +118,8 @@ record ChaosSchedule(List<Step> steps) {
               Fault.ALL,
               new Link(Duration.ZERO, Duration.ZERO, strength.between(5, 30) / 100.0));
       default -> {
-        long half = strength.between(10, 50);
-        Link slow = new Link(Duration.ofMillis(2 * half), Duration.ofMillis(half), 0);
+        long jitterMillis = strength.between(10, 50);
+        Link slow = new Link(Duration.ofMillis(2 * jitterMillis), Duration.ofMillis(jitterMillis), 0);
         yield linkFault(Fault.ALL, Fault.ALL, slow);
       }
     };

@@ -54,8 +54,8 @@ final class ChaosWorkload {
       int errors,
       int lost,
       List<Long> nanos) {
-    long percentileNanos(double share) {
-      return nanos.isEmpty() ? 0 : nanos.get((int) ((nanos.size() - 1) * share));
+    long percentileNanos(double fraction) {
+      return nanos.isEmpty() ? 0 : nanos.get((int) ((nanos.size() - 1) * fraction));
     }
   }
 
@@ -74,6 +74,8 @@ final class ChaosWorkload {
   private int writes;
   private int errors;
 
+  /// Creates the workload without starting its clients.
+  ///
   /// @param dataDirectory the data directory of `dcore up`
   /// @param prefix the prefix of all keys
   ChaosWorkload(Path dataDirectory, String prefix, long seed) {
@@ -110,7 +112,7 @@ final class ChaosWorkload {
       } catch (IOException | GroupFailed e) {
         if (System.nanoTime() > deadline) {
           throw new CommandFailed(
-              "the store does not answer "
+              "the store is still unavailable "
                   + RECOVERY_MAX.toSeconds()
                   + " s after the last fault: "
                   + e.getMessage(),
@@ -172,18 +174,18 @@ final class ChaosWorkload {
     DcoreClient client = null;
     try {
       for (int count = 1; running; count++) {
-        long now = (System.nanoTime() - beganNanos) / KEY_ROTATION.toNanos();
-        if (now != keyGeneration || client == null) {
+        long currentGeneration = (System.nanoTime() - beganNanos) / KEY_ROTATION.toNanos();
+        if (currentGeneration != keyGeneration || client == null) {
           // Reconnect, so that the client returns to its preferred agent after a failover.
-          keyGeneration = now;
+          keyGeneration = currentGeneration;
           close(client);
           client = clientOrNull(number);
         }
         String value = number + "." + count;
         String key = prefix + "shared-" + keyGeneration + "-" + choice.below(SHARED_KEYS);
-        int what = choice.below(10);
+        int roll = choice.below(10);
         if (client != null) {
-          switch (what) {
+          switch (roll) {
             case 0, 1, 2, 3 -> request(number, client, new Input.Get(key));
             case 4, 5, 6 -> request(number, client, new Input.Put(key, value));
             case 7 -> request(number, client, new Input.Delete(key));
@@ -245,12 +247,12 @@ final class ChaosWorkload {
 
   /// Counts a request, and adds it to the history.
   ///
-  /// @param done the operation to add, or null if the request failed and certainly had no effect
+  /// @param operation the operation, or null if the request failed and certainly had no effect
   private synchronized void add(
-      @Nullable Operation<Input, Output> done, Input input, long invoked) {
-    count(input instanceof Input.Get, done != null && done.returned(), invoked);
-    if (done != null) {
-      history.add(done);
+      @Nullable Operation<Input, Output> operation, Input input, long invoked) {
+    count(input instanceof Input.Get, operation != null && operation.returned(), invoked);
+    if (operation != null) {
+      history.add(operation);
     }
   }
 

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 
 /// An `--expect` condition of `dcore chaos random`, such as `kv.p99 < 500ms` or `kv.errors = 0`.
 ///
-/// @param figure the metric's name
+/// @param metric the metric's name
 /// @param limit the threshold, in milliseconds for a latency
-record Expectation(String figure, String relation, double limit) {
+record Expectation(String metric, String relation, double limit) {
   private static final Pattern FORM =
       Pattern.compile("\\s*([a-z0-9.]+)\\s*(<=|>=|<|>|=)\\s*(\\S+)\\s*");
   private static final Pattern NUMBER = Pattern.compile("\\d{1,12}");
@@ -30,36 +30,36 @@ record Expectation(String figure, String relation, double limit) {
       throw new IllegalArgumentException(
           "an expectation must look like 'kv.p99 < 500ms', not \"" + text + "\"");
     }
-    String figure = form.group(1);
+    String metric = form.group(1);
     String value = form.group(3);
     double limit;
-    if (TIMES.contains(figure)) {
+    if (TIMES.contains(metric)) {
       limit =
           TypedSpan.millis(value)
               .orElseThrow(
                   () ->
                       new IllegalArgumentException(
-                          figure + " takes a time, such as 500ms, not \"" + value + "\""))
+                          metric + " takes a time, such as 500ms, not \"" + value + "\""))
               .doubleValue();
-    } else if (COUNTS.contains(figure)) {
+    } else if (COUNTS.contains(metric)) {
       if (!NUMBER.matcher(value).matches()) {
-        throw new IllegalArgumentException(figure + " takes a number, not \"" + value + "\"");
+        throw new IllegalArgumentException(metric + " takes a number, not \"" + value + "\"");
       }
       limit = Double.parseDouble(value);
     } else {
       throw new IllegalArgumentException(
           "there is no metric "
-              + figure
+              + metric
               + "; choose one of: "
               + String.join(", ", TIMES)
               + ", "
               + String.join(", ", COUNTS));
     }
-    return new Expectation(figure, form.group(2), limit);
+    return new Expectation(metric, form.group(2), limit);
   }
 
-  boolean isMet(Map<String, Double> figures) {
-    double value = figures.getOrDefault(figure, Double.NaN);
+  boolean isMet(Map<String, Double> metrics) {
+    double value = metrics.getOrDefault(metric, Double.NaN);
     return switch (relation) {
       case "<" -> value < limit;
       case "<=" -> value <= limit;

@@ -27,7 +27,7 @@ abstract class FaultCommand extends AskingCommand {
   }
 
   /// A command whose fault expires automatically.
-  abstract static class Lasting extends FaultCommand {
+  abstract static class Timed extends FaultCommand {
     @Option(
         names = "--for",
         paramLabel = "TIME",
@@ -58,10 +58,10 @@ abstract class FaultCommand extends AskingCommand {
   }
 
   private static String text(Injected injected) {
-    String what = injected.fault();
-    return (Fault.parse(what) instanceof Fault.Kill
-            ? what + ": `dcore chaos restart` starts it again"
-            : what + " for " + SpanConverter.text(injected.lasts().toMillis()))
+    String fault = injected.fault();
+    return (Fault.parse(fault) instanceof Fault.Kill
+            ? fault + ": `dcore chaos restart` starts it again"
+            : fault + " for " + SpanConverter.text(injected.lasts().toMillis()))
         + missing(injected.missing());
   }
 
@@ -69,6 +69,6 @@ abstract class FaultCommand extends AskingCommand {
   static String missing(List<String> missing) {
     return missing.isEmpty()
         ? ""
-        : "; not notified, because they do not answer: " + String.join(", ", missing);
+        : "; could not notify these agents: " + String.join(", ", missing);
   }
 }

@@ -71,7 +71,7 @@ final class RandomCommand extends AskingCommand {
         new JsonObject()
             .with("seed", runSeed)
             .with("figures", outcome.figures())
-            .with("linearizable", outcome.contradiction().isEmpty())
+            .with("linearizable", outcome.violation().isEmpty())
             .with("missed", missed);
     int _ = output.lines(answer, _ -> text(outcome, missed));
     return outcome.passed() && missed.isEmpty() ? 0 : 1;
@@ -104,9 +104,9 @@ final class RandomCommand extends AskingCommand {
               each.getValue()));
     }
     text.append(
-        outcome.contradiction().isEmpty()
+        outcome.violation().isEmpty()
             ? "all answers are linearizable\n"
-            : "NOT linearizable: " + outcome.contradiction() + "\n");
+            : "NOT linearizable: " + outcome.violation() + "\n");
     missed.forEach(each -> text.append("NOT as expected: ").append(each).append('\n'));
     return text.toString();
   }

@@ -53,10 +53,10 @@ final class RandomRun {
   /// Results of a run.
   ///
   /// @param figures the metrics by name, with latencies in milliseconds
-  /// @param contradiction why the history is not linearizable, or empty if it is
-  record Outcome(Map<String, Double> figures, String contradiction) {
+  /// @param violation why the history is not linearizable, or empty if it is
+  record Outcome(Map<String, Double> figures, String violation) {
     boolean passed() {
-      return contradiction.isEmpty() && figures.getOrDefault("kv.lost", 1.0) == 0;
+      return violation.isEmpty() && figures.getOrDefault("kv.lost", 1.0) == 0;
     }
   }
 
@@ -70,11 +70,11 @@ final class RandomRun {
             .orElseThrow(
                 () ->
                     new CommandFailed(
-                        "random faults need a cluster of `dcore up`, and none is recorded in "
+                        "random faults need a cluster started by `dcore up`, but none is " + "recorded in "
                             + directory));
     if (cluster.voters().isEmpty() && !cluster.coordinatedElsewhere()) {
       throw new CommandFailed(
-          "random faults need a store that all agents share, and here each has its own");
+          "random faults need a store that all agents share, but these have standalone stores");
     }
     String prefix = "chaos-" + Integer.toHexString(ThreadLocalRandom.current().nextInt()) + "/";
     ChaosClient chaos = new ChaosClient(agents);
@@ -91,14 +91,14 @@ final class RandomRun {
     }
     ChaosWorkload.Results results = workload.end();
     deleteKeys(prefix);
-    return new Outcome(figures(results), contradiction(results));
+    return new Outcome(figures(results), violation(results));
   }
 
   private void inject(ChaosClient chaos, ChaosSchedule schedule) throws InterruptedException {
     long began = System.nanoTime();
     for (ChaosSchedule.Step step : schedule.steps()) {
       sleepUntil(began + step.at().toNanos());
-      String what =
+      String description =
           String.format(
               Locale.ROOT,
               "%5.1f s  %s for %s",
@@ -107,7 +107,7 @@ final class RandomRun {
               TypedSpan.text(step.lasts().toMillis()));
       try {
         var _ = chaos.begin(step.fault(), step.lasts(), false);
-        progress.accept(what);
+        progress.accept(description);
         if (step.restarts()) {
           var _ =
               restarts.schedule(
@@ -116,7 +116,7 @@ final class RandomRun {
                   TimeUnit.MILLISECONDS);
         }
       } catch (CommandFailed e) {
-        progress.accept(what + ": skipped, because " + withoutAdvice(e));
+        progress.accept(description + ": skipped, because " + withoutAdvice(e));
       }
     }
     sleepUntil(began + duration.toNanos());
@@ -154,21 +154,21 @@ final class RandomRun {
     return figures;
   }
 
-  private static String contradiction(ChaosWorkload.Results results) {
+  private static String violation(ChaosWorkload.Results results) {
     KeyValueModel model = new KeyValueModel();
     return switch (Linearizability.check(model, results.history())) {
       case Verdict.Linearizable _ -> "";
       case Verdict.Violation violation -> HistoryPicture.text(model, violation);
       case Verdict.Unknown(Object part, long steps) ->
-          "whether " + part + " is linearizable could not be decided in " + steps + " steps";
+          "could not decide whether " + part + " is linearizable within " + steps + " steps";
     };
   }
 
   private void deleteKeys(String prefix) throws CommandFailed, InterruptedException {
-    var all = new KvApi.DeleteAll(prefix.getBytes(StandardCharsets.UTF_8));
+    var request = new KvApi.DeleteAll(prefix.getBytes(StandardCharsets.UTF_8));
     boolean more = true;
     while (more) {
-      more = agents.callKeys(KvApi.DELETE_ALL, all).more();
+      more = agents.callKeys(KvApi.DELETE_ALL, request).more();
     }
   }
 }

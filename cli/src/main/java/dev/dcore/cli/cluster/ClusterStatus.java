@@ -104,7 +104,7 @@ record ClusterStatus(
   ///   directory, the report describes that agent's cluster and ignores the local files.
   static ClusterStatus look(Agents agents, List<AdminClient> running) throws CommandFailed {
     boolean isOtherCluster =
-        !running.isEmpty() && agents.known().beside(running.getFirst()).isEmpty();
+        !running.isEmpty() && agents.known().inSameCluster(running.getFirst()).isEmpty();
     List<Double> agreements = new ArrayList<>();
     Map<String, String> rejections = new ConcurrentSkipListMap<>(NaturalOrder.BY_NAME);
     List<String> cutOff = new CopyOnWriteArrayList<>();

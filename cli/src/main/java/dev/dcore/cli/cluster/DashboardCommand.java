@@ -64,7 +64,7 @@ public final class DashboardCommand extends AskingCommand {
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
     AdminClient selectedAgent = agents.any();
-    List<AdminClient> others = agents.known().beside(selectedAgent);
+    List<AdminClient> others = agents.known().inSameCluster(selectedAgent);
     String address =
         AgentCalls.ask(
             selectedAgent,

@@ -118,7 +118,7 @@ public final class LogsCommand extends AskingCommand {
     if (!stopped.isEmpty() && stopped.equals(agents.known().homes())) {
       return List.of();
     }
-    return agents.meant();
+    return agents.targets();
   }
 
   private List<Line> read(String agent, Path home) throws CommandFailed {

@@ -18,7 +18,7 @@ final class CoordinationOptions {
   /// @throws CommandFailed if no agent responds, or if each agent has its own standalone store and
   ///   the user has not selected one agent
   static LinearizableStore open(Agents agents) throws CommandFailed, InterruptedException {
-    if (!agents.meanOne() && !describe(agents).sharesKeys()) {
+    if (!agents.hasSingleTarget() && !describe(agents).sharesKeys()) {
       throw new CommandFailed(
           "the agents are coordinated by gossip, and each has a standalone store: choose one with "
               + "--agent, or start a cluster with --coordinator raft, etcd or zookeeper");

@@ -33,7 +33,7 @@ public final class MonitorCommand extends AskingCommand {
       AdminClient agent = agents.any();
       LiveView view = new LiveView(agents, output.json(), () -> false, deadline);
       // If the user did not select particular agents, the view handles failover itself.
-      if (!agents.meanOne() && !agents.options().listsSeveral()) {
+      if (!agents.hasSingleTarget() && !agents.options().listsSeveral()) {
         return view.show();
       }
       // `follow` returns the reason when the stream fails, or null at the deadline.

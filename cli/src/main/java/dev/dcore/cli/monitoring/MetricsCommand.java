@@ -100,7 +100,7 @@ public final class MetricsCommand extends AskingCommand {
   private Map<String, List<Sample>> read() throws CommandFailed {
     Map<String, List<Sample>> all = new LinkedHashMap<>();
     String failure = "no agent is running: start some with `dcore up --detach`";
-    for (AdminClient agent : agents.meant()) {
+    for (AdminClient agent : agents.targets()) {
       try {
         all.put(agent.name(), samples(agent.within(TIMEOUT)));
       } catch (IOException e) {

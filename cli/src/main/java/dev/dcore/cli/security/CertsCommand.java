@@ -101,7 +101,7 @@ public final class CertsCommand extends CommandGroup {
   static final class Renew extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      for (AdminClient each : agents.meant()) {
+      for (AdminClient each : agents.targets()) {
         int _ =
             output.line(
                 AgentCalls.callVerbatim(each, SecurityApi.RENEW, None.NONE),

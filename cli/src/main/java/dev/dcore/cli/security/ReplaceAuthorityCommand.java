@@ -55,7 +55,7 @@ final class ReplaceAuthorityCommand extends AskingCommand {
     AdminClient agent = agents.any();
     // Use the local cluster file only if the contacted agent belongs to that cluster.
     Optional<ClusterFile> localCluster =
-        agents.known().beside(agent).isEmpty()
+        agents.known().inSameCluster(agent).isEmpty()
             ? Optional.empty()
             : ClusterFile.read(agents.directory());
     return AgentCalls.ask(

@@ -50,7 +50,7 @@ public final class QuorumCommand extends CommandGroup {
             agents.any(),
             firstAgent ->
                 StoreLeader.find(
-                    firstAgent, GroupApi.QUORUM, NOTHING_LOST, agents.known().beside(firstAgent), isWrite));
+                    firstAgent, GroupApi.QUORUM, NOTHING_LOST, agents.known().inSameCluster(firstAgent), isWrite));
     return callAgent(leader, agent -> Caller.of(agent).call(endpoint, request));
   }
 

@@ -42,7 +42,7 @@ public final class TraceCommand extends AskingCommand {
     }
     List<Trace> traces = new ArrayList<>();
     // Collect the traces of every agent that the command line selects.
-    for (AdminClient agent : agents.meant()) {
+    for (AdminClient agent : agents.targets()) {
       try {
         traces.addAll(Caller.of(agent).call(TracingApi.TRACES).traces());
       } catch (IOException e) {

@@ -87,7 +87,7 @@ public final class VotersCommand extends AskingCommand {
     AdminClient agent = agents.any();
     try {
       boolean hasChanges = !add.isEmpty() || !remove.isEmpty();
-      List<AdminClient> localAgents = agents.known().beside(agent);
+      List<AdminClient> localAgents = agents.known().inSameCluster(agent);
       agent = StoreLeader.find(agent, localAgents, hasChanges);
       if (hasChanges) {
         List<String> ids = change(agent);
