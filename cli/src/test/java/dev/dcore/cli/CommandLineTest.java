@@ -286,9 +286,9 @@ public final class CommandLineTest {
   @Test
   void invalidTimesToLive() {
     String[] store = {"--data-dir", directory.toString()};
-    run("lease", "grant", "--ttl", "0", store[0], store[1]).is(2, "a time must be above 0");
+    run("lease", "grant", "--ttl", "0", store[0], store[1]).is(2, "a duration must be positive");
     run("lease", "grant", "--ttl", "5x", store[0], store[1]).is(2, "5x");
-    run("lease", "grant", "--ttl", "9".repeat(40), store[0], store[1]).is(2, "like 30s");
+    run("lease", "grant", "--ttl", "9".repeat(40), store[0], store[1]).is(2, "such as 30s");
     run("kv", "put", "--ttl", "-1", "k", "v", store[0], store[1]).is(2, "-1");
     run("kv", "put", "--ttl", "1s", "--lease", "7", "k", "v", store[0], store[1]).is(2, "not both");
     run("kv", "put", "--lease", "0", "k", "v", store[0], store[1])
@@ -355,7 +355,7 @@ public final class CommandLineTest {
   @Test
   void missingEmptyAndOversizedArgumentsAreUsageErrors() {
     run("kv", "delete").is(2, "dcore: missing required argument");
-    run("tags", "--set", "=x").is(2, "it is empty: name one");
+    run("tags", "--set", "=x").is(2, "it is empty: give a value");
     run("kv", "put", "k".repeat(1_025), "v").is(2, "the key has 1025 bytes; the limit is 1024");
     run("kv", "get", "k".repeat(65_537)).is(2, "the key has 65537 bytes; the limit is 65536");
   }
@@ -529,7 +529,7 @@ public final class CommandLineTest {
   void listsAsScriptsWriteThem() {
     String[] agent = {"agent", "--name", "n1", "--data-dir", directory.toString(), "--voters"};
     run(with(agent, " a\r\n,b")).is(2, "\"a\" is not a node id");
-    run(with(agent, "a,,b")).is(2, "two commas follow each other");
+    run(with(agent, "a,,b")).is(2, "the list has an empty item");
     run(with(agent, "")).is(2, "it is empty");
   }
 

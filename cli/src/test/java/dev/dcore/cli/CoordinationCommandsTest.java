@@ -202,7 +202,7 @@ class CoordinationCommandsTest {
   void aLockNeedsACommandAndALegalName() {
     run("lock", "c").is(2, "name a command to run");
     run("lock", "", "--", "true").is(2, "the name must have 1 to 200 characters");
-    run("lock", "c", "ls", "--show").is(2, "--show runs no command");
+    run("lock", "c", "ls", "--show").is(2, "--show cannot be combined with a command");
     run("lock", "c", "--read", "--permits", "2", "--", "true").is(2, "cannot be combined");
     run("lock", "c", "--", "/nonexistent").is(1, "the command cannot be run");
   }
@@ -235,7 +235,7 @@ class CoordinationCommandsTest {
     assertEquals(2, agent.node().keyValues().bytes().get(raw).get().get().value().length);
 
     agent.node().keyValues().bytes().put(raw, new byte[1]).get();
-    run("coordinator", "import", file.toString()).is(1, "1 key kept a different value");
+    run("coordinator", "import", file.toString()).is(1, "1 key already had a different value");
     assertEquals(0, run("coordinator", "import", "--replace", file.toString()).exitCode());
   }
 
@@ -304,7 +304,7 @@ class CoordinationCommandsTest {
     Map<String, String> refusals =
         Map.of(
             "{'key': '', 'value': 'v'}",
-            "in line 3 the key does not have",
+            "in line 3 the key must have",
             "{'key': '!!', 'keyEncoding': 'BASE64', 'value': 'v'}",
             "the key is not valid Base64",
             "{'key': 'k', 'value': 'ff', 'encoding': 'hex'}",
@@ -312,7 +312,7 @@ class CoordinationCommandsTest {
             "{'key': 'k', 'value': '" + "v".repeat(1_600_000) + "'}",
             "the key and the value have more than",
             "{'keys': 1}",
-            "line 4 comes after its end");
+            "line 4 follows the end of the export");
     for (var each : refusals.entrySet()) {
       String file = exportOf("{'key': 'first', 'value': 'v'}", each.getKey(), "{'keys': 2}");
       run("coordinator", "import", file).is(1, each.getValue());
@@ -329,7 +329,7 @@ class CoordinationCommandsTest {
     run("coordinator", "import", file).succeeded();
     run("coordinator", "import", file).succeeded();
     file = exportOf("{'key': '" + key + "', 'value': 'other'}", "{'keys': 1}");
-    run("coordinator", "import", file).is(1, "kept a different value");
+    run("coordinator", "import", file).is(1, "already had a different value");
     run("coordinator", "export", file).succeeded();
     assertTrue(Files.readString(Path.of(file)).contains(value));
 

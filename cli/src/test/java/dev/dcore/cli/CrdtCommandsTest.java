@@ -179,7 +179,7 @@ class CrdtCommandsTest {
 
     Dcore.Ended forgot = run("forget n2 --agent=n1").succeeded();
     assertTrue(forgot.out().startsWith("forgot n2; quorums still count 2 replicas"));
-    assertTrue(forgot.err().contains("two of them overwrote"), forgot.err());
+    assertTrue(forgot.err().contains("two forgotten members overwrote"), forgot.err());
   }
 
   @Test

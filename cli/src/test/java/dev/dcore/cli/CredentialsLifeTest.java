@@ -93,7 +93,7 @@ class CredentialsLifeTest {
       await(
           "`up` says why it waits",
           () ->
-              String.valueOf(new Readiness(directory).missing(order))
+              String.valueOf(new Readiness(directory).whyNotReady(order))
                   .startsWith("b is rejected by the cluster"));
     }
     assertTrue(a.security().rejection().isEmpty());

@@ -61,7 +61,7 @@ class TopicCommandsTest {
         succeeds("subscribe", "prices", "--as", "reports", "--from", "start", "--idle", "100ms")
             .lines()
             .count());
-    run("subscribe", "prices", "--from", "noon").is(2, "give start, an age such as 1h");
+    run("subscribe", "prices", "--from", "noon").is(2, "expected `start`, an age such as 1h");
     run("subscribe", "prices", "--idle", "1s").is(2, "add --as NAME");
   }
 

@@ -70,7 +70,7 @@ final class ChaosClient {
   void awaitExit(String name) throws CommandFailed, InterruptedException {
     Optional<RecordedNode> node =
         ClusterFile.read(agents.directory()).flatMap(cluster -> cluster.node(name));
-    if (node.isPresent() && !AgentRestart.ends(agents.directory(), node.get())) {
+    if (node.isPresent() && !AgentRestart.awaitExit(agents.directory(), node.get())) {
       throw new CommandFailed(name + " was asked to stop, but is still running");
     }
   }

@@ -65,6 +65,8 @@ final class AgentCertificate {
     }
   }
 
+  /// Applies these options to the node's builder.
+  ///
   /// @param directory the agent's data directory
   void configure(NodeBuilder builder, Path directory) throws CommandFailed {
     builder.hosts(hosts.toArray(String[]::new));
@@ -74,7 +76,7 @@ final class AgentCertificate {
     Path token = joinToken;
     // Tolerate a missing token file if the agent already has a certificate or can issue its own.
     if (token != null && !(needsNoToken(directory) && Files.notExists(token))) {
-      builder.joinToken(text(token));
+      builder.joinToken(readToken(token));
     }
   }
 
@@ -90,7 +92,7 @@ final class AgentCertificate {
         || Authority.isIn(credentialsDirectory);
   }
 
-  private static String text(Path file) throws CommandFailed {
+  private static String readToken(Path file) throws CommandFailed {
     try {
       return TypedText.decode(Files.readAllBytes(file));
     } catch (IOException e) {

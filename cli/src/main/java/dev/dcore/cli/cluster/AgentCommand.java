@@ -112,8 +112,8 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--advertise",
       paramLabel = "HOST:PORT",
       description =
-          "Address that other members connect to (default: --bind, or with 0.0.0.0 the --join "
-              + "address that belongs to this machine).")
+          "Address that other members connect to (default: --bind). If --bind is "
+              + "0.0.0.0, the default is this machine's address in --join.")
   private @Nullable String advertise;
 
   @Option(
@@ -222,8 +222,9 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--crdt-replicas",
       paramLabel = "N",
       description =
-          "Quorums of `dcore crdt` count at least N replicas, even before that many agents have "
-              + "met (default: as many as --expect or --voters names, or else 1).")
+          "Minimum number of replicas to assume when computing `dcore crdt` quorums, "
+              + "even if fewer agents have joined (default: the number of voters in --expect "
+              + "or --voters, or else 1).")
   private @Nullable Integer crdtReplicas;
 
   @Option(
@@ -305,8 +306,8 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--stop-timeout",
       paramLabel = "TIME",
       description =
-          "Time allowed at shutdown for running handlers to finish. The handover then gets "
-              + "the same time (default: 15s).")
+          "Time allowed at shutdown for running handlers to finish, and again for "
+              + "handing work over to other members (default: 15s).")
   private @Nullable Duration stopTimeout;
 
   @Option(
@@ -319,8 +320,8 @@ public final class AgentCommand implements Callable<Integer> {
   @Option(
       names = "--audit-drop-client-writes",
       description =
-          "Only counts the successful writes of Java clients in the audit log, so that they do "
-              + "not displace other lines (default: off).")
+          "Counts the successful writes of Java clients instead of recording each in the "
+              + "audit log, so that they do not displace other entries (default: off).")
   private boolean auditDropsClientWrites;
 
   @Option(
@@ -347,7 +348,7 @@ public final class AgentCommand implements Callable<Integer> {
               + "(default: ${DEFAULT-VALUE}).")
   private Logging.Format logFormat = Logging.Format.TEXT;
 
-  @SuppressWarnings("UnusedVariable") // Its options have become arguments before this is set.
+  @SuppressWarnings("UnusedVariable") // The file is read before the options are parsed.
   @Option(
       names = "--config",
       paramLabel = "FILE",
@@ -375,9 +376,9 @@ public final class AgentCommand implements Callable<Integer> {
     CompletableFuture<Agent> started = new CompletableFuture<>();
     // Install the signal handler before starting the node, because a signal may arrive just after
     // the node has sent its first message.
-    try (Interrupts _ = Interrupts.to(() -> end(started));
+    try (Interrupts _ = Interrupts.to(() -> shutDown(started));
         FatalErrors _ = FatalErrors.handle();
-        DnsPort names = dnsPort();
+        DnsPort dnsServer = dnsPort();
         AgentEtcd etcdServer = etcd.listen(coordinator)) {
       Agent agent = start();
       FatalErrors.guard(agent.node());
@@ -385,8 +386,8 @@ public final class AgentCommand implements Callable<Integer> {
         AuditFeature.logOf(MemberNode.of(agent.node()).features()).dropClientWrites();
       }
       etcdServer.serve(agent);
-      if (names != null) {
-        agent.answer(names);
+      if (dnsServer != null) {
+        agent.answer(dnsServer);
       }
       exporter = telemetry.start(agent, directory);
       started.complete(agent);
@@ -453,7 +454,7 @@ public final class AgentCommand implements Callable<Integer> {
               .chaos(chaos)
               .protection(protection);
       certificate.configure(builder, directory);
-      if (detection.given()) {
+      if (detection.anyGiven()) {
         builder.swim(detection.plan(expectedNodes).timing().config(expectedNodes));
       }
       configureStore(builder);
@@ -495,9 +496,9 @@ public final class AgentCommand implements Callable<Integer> {
     if (!voters.isEmpty()) {
       builder.voters(voters.toArray(new String[0]));
     }
-    Integer wanted = expected;
-    if (wanted != null) {
-      builder.expect(wanted);
+    Integer voterCount = expected;
+    if (voterCount != null) {
+      builder.expect(voterCount);
     }
     if (electionTimeout != null) {
       builder.electionTimeout(electionTimeout);
@@ -560,7 +561,7 @@ public final class AgentCommand implements Callable<Integer> {
   private InetSocketAddress adminSocket() throws CommandFailed {
     InetSocketAddress socket = NodeBuilder.listenAddress(admin);
     if (socket.isUnresolved()) {
-      throw CommandFailed.usage("the host of --admin " + admin + " is not known");
+      throw CommandFailed.usage("the host of --admin " + admin + " cannot be resolved");
     }
     if (!socket.getAddress().isLoopbackAddress() && !insecure && !encrypts()) {
       throw new CommandFailed(
@@ -619,7 +620,7 @@ public final class AgentCommand implements Callable<Integer> {
     }
   }
 
-  private int end(CompletableFuture<Agent> started) {
+  private int shutDown(CompletableFuture<Agent> started) {
     try {
       started.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS).close();
     } catch (ExecutionException | TimeoutException | CancellationException _) {
@@ -634,9 +635,9 @@ public final class AgentCommand implements Callable<Integer> {
   /// Closes the log before the telemetry exporter, so that the last lines are exported too.
   private void closeLogAndTelemetry() {
     Logging.close();
-    AgentTelemetry open = exporter;
-    if (open != null) {
-      open.close();
+    AgentTelemetry activeExporter = exporter;
+    if (activeExporter != null) {
+      activeExporter.close();
     }
   }
 }

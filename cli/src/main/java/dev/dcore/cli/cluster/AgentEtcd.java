@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Holds the etcd options of `dcore agent`, and runs the server for etcd's API (`EtcdDoor`). If the
-/// options are not given, the server is never initialised and starts no thread.
+/// Holds the etcd options of `dcore agent`, and runs `EtcdDoor`, the server that implements etcd's
+/// API. Without `--etcd`, the server is never initialised and starts no thread.
 final class AgentEtcd implements AutoCloseable {
   @Option(
       names = "--etcd",
@@ -22,7 +22,7 @@ final class AgentEtcd implements AutoCloseable {
         "Serves etcd's v3 API on this port (default: off). ADDRESS defaults to 127.0.0.1.",
         "By default, clients need TLS and a certificate from `dcore certs client`."
       })
-  private @Nullable String typed;
+  private @Nullable String listenAddress;
 
   @Option(
       names = "--etcd-insecure",
@@ -39,7 +39,7 @@ final class AgentEtcd implements AutoCloseable {
   ///
   /// @param coordinator the value of `--coordinator`
   AgentEtcd listen(@Nullable String coordinator) throws CommandFailed {
-    String addressText = typed;
+    String addressText = listenAddress;
     if (addressText == null) {
       if (insecure) {
         throw CommandFailed.usage("--etcd-insecure requires --etcd");
@@ -78,14 +78,14 @@ final class AgentEtcd implements AutoCloseable {
   ///
   /// @param hasCertificate whether the agent will have a certificate
   void prepare(NodeBuilder builder, boolean hasCertificate) throws CommandFailed {
-    String addressText = typed;
+    String addressText = listenAddress;
     if (addressText == null || !settings.options(insecure).security().hasTls()) {
       return;
     }
     if (!hasCertificate) {
       throw new CommandFailed(
-          "--etcd needs TLS, and the agent has no certificate: give it one as docs/operation/security.md"
-              + " says, or add --etcd-insecure");
+          "--etcd needs TLS, and the agent has no certificate: set one up (see "
+              + "docs/operation/security.md), or add --etcd-insecure");
     }
     builder.hosts(ListenOption.address("--etcd", addressText).getHostString());
   }

@@ -27,19 +27,19 @@ final class AgentLauncher {
 
   private final Path dataDirectory;
   private final ClusterFile cluster;
-  private List<String> protection;
+  private List<String> securityArguments;
 
   AgentLauncher(Path dataDirectory, ClusterFile cluster) {
     this.dataDirectory = dataDirectory;
     this.cluster = cluster;
     // In an unencrypted cluster, pass --insecure. Otherwise an agent that finds a certificate in
     // its directory would encrypt its traffic, and could not talk to the other agents.
-    this.protection = cluster.guarded() ? List.of() : List.of("--insecure");
+    this.securityArguments = cluster.guarded() ? List.of() : List.of("--insecure");
   }
 
   /// Makes agents load their certificates, but still interoperate with agents that have none.
-  void prepare() {
-    protection = List.of("--protection", "prepared");
+  void usePreparedProtection() {
+    securityArguments = List.of("--protection", "prepared");
   }
 
   /// Starts the agent process for a node.
@@ -85,7 +85,7 @@ final class AgentLauncher {
 
   private List<String> command(RecordedNode node, List<String> seeds, Path home)
       throws IOException {
-    List<String> command = new ArrayList<>(Programs.HERE.detaching());
+    List<String> command = new ArrayList<>(Programs.HERE.detachPrefix());
     command.add(java());
     command.addAll(JvmFlags.common());
     command.addAll(AgentMemory.of(cluster.memory(), cluster.state(), home).jvmFlags(true));
@@ -119,8 +119,8 @@ final class AgentLauncher {
     for (String each : cluster.applications()) {
       command.addAll(List.of("--app", copies.resolve(each).toString()));
     }
-    command.addAll(protection);
-    command.add("--chaos"); // All agents of `up` listen on loopback.
+    command.addAll(securityArguments);
+    command.add("--chaos"); // Safe, because these agents listen only on loopback.
     command.add("--publish-load");
     seeds.forEach(seed -> command.addAll(List.of("--join", seed)));
     return command;

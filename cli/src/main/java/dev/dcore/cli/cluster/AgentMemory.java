@@ -18,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// @param oversized whether the agent's stored data exceeds the budget, which release 0.3 allowed.
 ///   Such an agent gets a larger heap so that it can start, but its storage limits stay the same
 public record AgentMemory(long processBytes, boolean stateOnDisk, boolean oversized) {
-  /// Minimum heap size for doubling the G1 region size. Larger regions waste less space on large
-  /// values, but a smaller heap would have too few of them.
+  /// From this heap size on, G1 uses 4 MiB regions, twice the usual size. Larger regions waste less
+  /// space on large values, but a smaller heap would have too few regions.
   private static final long LARGE_REGIONS_HEAP_BYTES = 320L << 20;
 
-  /// Flags that save about 70 MiB when the budget is small. They disable the optimizing compiler,
-  /// which needs 40 MiB including the code it generates, and the AOT cache, which includes unused
-  /// classes. They also raise the compile thresholds, because the low thresholds that an agent
-  /// normally uses double the amount of compiled code.
+  /// Flags that save about 70 MiB when the budget is small:
+  ///
+  /// - They disable the optimizing compiler, which needs 40 MiB together with its generated code.
+  /// - They disable the AOT cache, which includes unused classes.
+  /// - They raise the compile thresholds. An agent normally uses low thresholds, which double the
+  ///   amount of compiled code.
   private static final List<String> LOW_MEMORY_FLAGS =
       List.of(
           "-XX:TieredStopAtLevel=1",
@@ -39,9 +41,11 @@ public record AgentMemory(long processBytes, boolean stateOnDisk, boolean oversi
   /// Tolerance when comparing heap sizes, because the JVM rounds its heap up to whole regions.
   private static final long ROUNDING_BYTES = 8L << 20;
 
+  /// Creates the settings for an agent, and checks whether its stored data fits the budget.
+  ///
   /// @param processBytes the memory budget, or 0 for the default budget
   /// @param state the storage engine named by `--state`. If it is empty, the engine is detected
-  ///   from the data directory
+  ///   from the data directory.
   public static AgentMemory of(long processBytes, String state, @Nullable Path directory) {
     String engine = state.isEmpty() && directory != null ? engineIn(directory) : state;
     long bytes = processBytes == 0 ? MemoryBudget.PROCESS_BYTES_DEFAULT : processBytes;
@@ -89,7 +93,7 @@ public record AgentMemory(long processBytes, boolean stateOnDisk, boolean oversi
     return flags;
   }
 
-  /// Returns a warning if this process may not keep to the budget.
+  /// Returns a warning if the stored data or this JVM's heap size does not fit the budget.
   Optional<String> warning() {
     long actualHeapBytes = Platform.current().memoryMax();
     if (Math.abs(actualHeapBytes - heapBytes()) <= ROUNDING_BYTES) {

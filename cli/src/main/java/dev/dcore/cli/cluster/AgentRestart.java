@@ -19,7 +19,7 @@ public final class AgentRestart {
   /// Waits a few seconds for a killed agent to exit.
   ///
   /// @return false if it is still running
-  public static boolean ends(Path dataDirectory, RecordedNode node)
+  public static boolean awaitExit(Path dataDirectory, RecordedNode node)
       throws CommandFailed, InterruptedException {
     long deadline = System.nanoTime() + EXIT_TIMEOUT.toNanos();
     while (node.running(dataDirectory).isPresent()) {
@@ -50,7 +50,7 @@ public final class AgentRestart {
           cluster
               .node(name)
               .orElseThrow(() -> CommandFailed.unknown("agent", name, cluster.names()));
-      if (!ends(dataDirectory, node)) {
+      if (!awaitExit(dataDirectory, node)) {
         throw new CommandFailed(
             name + " is still running: `dcore chaos kill " + name + "` stops it");
       }

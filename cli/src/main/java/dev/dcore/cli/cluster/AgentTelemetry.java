@@ -125,7 +125,7 @@ final class AgentTelemetry implements AutoCloseable {
         }
       }
     } catch (IOException | UncheckedIOException e) {
-      LOG.warn("The log cannot be read, and is not sent to the collector any more", e);
+      LOG.warn("Stopped exporting the log to the collector, because the log cannot be read", e);
     } catch (InterruptedException _) {
       // The agent is shutting down.
     }

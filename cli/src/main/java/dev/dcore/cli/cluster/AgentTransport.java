@@ -18,7 +18,7 @@ enum AgentTransport {
     return kind;
   }
 
-  /// The spelling on the command line.
+  /// Returns the name as it is written on the command line.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -46,16 +46,16 @@ final class ClusterEtcd {
   @Mixin private EtcdSettings settings = new EtcdSettings();
 
   void check() throws CommandFailed {
-    Integer given = port;
-    if (given != null && (given < 0 || given > FIRST_PORT_MAX)) {
+    Integer firstPort = port;
+    if (firstPort != null && (firstPort < 0 || firstPort > FIRST_PORT_MAX)) {
       throw CommandFailed.usage(
-          "--etcd takes a port from 1 to " + FIRST_PORT_MAX + ", or 0 for none, not " + given);
+          "--etcd takes a port from 1 to " + FIRST_PORT_MAX + ", or 0 for none, not " + firstPort);
     }
-    if (insecure && (given == null || given == 0)) {
+    if (insecure && (firstPort == null || firstPort == 0)) {
       throw CommandFailed.usage("--etcd-insecure requires --etcd PORT");
     }
     if (!settings.arguments().isEmpty()) {
-      if (given == null || given == 0) {
+      if (firstPort == null || firstPort == 0) {
         throw CommandFailed.usage(settings.arguments().getFirst() + " requires --etcd PORT");
       }
       // Build the options only to validate them.
@@ -69,19 +69,19 @@ final class ClusterEtcd {
   /// @param securing whether the agents are about to get certificates
   ClusterFile applyTo(ClusterFile cluster, ClusterPlan plan, boolean securing)
       throws CommandFailed {
-    Integer given = port;
-    if (given == null
-        || (given == cluster.etcd()
+    Integer firstPort = port;
+    if (firstPort == null
+        || (firstPort == cluster.etcd()
             && insecure == cluster.etcdInsecure()
             && settings.arguments().equals(cluster.etcdOptions()))) {
       return cluster;
     }
-    if (given > 0 && !cluster.coordinator().equals("raft")) {
+    if (firstPort > 0 && !cluster.coordinator().equals("raft")) {
       throw CommandFailed.usage(
           "--etcd serves the agents' own replicated store: use the coordinator raft, not "
               + cluster.coordinator());
     }
-    if (given > 0
+    if (firstPort > 0
         && settings.options(insecure).security().hasTls()
         && !cluster.guarded()
         && !securing) {
@@ -94,7 +94,7 @@ final class ClusterEtcd {
               + describeEtcdSettings(cluster)
               + ": to change that, run `dcore down` first");
     }
-    ClusterFile changed = cluster.withEtcd(given, insecure).withEtcdOptions(settings.arguments());
+    ClusterFile changed = cluster.withEtcd(firstPort, insecure).withEtcdOptions(settings.arguments());
     for (RecordedNode node : changed.nodes()) {
       int nodePort = changed.etcdPort(node.name());
       if (nodePort > 0 && !FreePorts.isFree(nodePort)) {
@@ -126,10 +126,10 @@ final class ClusterEtcd {
     if (cluster == null || cluster.etcd() == 0) {
       return;
     }
-    String start = (hasTls(cluster) ? "https://" : "http://") + FreePorts.HOST + ":";
+    String urlPrefix = (hasTls(cluster) ? "https://" : "http://") + FreePorts.HOST + ":";
     String command =
         cluster.names().stream()
-            .map(name -> start + cluster.etcdPort(name))
+            .map(name -> urlPrefix + cluster.etcdPort(name))
             .collect(Collectors.joining(",", "etcdctl --endpoints ", ""));
     if (cluster.etcdInsecure()) {
       System.err.println(
@@ -137,7 +137,7 @@ final class ClusterEtcd {
     } else if (!hasTls(cluster)) {
       command += " --user NAME";
     } else {
-      Path files = certify(cluster, dataDirectory);
+      Path files = ensureClientCertificate(cluster, dataDirectory);
       command +=
           option("--cacert", files.resolve(Client.AUTHORITY))
               + option("--cert", files.resolve(Client.CERTIFICATE))
@@ -155,7 +155,7 @@ final class ClusterEtcd {
   /// lifetime left.
   ///
   /// @return the directory with the certificate files
-  private static Path certify(ClusterFile cluster, Path dataDirectory) throws CommandFailed {
+  private static Path ensureClientCertificate(ClusterFile cluster, Path dataDirectory) throws CommandFailed {
     Path authority = dataDirectory.resolve(Credentials.DIRECTORY);
     Path files = dataDirectory.resolve(Client.DIRECTORY).resolve(CLIENT);
     try {

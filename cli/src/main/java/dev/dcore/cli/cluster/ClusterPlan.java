@@ -224,10 +224,10 @@ public record ClusterPlan(
     return identities(dataDirectory, nodes.subList(0, votersOf(nodes.size())));
   }
 
-  /// Number of voters among this many nodes.
+  /// Returns the number of voters for a cluster of the given size.
   static int votersOf(int nodes) {
-    int most = Math.min(VOTERS_MAX, nodes);
-    return most % 2 == 0 ? most - 1 : most;
+    int limit = Math.min(VOTERS_MAX, nodes);
+    return limit % 2 == 0 ? limit - 1 : limit;
   }
 
   private static List<NodeId> identities(Path dataDirectory, List<RecordedNode> nodes)
@@ -250,6 +250,7 @@ public record ClusterPlan(
       return current;
     }
     int argumentCount = request.options().size();
+    // The recorded options end with `--expect-nodes`, so compare only the options before it.
     boolean same =
         current.size() > argumentCount
             && current.subList(0, argumentCount).equals(request.options());

@@ -29,9 +29,9 @@ final class ClusterStart {
   /// The time for a single agent to start listening on a busy machine.
   private static final Duration LISTENING_TIMEOUT = Duration.ofMinutes(2);
 
-  /// The time that each agent adds to that timeout, because dozens of agents may share a few cores.
-  /// An agent needs a second of CPU time to start, and more in a larger cluster.
-  private static final Duration READY_TIMEOUT_EACH = Duration.ofSeconds(5);
+  /// The time that each agent adds to `READY_TIMEOUT`, because dozens of agents may share a few
+  /// cores. An agent needs a second of CPU time to start, and more in a larger cluster.
+  private static final Duration READY_TIMEOUT_PER_AGENT = Duration.ofSeconds(5);
 
   /// The interval between progress messages.
   private static final Duration PROGRESS = Duration.ofSeconds(5);
@@ -71,7 +71,7 @@ final class ClusterStart {
   /// yet. They get certificates, but can still talk to agents that have none.
   ClusterStart prepared() {
     issuesCertificates = true;
-    launcher.prepare();
+    launcher.usePreparedProtection();
     return this;
   }
 
@@ -92,7 +92,7 @@ final class ClusterStart {
       try {
         startAll(missing);
       } catch (CommandFailed e) {
-        if (gate.isClosed() || !replaceLostPorts(added)) {
+        if (gate.isClosed() || !replaceConflictingPorts(added)) {
           throw e;
         }
         startAll(missing.stream().map(node -> cluster.node(node.name()).orElseThrow()).toList());
@@ -115,7 +115,7 @@ final class ClusterStart {
     cluster.write(dataDirectory);
     long deadline =
         System.nanoTime()
-            + READY_TIMEOUT.plus(READY_TIMEOUT_EACH.multipliedBy(missing.size())).toNanos();
+            + READY_TIMEOUT.plus(READY_TIMEOUT_PER_AGENT.multipliedBy(missing.size())).toNanos();
     for (RecordedNode node : missing) {
       awaitStartSlot(deadline);
       startOne(node);
@@ -127,17 +127,17 @@ final class ClusterStart {
   /// because their lists of seed addresses contain the old ports.
   ///
   /// @return whether any agent got new ports
-  private boolean replaceLostPorts(List<RecordedNode> added)
+  private boolean replaceConflictingPorts(List<RecordedNode> added)
       throws CommandFailed, InterruptedException {
-    if (AgentPorts.lost(cluster, added, dataDirectory).isEmpty()) {
+    if (AgentPorts.withPortConflicts(cluster, added, dataDirectory).isEmpty()) {
       return false;
     }
     stopStarted();
     gate.pass(() -> {}); // Throws after Ctrl-C.
     // Check again, because an agent that was still starting may have a port conflict too.
-    List<String> lost = AgentPorts.lost(cluster, added, dataDirectory);
+    List<String> conflicting = AgentPorts.withPortConflicts(cluster, added, dataDirectory);
     System.err.println("a new agent's port is in use: starting again with free ports…");
-    cluster = AgentPorts.replace(cluster, lost);
+    cluster = AgentPorts.replace(cluster, conflicting);
     return true;
   }
 
@@ -176,7 +176,7 @@ final class ClusterStart {
           node.directory(dataDirectory) + " cannot be written: choose another --data-dir", e);
     }
     if (issuesCertificates) {
-      certify(node);
+      issueCertificate(node);
     }
     List<String> seeds =
         cluster.nodes().stream()
@@ -194,7 +194,7 @@ final class ClusterStart {
 
   /// Issues the agent's certificate. Every local agent also gets the CA key, since all belong to
   /// one user.
-  private void certify(RecordedNode node) throws CommandFailed {
+  private void issueCertificate(RecordedNode node) throws CommandFailed {
     Path authority = dataDirectory.resolve(Credentials.DIRECTORY);
     Path home = node.directory(dataDirectory);
     Path agentCredentials = home.resolve(Credentials.DIRECTORY);
@@ -227,7 +227,7 @@ final class ClusterStart {
         return;
       }
       requireRunning();
-      reportProgress(started.size() - starting + " of them are listening");
+      reportProgress(started.size() - starting + " agents are listening");
       pause(pollStartNanos);
     }
   }
@@ -241,29 +241,29 @@ final class ClusterStart {
     while (true) {
       long pollStartNanos = System.nanoTime();
       requireRunning();
-      @Nullable String missing = pendingMigration();
-      if (missing == null) {
-        missing = readiness.missing(cluster.nodes());
+      @Nullable String obstacle = pendingMigration();
+      if (obstacle == null) {
+        obstacle = readiness.whyNotReady(cluster.nodes());
       }
-      if (missing == null && !cluster.voters().isEmpty()) {
-        missing = readiness.leaderless(cluster.nodes());
+      if (obstacle == null && !cluster.voters().isEmpty()) {
+        obstacle = readiness.whyNoLeader(cluster.nodes());
       }
-      if (missing == null) {
+      if (obstacle == null) {
         return;
       }
       if (System.nanoTime() > deadline) {
         throw new CommandFailed(
-            "the cluster is not ready in time, because "
-                + missing
+            "the cluster is not ready in time, because " + obstacle
                 + ": look at the logs in "
                 + dataDirectory);
       }
-      reportProgress("waiting, because " + missing);
+      reportProgress("waiting, because " + obstacle);
       pause(pollStartNanos);
     }
   }
 
-  /// @return a message naming an agent that is still migrating to another storage engine, or null
+  /// Returns a message that names an agent that is still migrating to another storage engine, or
+  /// null if there is none.
   private @Nullable String pendingMigration() {
     for (RecordedNode node : started.keySet().stream().filter(this::isStarting).toList()) {
       Path home = node.directory(dataDirectory);
@@ -291,12 +291,12 @@ final class ClusterStart {
     }
   }
 
-  /// Checks that no agent has ended, and that the user has not pressed Ctrl-C.
+  /// Checks that no agent has exited, and that the user has not pressed Ctrl-C.
   private void requireRunning() throws CommandFailed {
     gate.pass(() -> {}); // Throws after Ctrl-C.
     for (var each : started.entrySet()) {
       if (!each.getValue().isAlive()) {
-        String why = whyEnded(each.getKey());
+        String why = exitReason(each.getKey());
         forgetRefusedState(cluster, each.getKey(), dataDirectory);
         throw new CommandFailed("the agent " + each.getKey().name() + " did not start: " + why);
       }
@@ -305,7 +305,7 @@ final class ClusterStart {
 
   /// Returns why an agent exited. Rewords a port conflict, because the agent's own message suggests
   /// options that `up` does not have.
-  private String whyEnded(RecordedNode node) {
+  private String exitReason(RecordedNode node) {
     String error = launcher.lastError(node);
     return AgentPorts.taken(node).stream()
         .filter(port -> error.contains(port + " is in use"))

@@ -102,14 +102,15 @@ record ClusterStatus(
   ///
   /// @param running the agents to query. If the first one does not belong to the local data
   ///   directory, the report describes that agent's cluster and ignores the local files.
-  static ClusterStatus look(Agents agents, List<AdminClient> running) throws CommandFailed {
+  static ClusterStatus collect(Agents agents, List<AdminClient> running) throws CommandFailed {
     boolean isOtherCluster =
         !running.isEmpty() && agents.known().inSameCluster(running.getFirst()).isEmpty();
     List<Double> agreements = new ArrayList<>();
     Map<String, String> rejections = new ConcurrentSkipListMap<>(NaturalOrder.BY_NAME);
     List<String> cutOff = new CopyOnWriteArrayList<>();
     findIsolated(running, rejections, cutOff);
-    // Skip rejected agents, which consider all others dead.
+    // Prefer the agents that the cluster accepts, because a rejected agent considers all other
+    // members dead.
     List<AdminClient> accepted =
         running.stream().filter(each -> !rejections.containsKey(each.name())).toList();
     Map<String, MemberInfo> observed = members(accepted.isEmpty() ? running : accepted, agreements);
@@ -185,7 +186,7 @@ record ClusterStatus(
   private static @Nullable CoordinatorStatus coordinator(List<AdminClient> running) {
     for (AdminClient agent : running) {
       try {
-        return CoordinatorStatus.look(agent, TIMEOUT).orElse(null);
+        return CoordinatorStatus.fetch(agent, TIMEOUT).orElse(null);
       } catch (IOException _) {
         // Try the next agent.
       }
@@ -228,14 +229,14 @@ record ClusterStatus(
               Output.orDash(node.admin())));
     }
     Double agreement = viewAgreement;
-    String agreed =
+    String agreementText =
         agreement == null
             ? ""
             : String.format(Locale.ROOT, ", view agreement %.0f %%", 100 * agreement);
     StoreView replicated = store;
     return "cluster "
         + cluster
-        + agreed
+        + agreementText
         + "\n"
         + (coordinator == null || coordinator.problem() == null ? "" : coordinator.problem() + "\n")
         + (replicated == null ? "" : replicated.text())

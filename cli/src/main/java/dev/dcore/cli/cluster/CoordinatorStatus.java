@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param problem the reason why writes fail, or null if they succeed
 public record CoordinatorStatus(String name, @Nullable String problem) {
-  /// The time for the agent to respond, on top of its own wait for the servers.
+  /// The time allowed for the agent's response, in addition to the time that the agent waits for
+  /// the coordinator's servers.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   /// Asks an agent to check its coordinator.
@@ -24,7 +25,7 @@ public record CoordinatorStatus(String name, @Nullable String problem) {
   /// @param timeout how long the agent waits for the coordinator's servers
   /// @return empty if the agent has no external coordinator
   /// @throws IOException if the agent does not respond
-  public static Optional<CoordinatorStatus> look(AdminClient agent, Duration timeout)
+  public static Optional<CoordinatorStatus> fetch(AdminClient agent, Duration timeout)
       throws IOException {
     String name =
         Caller.of(agent.within(RESPONSE_TIMEOUT))

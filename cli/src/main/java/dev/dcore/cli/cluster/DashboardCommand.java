@@ -29,23 +29,24 @@ import picocli.CommandLine.Option;
     name = "dashboard",
     description = {
       "Shows a live view of the cluster in a browser.",
-      "Prints a URL that is valid for 12 hours, or until this command's token ends, "
+      "Prints a URL that is valid for 12 hours, or until this command's token expires or "
+          + "is revoked, "
           + "and opens it if a browser is available. "
           + "Share the URL only with people who may access the cluster."
     })
 public final class DashboardCommand extends AskingCommand {
   /// The lifetime of the dashboard's token on agents before release 0.5. Those agents cannot issue
   /// dashboard tokens, so this command requests an ordinary access token under a name that starts
-  /// with [#HOLDER].
+  /// with [#GRANT_NAME_PREFIX].
   private static final Duration LEGACY_GRANT_TTL = Duration.ofHours(12);
 
-  private static final String HOLDER = "dashboard-";
-  private static final int HOLDER_BYTES = 4;
+  private static final String GRANT_NAME_PREFIX = "dashboard-";
+  private static final int GRANT_NAME_RANDOM_BYTES = 4;
 
   /// The browser opens this file, which only the user can read and which redirects to the
   /// dashboard. Passing the URL as an argument instead would show its token to every user of the
   /// machine in the process list.
-  private static final String FILE = "dashboard.html";
+  private static final String REDIRECT_FILE = "dashboard.html";
 
   private static final int NOT_FOUND = 404;
   private static final int FORBIDDEN = 403;
@@ -88,7 +89,8 @@ public final class DashboardCommand extends AskingCommand {
         throw e;
       }
       System.err.println(
-          "warning: the URL holds this command's own token, and is valid until that token ends, because "
+          "warning: the URL contains this command's own token and is valid as long as "
+              + "that token is. No separate token was issued: "
               + Output.shown(String.valueOf(e.getMessage())));
       return null;
     }
@@ -102,16 +104,17 @@ public final class DashboardCommand extends AskingCommand {
         throw e;
       }
     }
-    String name = HOLDER + JoinToken.random(HOLDER_BYTES);
-    Role wanted = role == null ? Role.ADMINISTER : role;
+    String name = GRANT_NAME_PREFIX + JoinToken.random(GRANT_NAME_RANDOM_BYTES);
+    Role grantRole = role == null ? Role.ADMINISTER : role;
     var granted =
         agent.call(
             SecurityApi.GRANT_ACCESS,
-            new SecurityApi.GrantAccess(name, wanted, List.of(), List.of(), LEGACY_GRANT_TTL));
+            new SecurityApi.GrantAccess(name, grantRole, List.of(), List.of(), LEGACY_GRANT_TTL));
     System.err.println(
-        "warning: this agent runs an older release, so only `dcore access revoke "
+        "warning: this agent runs an older release, so the URL does not expire with your "
+            + "token. Run `dcore access revoke "
             + name
-            + "` ends the URL early");
+            + "` to invalidate it early");
     return granted;
   }
 
@@ -144,7 +147,7 @@ public final class DashboardCommand extends AskingCommand {
     if (opener == null) {
       return;
     }
-    Path file = directory.resolve(FILE).toAbsolutePath();
+    Path file = directory.resolve(REDIRECT_FILE).toAbsolutePath();
     String page =
         "<!doctype html><meta name=\"referrer\" content=\"no-referrer\">"
             + "<meta http-equiv=\"refresh\" content=\"0; url="
@@ -161,14 +164,13 @@ public final class DashboardCommand extends AskingCommand {
     }
   }
 
-  /// The command that opens a file in the user's browser.
-  ///
-  /// @return null where there is no screen
+  /// Returns the command that opens a file in the user's browser, or null if there is no graphical
+  /// display.
   static @Nullable String opener(Map<String, String> environment, OperatingSystem system) {
-    boolean screen =
+    boolean hasDisplay =
         environment.containsKey("DISPLAY") || environment.containsKey("WAYLAND_DISPLAY");
     return switch (system) {
-      case LINUX -> screen ? "xdg-open" : null;
+      case LINUX -> hasDisplay ? "xdg-open" : null;
       case MACOS -> "open";
       case WINDOWS -> "explorer";
     };

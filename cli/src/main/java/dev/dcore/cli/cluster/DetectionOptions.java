@@ -44,7 +44,7 @@ final class DetectionOptions {
   private @Nullable String loss;
 
   /// Whether any of these options is given.
-  boolean given() {
+  boolean anyGiven() {
     return detectWithin != null || mistakesPerDay != null || loss != null;
   }
 
@@ -81,8 +81,8 @@ final class DetectionOptions {
   }
 
   private double mistakes() {
-    Double given = mistakesPerDay;
-    return given == null ? MISTAKES_PER_DAY_DEFAULT : given;
+    Double configured = mistakesPerDay;
+    return configured == null ? MISTAKES_PER_DAY_DEFAULT : configured;
   }
 
   private String loss() {
@@ -92,9 +92,9 @@ final class DetectionOptions {
 
   /// Returns a copy of `arguments` with the expected cluster size appended.
   static List<String> forNodes(List<String> arguments, int nodes) {
-    List<String> all = new ArrayList<>(arguments);
-    all.addAll(List.of("--expect-nodes", Integer.toString(Math.max(MEMBERS_MIN, nodes))));
-    return all;
+    List<String> extended = new ArrayList<>(arguments);
+    extended.addAll(List.of("--expect-nodes", Integer.toString(Math.max(MEMBERS_MIN, nodes))));
+    return extended;
   }
 
   /// Parses a percentage into a fraction. For example, "5%" becomes 0.05.

@@ -51,7 +51,7 @@ public final class DownCommand implements Callable<Integer> {
       System.out.print(result.render(output.json()));
       if (!result.survivors().isEmpty()) {
         throw new CommandFailed(
-            String.join(", ", result.survivors()) + " cannot be killed: run as their user");
+            String.join(", ", result.survivors()) + " cannot be killed: run this command as the user who started the agents");
       }
       return 0;
     }
@@ -69,7 +69,7 @@ public final class DownCommand implements Callable<Integer> {
 
   record Result(String cluster, List<Stopped> nodes) {
     List<String> survivors() {
-      return named("survived");
+      return namesWithOutcome("survived");
     }
 
     String render(boolean asJson) {
@@ -81,12 +81,12 @@ public final class DownCommand implements Callable<Integer> {
         return Output.prettyJson(json) + "\n";
       }
       StringBuilder text = new StringBuilder();
-      appendLine(text, named("left"), "stopped ", "");
-      appendLine(text, named("killed"), "killed ", ", which did not leave in time");
+      appendLine(text, namesWithOutcome("left"), "stopped ", "");
+      appendLine(text, namesWithOutcome("killed"), "killed ", ", which did not leave in time");
       return text.isEmpty() ? "no agent was running\n" : text.toString();
     }
 
-    private List<String> named(String how) {
+    private List<String> namesWithOutcome(String how) {
       return nodes.stream().filter(each -> each.how().equals(how)).map(Stopped::name).toList();
     }
 
@@ -182,17 +182,17 @@ public final class DownCommand implements Callable<Integer> {
       BiPredicate<RecordedNode, AgentProcess> signal)
       throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
-    Set<RecordedNode> left = new LinkedHashSet<>(running.keySet());
+    Set<RecordedNode> remaining = new LinkedHashSet<>(running.keySet());
     Set<RecordedNode> signalled = new LinkedHashSet<>();
     while (true) {
-      for (RecordedNode node : left) {
+      for (RecordedNode node : remaining) {
         if (!signalled.contains(node) && signal.test(node, process(running, node))) {
           signalled.add(node);
         }
       }
-      left.removeIf(node -> !process(running, node).runsIn(node.directory(dataDirectory)));
-      if (left.isEmpty() || System.nanoTime() > deadline) {
-        return left;
+      remaining.removeIf(node -> !process(running, node).runsIn(node.directory(dataDirectory)));
+      if (remaining.isEmpty() || System.nanoTime() > deadline) {
+        return remaining;
       }
       Thread.sleep(POLL);
     }

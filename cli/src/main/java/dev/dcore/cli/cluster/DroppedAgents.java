@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Removes the surplus ("dropped") agents from the cluster when `dcore up` is run with fewer nodes
-/// than before. Otherwise a dropped agent that did not hand over its data would still count as a
-/// replica when CRDT quorums are computed.
+/// Removes surplus agents from the cluster when `dcore up` is run with fewer nodes than before.
+/// Otherwise an agent that stopped without handing over its data would still count as a CRDT
+/// replica, which would make quorums harder to reach.
 final class DroppedAgents {
   private DroppedAgents() {}
 

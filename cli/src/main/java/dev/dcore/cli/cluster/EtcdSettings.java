@@ -17,28 +17,30 @@ final class EtcdSettings {
       paramLabel = "MODE",
       converter = Word.Kind.class,
       description =
-          "mutual (default): clients need a certificate. server: they need a certificate or a "
-              + "password. off: plain HTTP on any address, and they need a password.")
+          "TLS mode of the etcd port. With mutual (the default), clients need a "
+              + "certificate. With server, they need a certificate or a password. With off, "
+              + "the port serves plain HTTP, even on a non-loopback address, and clients need "
+              + "a password.")
   private @Nullable String tls;
 
   @Option(
       names = "--etcd-tls-min-version",
       paramLabel = "VERSION",
       converter = Word.Kind.class,
-      description = "The oldest TLS that the etcd port accepts: 1.2 or 1.3 (default).")
+      description = "Minimum TLS version that the etcd port accepts: 1.2 or 1.3 (default).")
   private @Nullable String version;
 
   @Option(
       names = "--etcd-max-request-bytes",
       paramLabel = "SIZE",
       converter = MemorySize.BytesConverter.class,
-      description = "The largest request, such as 3m: from 1572864 (default) to 3670016 bytes.")
+      description = "Maximum request size, such as 3m, from 1572864 (default) to 3670016 bytes.")
   private @Nullable Long requestBytes;
 
   @Option(
       names = "--etcd-max-txn-ops",
       paramLabel = "N",
-      description = "The most operations in a transaction: from 128 (default) to 32768.")
+      description = "Maximum number of operations in a transaction, from 128 (default) to 32768.")
   private @Nullable Integer operations;
 
   @Option(
@@ -47,14 +49,16 @@ final class EtcdSettings {
       converter = Word.class,
       description =
           "Lets the client with this certificate back up the whole store with `etcdctl snapshot "
-              + "save`. Repeatable. '*' is every client that needs no password.")
+              + "save`. Repeatable. '*' allows all clients that can connect without a password.")
   private List<String> snapshotClients = new ArrayList<>();
 
+  /// Validates these settings, and converts them into the server's options.
+  ///
   /// @param insecure the value of `--etcd-insecure`
   EtcdOptions options(boolean insecure) throws CommandFailed {
     Security security = security(insecure);
     if (version != null && !security.hasTls()) {
-      throw CommandFailed.usage("--etcd-tls-min-version needs a port with TLS");
+      throw CommandFailed.usage("--etcd-tls-min-version requires TLS on the etcd port");
     }
     EtcdOptions options =
         EtcdOptions.DEFAULT

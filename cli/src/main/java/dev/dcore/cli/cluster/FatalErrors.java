@@ -9,20 +9,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Terminates an agent's process after a fatal error, so that a supervisor such as systemd can
-/// restart the agent. The JVM exits by itself only when the heap or metaspace runs out, and only if
-/// it was started with the launcher's flags.
+/// restart the agent. We cannot rely on the JVM for this. It exits by itself only when the heap or
+/// metaspace runs out, and only if it was started with the launcher's flags.
 final class FatalErrors implements AutoCloseable {
   /// The same exit code as with `-XX:+ExitOnOutOfMemoryError`.
-  private static final int OUT_OF_MEMORY = 3;
+  private static final int EXIT_OUT_OF_MEMORY = 3;
 
-  private static final int FAILED = 1;
+  private static final int EXIT_FAILURE = 1;
 
   /// How long the agent has to close its ports and its log after its node fails. After this time
   /// the process is halted.
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(15);
 
   /// The out-of-memory message, encoded in advance so that printing it needs no allocation.
-  private static final byte[] NO_MEMORY =
+  private static final byte[] OUT_OF_MEMORY_MESSAGE =
       "dcore: the agent ran out of memory and exits: give it more --memory\n"
           .getBytes(StandardCharsets.UTF_8);
 
@@ -36,9 +36,9 @@ final class FatalErrors implements AutoCloseable {
   /// Handles the uncaught exceptions of all threads until closed. Call it before the node and its
   /// applications start their threads.
   static FatalErrors handle() {
-    FatalErrors handling = new FatalErrors();
+    FatalErrors handler = new FatalErrors();
     Thread.setDefaultUncaughtExceptionHandler(FatalErrors::onUncaught);
-    return handling;
+    return handler;
   }
 
   @Override
@@ -63,25 +63,25 @@ final class FatalErrors implements AutoCloseable {
     } catch (InterruptedException _) {
       // Halt early.
     }
-    Runtime.getRuntime().halt(FAILED);
+    Runtime.getRuntime().halt(EXIT_FAILURE);
   }
 
   private static void onUncaught(Thread thread, Throwable failure) {
-    boolean noMemory = failure instanceof OutOfMemoryError;
-    if (!noMemory && !isFatal(thread, failure)) {
+    boolean outOfMemory = failure instanceof OutOfMemoryError;
+    if (!outOfMemory && !isFatal(thread, failure)) {
       LOG.error("The thread {} failed", thread.getName(), failure);
       return;
     }
     try {
-      if (noMemory) {
-        System.err.write(NO_MEMORY, 0, NO_MEMORY.length);
+      if (outOfMemory) {
+        System.err.write(OUT_OF_MEMORY_MESSAGE, 0, OUT_OF_MEMORY_MESSAGE.length);
       } else {
         System.err.println("dcore: the agent cannot continue and exits: " + failure);
       }
       LOG.error("The agent exits, because the thread {} failed", thread.getName(), failure);
       Logging.close();
     } finally {
-      Runtime.getRuntime().halt(noMemory ? OUT_OF_MEMORY : FAILED);
+      Runtime.getRuntime().halt(outOfMemory ? EXIT_OUT_OF_MEMORY : EXIT_FAILURE);
     }
   }
 

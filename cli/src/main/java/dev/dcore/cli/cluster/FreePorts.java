@@ -28,15 +28,15 @@ public final class FreePorts {
   ///
   /// @param taken ports to skip because they are already assigned
   public static List<Integer> find(int count, Set<Integer> taken) throws CommandFailed {
-    // Reserving a port leaves it in TIME_WAIT. Skip this on Windows, where the JDK binds ports
-    // exclusively, because the reservation could then block the intended server too.
-    boolean reserves = OperatingSystem.current() != OperatingSystem.WINDOWS;
+    // Do not reserve ports on Windows. A reservation leaves the port in TIME_WAIT, and the JDK
+    // binds ports exclusively there, so the agent itself might then be unable to bind the port.
+    boolean shouldReserve = OperatingSystem.current() != OperatingSystem.WINDOWS;
     List<Integer> found = new ArrayList<>();
     int span = LAST - FIRST + 1;
     int start = ThreadLocalRandom.current().nextInt(span);
     for (int i = 0; i < span && found.size() < count; i++) {
       int port = FIRST + (start + i) % span;
-      if (!taken.contains(port) && isFree(port) && (!reserves || reserve(port))) {
+      if (!taken.contains(port) && isFree(port) && (!shouldReserve || reserve(port))) {
         found.add(port);
       }
     }

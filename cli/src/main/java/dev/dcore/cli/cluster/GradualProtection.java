@@ -78,7 +78,7 @@ final class GradualProtection {
       return node.client(dataDirectory);
     } catch (IOException e) {
       throw new CommandFailed(
-          "not all agents are protected, since " + e.getMessage() + ": run this again", e);
+          "encryption is not enabled on all agents, because " + e.getMessage() + ": run this command again", e);
     }
   }
 }

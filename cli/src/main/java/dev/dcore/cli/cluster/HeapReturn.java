@@ -10,10 +10,11 @@ import java.time.Duration;
 /// for a minute.
 ///
 /// Keeping the heap small at all times would cost a tenth of the write throughput. So this class
-/// lowers the JVM's free-heap ratios for a single concurrent collection only.
+/// lowers the JVM's free-heap ratios, triggers one concurrent collection, and restores the ratios.
 ///
-/// A lightly loaded agent keeps headroom for a minute of allocation. Without it, every second
-/// collection would mark all objects, which delays requests by about 30 ms.
+/// The shrunken heap keeps enough free space (headroom) for one minute of allocation at the current
+/// rate. Without headroom, every other collection would mark all objects, which delays requests by
+/// about 30 ms.
 final class HeapReturn {
   private static final Duration SAMPLE_PERIOD = Duration.ofSeconds(20);
 
@@ -33,8 +34,8 @@ final class HeapReturn {
   /// The minimum percentage of the heap that stays free after shrinking.
   private static final int FREE_PERCENT_MIN = 20;
 
-  private long lastAllocated;
-  private long lastBytes;
+  private long previousTotalAllocated;
+  private long previousSampleBytes;
   private long headroomBytes;
   private int quietSamples;
   private long baselineHeapBytes;
@@ -55,7 +56,7 @@ final class HeapReturn {
         watch(flags);
       }
     } catch (InterruptedException _) {
-      // The process ends.
+      // The process is exiting.
     }
   }
 
@@ -67,16 +68,17 @@ final class HeapReturn {
     while (true) {
       if (isDue(threads.getTotalThreadAllocatedBytes(), jvm.totalMemory())) {
         set(flags, MIN_FREE_RATIO, 0);
-        set(flags, MAX_FREE_RATIO, Math.max(FREE_PERCENT_MIN, roomPercent(liveBytes())));
+        set(flags, MAX_FREE_RATIO, Math.max(FREE_PERCENT_MIN, headroomPercent(liveBytes())));
         System.gc();
         set(flags, MAX_FREE_RATIO, originalMaxFree);
         onCollected(jvm.totalMemory());
       }
-      // The collector applies this after its next marking cycle.
+      // Ask the collector to keep the headroom free. This takes effect after its next marking
+      // cycle.
       set(
           flags,
           MIN_FREE_RATIO,
-          Math.clamp(roomPercent(liveBytes()), originalMinFree, originalMaxFree));
+          Math.clamp(headroomPercent(liveBytes()), originalMinFree, originalMaxFree));
       Thread.sleep(SAMPLE_PERIOD);
     }
   }
@@ -85,12 +87,13 @@ final class HeapReturn {
   ///
   /// @param allocated the bytes allocated since the JVM started
   boolean isDue(long allocated, long heapBytes) {
-    long bytes = allocated - lastAllocated;
-    quietSamples = bytes < QUIET_BYTES ? quietSamples + 1 : 0;
-    // Use the smaller of two samples, so that the start and the end of a burst do not count.
-    headroomBytes = QUIET_SAMPLES * Math.min(Math.min(bytes, lastBytes), QUIET_BYTES);
-    lastBytes = bytes;
-    lastAllocated = allocated;
+    long sampleBytes = allocated - previousTotalAllocated;
+    quietSamples = sampleBytes < QUIET_BYTES ? quietSamples + 1 : 0;
+    // Estimate the allocation rate from the smaller of the last two samples, so that the start or
+    // the end of a burst does not inflate the headroom.
+    headroomBytes = QUIET_SAMPLES * Math.min(Math.min(sampleBytes, previousSampleBytes), QUIET_BYTES);
+    previousSampleBytes = sampleBytes;
+    previousTotalAllocated = allocated;
     baselineHeapBytes = Math.min(baselineHeapBytes, heapBytes);
     return quietSamples >= QUIET_SAMPLES
         && heapBytes - baselineHeapBytes > GROWTH_BYTES + headroomBytes;
@@ -99,12 +102,12 @@ final class HeapReturn {
   /// Returns the allocation headroom as a percentage of the heap.
   ///
   /// @param live the bytes of live objects
-  long roomPercent(long live) {
+  long headroomPercent(long live) {
     return 100 * headroomBytes / (headroomBytes + Math.max(live, GROWTH_BYTES));
   }
 
-  /// Records the heap size after shrinking as the baseline. The next collection is due only when
-  /// the heap has grown again or the load has dropped.
+  /// Records the baseline after shrinking: the heap size without its headroom. The heap is shrunk
+  /// again only if it grows, or if the load drops so that less headroom is needed.
   void onCollected(long heapBytes) {
     baselineHeapBytes = heapBytes - headroomBytes;
   }

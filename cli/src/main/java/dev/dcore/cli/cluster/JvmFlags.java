@@ -20,12 +20,12 @@ public final class JvmFlags {
     return Stream.concat(common().stream(), hugePages().stream()).toList();
   }
 
-  /// The flags of every agent, whatever its options.
+  /// Returns the flags that every agent gets, regardless of its options.
   public static List<String> common() {
     return Stream.concat(read("jvm-always.flags"), read("jvm-agent.flags")).toList();
   }
 
-  /// The flags of an ordinary command.
+  /// Returns the flags for a short-lived CLI command.
   public static List<String> ofCommands() {
     return Stream.concat(read("jvm-always.flags"), read("jvm-short.flags")).toList();
   }

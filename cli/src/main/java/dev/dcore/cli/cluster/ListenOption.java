@@ -20,7 +20,7 @@ final class ListenOption {
       throw CommandFailed.usage(option + ": " + e.getMessage());
     }
     if (address.isUnresolved()) {
-      throw CommandFailed.usage("the host of " + option + " " + value + " is not known");
+      throw CommandFailed.usage("the host of " + option + " " + value + " cannot be resolved");
     }
     return address;
   }

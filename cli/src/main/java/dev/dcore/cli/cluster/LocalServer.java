@@ -77,7 +77,7 @@ final class LocalServer {
   }
 
   private void start(int port) throws IOException, CommandFailed, InterruptedException {
-    List<String> command = new ArrayList<>(Programs.HERE.detaching());
+    List<String> command = new ArrayList<>(Programs.HERE.detachPrefix());
     command.addAll(command(port));
     Path log = directory.resolve("server.log");
     Process process =

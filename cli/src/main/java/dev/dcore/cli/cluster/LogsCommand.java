@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
 public final class LogsCommand extends AskingCommand {
   /// The maximum number of lines buffered for a slow terminal. When the buffer is full, reading
   /// from the agents blocks.
-  private static final int WAITING_MAX = 1_000;
+  private static final int BUFFERED_LINES_MAX = 1_000;
 
   @Option(
       names = {"-f", "--follow"},
@@ -90,31 +90,32 @@ public final class LogsCommand extends AskingCommand {
     }
     // Ctrl-C ends the command with exit code 0.
     try (Interrupts _ = Interrupts.to(() -> 0)) {
-      BlockingQueue<Line> next = new LinkedBlockingQueue<>(WAITING_MAX);
+      BlockingQueue<Line> newLines = new LinkedBlockingQueue<>(BUFFERED_LINES_MAX);
       for (AdminClient agent : running) {
         try {
-          past.addAll(follow ? follow(agent, next) : ask(agent));
+          past.addAll(follow ? follow(agent, newLines) : fetchRecent(agent));
         } catch (CommandFailed e) {
           if (running.size() == 1) {
             throw e;
           }
           System.err.println(e.getMessage());
-          await(agent.name(), next);
+          followWhenRunning(agent.name(), newLines);
         }
       }
-      stopped.keySet().forEach(agent -> await(agent, next));
+      stopped.keySet().forEach(agent -> followWhenRunning(agent, newLines));
       past.sort(Comparator.comparing(line -> line.entry().at()));
       for (Line line : past) {
         print(line);
       }
       while (follow) {
-        print(next.take());
+        print(newLines.take());
       }
     }
     return 0;
   }
 
   private List<AdminClient> running(Map<String, Path> stopped) throws CommandFailed {
+    // If all selected agents are stopped, their logs are read from disk only.
     if (!stopped.isEmpty() && stopped.equals(agents.known().homes())) {
       return List.of();
     }
@@ -130,7 +131,7 @@ public final class LogsCommand extends AskingCommand {
     }
   }
 
-  private List<Line> ask(AdminClient agent) throws CommandFailed, InterruptedException {
+  private List<Line> fetchRecent(AdminClient agent) throws CommandFailed, InterruptedException {
     return AgentCalls.ask(
         agent,
         client ->
@@ -147,16 +148,16 @@ public final class LogsCommand extends AskingCommand {
 
   /// Starts following this agent's log on a background thread.
   ///
-  /// @param next the queue to which that thread adds new lines
+  /// @param newLines the queue to which that thread adds new lines
   /// @return the lines that were logged before this call
-  private List<Line> follow(AdminClient agent, BlockingQueue<Line> next)
+  private List<Line> follow(AdminClient agent, BlockingQueue<Line> newLines)
       throws CommandFailed, InterruptedException {
     return AgentCalls.ask(
         agent,
         client -> {
           List<Line> past = new ArrayList<>();
           Events<LogLine> events = follow(client, lines, since, past);
-          Thread.startVirtualThread(() -> keepFollowing(agent.name(), events, next));
+          Thread.startVirtualThread(() -> keepFollowing(agent.name(), events, newLines));
           return past;
         });
   }
@@ -176,15 +177,15 @@ public final class LogsCommand extends AskingCommand {
       throws IOException {
     T value = part.apply(Objects.requireNonNull(events.next(Long.MAX_VALUE)));
     if (value == null) {
-      throw new IOException("a line of the log is damaged");
+      throw new IOException("the agent sent a malformed log line");
     }
     return value;
   }
 
   /// With `--follow`, follows a stopped agent's log once the agent is back.
-  private void await(String agent, BlockingQueue<Line> next) {
+  private void followWhenRunning(String agent, BlockingQueue<Line> newLines) {
     if (follow) {
-      Thread.startVirtualThread(() -> keepFollowing(agent, null, next));
+      Thread.startVirtualThread(() -> keepFollowing(agent, null, newLines));
     }
   }
 
@@ -192,7 +193,7 @@ public final class LogsCommand extends AskingCommand {
   ///
   /// @param initial the open stream, or null if the agent is not running
   private void keepFollowing(
-      String agent, @Nullable Events<LogLine> initial, BlockingQueue<Line> next) {
+      String agent, @Nullable Events<LogLine> initial, BlockingQueue<Line> newLines) {
     Events<LogLine> events = initial;
     Instant last = Instant.now();
     try {
@@ -201,7 +202,7 @@ public final class LogsCommand extends AskingCommand {
           while (open != null) {
             Line line = new Line(agent, next(open, LogLine::entry));
             last = line.entry().at();
-            next.put(line);
+            newLines.put(line);
           }
         } catch (IOException e) {
           System.err.println(agent + " stopped answering: " + e.getMessage());
@@ -210,7 +211,7 @@ public final class LogsCommand extends AskingCommand {
         events = reconnect(agent, last, missed);
         for (Line line : missed) {
           if (line.entry().at().isAfter(last)) {
-            next.put(line);
+            newLines.put(line);
           }
         }
       }
@@ -228,7 +229,7 @@ public final class LogsCommand extends AskingCommand {
       try {
         Duration age = Duration.between(last, Instant.now());
         return follow(
-            agents.named(agent), WAITING_MAX, age.isNegative() ? Duration.ZERO : age, missed);
+            agents.named(agent), BUFFERED_LINES_MAX, age.isNegative() ? Duration.ZERO : age, missed);
       } catch (CommandFailed | IOException _) {
         // The agent is not back yet.
       }

@@ -25,10 +25,11 @@ final class MachineDefaults {
   /// The certificate takes priority because a recreated container keeps its volume but gets a new
   /// host name.
   static String name(Path directory) throws CommandFailed {
-    Path own = directory.resolve(Credentials.DIRECTORY);
-    if (Credentials.areIn(own)) {
+    Path credentials = directory.resolve(Credentials.DIRECTORY);
+    if (Credentials.areIn(credentials)) {
       try {
-        Peer certified = Credentials.load(own).node();
+        // A certificate without a cluster label does not provide a default name.
+        Peer certified = Credentials.load(credentials).node();
         if (!certified.cluster().isEmpty()) {
           return certified.name();
         }
@@ -68,21 +69,21 @@ final class MachineDefaults {
   ///
   /// @param local the addresses of this machine
   static Optional<String> byAddress(List<String> seeds, int port, List<InetAddress> local) {
-    List<Address> all = new ArrayList<>();
+    List<Address> resolved = new ArrayList<>();
     for (String seed : seeds) {
       try {
-        all.addAll(SeedSources.resolve(Address.parse(seed)));
+        resolved.addAll(SeedSources.resolve(Address.parse(seed)));
       } catch (UnknownHostException _) {
-        // The machine with this name may not exist yet.
+        // Skip this seed. Its machine may not have been created yet.
       }
     }
     return uniqueMatch(
-        all.stream().filter(each -> each.port() == port && local.contains(literal(each))));
+        resolved.stream().filter(each -> each.port() == port && local.contains(literal(each))));
   }
 
   private static Optional<String> uniqueMatch(Stream<Address> candidates) {
-    List<Address> own = candidates.distinct().toList();
-    return own.size() == 1 ? Optional.of(own.getFirst().toString()) : Optional.empty();
+    List<Address> matches = candidates.distinct().toList();
+    return matches.size() == 1 ? Optional.of(matches.getFirst().toString()) : Optional.empty();
   }
 
   private static InetAddress literal(Address address) {

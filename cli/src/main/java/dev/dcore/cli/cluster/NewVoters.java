@@ -35,7 +35,7 @@ final class NewVoters {
 
   /// Adds and removes voters to match the plan. A failure only prints a warning, because the
   /// cluster is running and the user can change the voters by hand.
-  static void settle(ClusterFile cluster, ClusterPlan plan, Path dataDirectory)
+  static void adjust(ClusterFile cluster, ClusterPlan plan, Path dataDirectory)
       throws CommandFailed, InterruptedException {
     if (cluster.voters().isEmpty() || (plan.added().isEmpty() && plan.dropped().isEmpty())) {
       return;
@@ -44,8 +44,8 @@ final class NewVoters {
     List<String> add = List.of();
     List<String> remove = List.of();
     try {
-      // Start with an estimate from the voters in the cluster file. If no leader responds, the
-      // warning below uses this estimate to suggest a command.
+      // First estimate which agents to add from the voters in the cluster file. If the leader
+      // cannot be reached, the warning below uses this estimate to suggest a command.
       add = toPromote(candidates, cluster.voters(), dataDirectory);
       AdminClient leader = leader(cluster, dataDirectory);
       List<String> voters = Caller.of(leader).call(GroupApi.STATUS).voterIds();
@@ -96,11 +96,11 @@ final class NewVoters {
 
   private static AdminClient leader(ClusterFile cluster, Path dataDirectory)
       throws IOException, InterruptedException {
-    List<AdminClient> all = new ArrayList<>();
+    List<AdminClient> clients = new ArrayList<>();
     for (RecordedNode node : cluster.nodes()) {
-      all.add(node.client(dataDirectory));
+      clients.add(node.client(dataDirectory));
     }
-    AdminClient found = StoreLeader.find(all.getFirst(), all, true);
+    AdminClient found = StoreLeader.find(clients.getFirst(), clients, true);
     if (Caller.of(found).call(GroupApi.STATUS).leader() == null) {
       throw new IOException("the store has no leader");
     }

@@ -22,7 +22,7 @@ record Programs(OperatingSystem system, String path) {
 
   /// Returns a command prefix that shields a process from this terminal's signals, such as Ctrl-C.
   /// The prefix preserves the process id.
-  List<String> detaching() {
+  List<String> detachPrefix() {
     if (system == OperatingSystem.WINDOWS) {
       // No prefix is needed. A child process that inherits no standard stream gets its own hidden
       // console, so this terminal's signals do not reach it.

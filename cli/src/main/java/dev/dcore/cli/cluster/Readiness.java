@@ -27,22 +27,22 @@ public final class Readiness {
   }
 
   /// Returns why the replicated store is not usable yet, or null once any node reports a leader.
-  @Nullable String leaderless(List<RecordedNode> nodes) {
-    String missing = "the store has no leader yet";
+  @Nullable String whyNoLeader(List<RecordedNode> nodes) {
+    String reason = "the store has no leader yet";
     for (RecordedNode node : nodes) {
       try {
         if (caller(node).call(GroupApi.STATUS).leader() != null) {
           return null;
         }
       } catch (IOException _) {
-        missing = node.name() + " does not answer yet";
+        reason = node.name() + " does not answer yet";
       }
     }
-    return missing;
+    return reason;
   }
 
   /// Returns why the cluster is not ready, or null if it is ready.
-  public @Nullable String missing(List<RecordedNode> nodes) {
+  public @Nullable String whyNotReady(List<RecordedNode> nodes) {
     Map<String, List<MemberInfo>> views = new LinkedHashMap<>();
     for (RecordedNode node : nodes) {
       if (node.serving(dataDirectory).isEmpty()) {
@@ -96,7 +96,7 @@ public final class Readiness {
   static @Nullable String disagreement(Map<String, List<MemberInfo>> views) {
     for (var view : views.entrySet()) {
       MemberInfo self = view.getValue().getFirst();
-      if (!takesPart(self.phase())) {
+      if (!isHealthyPhase(self.phase())) {
         return view.getKey() + " is still " + self.phase();
       }
       for (var other : views.entrySet()) {
@@ -110,7 +110,7 @@ public final class Readiness {
 
   /// Returns whether an agent in this lifecycle phase is healthy. A draining agent counts as
   /// healthy, because an operator asked it to drain.
-  public static boolean takesPart(String phase) {
+  public static boolean isHealthyPhase(String phase) {
     return phase.equals("up") || phase.equals("draining");
   }
 

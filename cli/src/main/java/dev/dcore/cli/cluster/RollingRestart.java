@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 /// resources first.
 final class RollingRestart {
   /// Maximum time for a restarted agent to become ready, which includes its replica catching up.
-  private static final Duration READY_MAX = Duration.ofMinutes(2);
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
   /// How long an agent must stay ready before the next one is restarted. If an application fails
   /// soon after it starts, this keeps it from being rolled out to every agent.
@@ -27,7 +27,7 @@ final class RollingRestart {
 
   private final Path dataDirectory;
   private final StartGate gate;
-  private final List<RecordedNode> begun = new ArrayList<>();
+  private final List<RecordedNode> attempted = new ArrayList<>();
 
   RollingRestart(Path dataDirectory, StartGate gate) {
     this.dataDirectory = dataDirectory;
@@ -44,10 +44,10 @@ final class RollingRestart {
       UnaryOperator<ClusterStart> customize,
       String why)
       throws CommandFailed, InterruptedException {
-    begun.clear();
+    attempted.clear();
     ClusterFile updatedCluster = cluster;
     for (RecordedNode node : List.copyOf(nodes)) {
-      begun.add(node);
+      attempted.add(node);
       System.err.println("restarting " + node.name() + " " + why + "…");
       var _ = DownCommand.stop(updatedCluster, List.of(node), dataDirectory);
       updatedCluster =
@@ -60,14 +60,14 @@ final class RollingRestart {
   }
 
   /// Returns the nodes that the last [#restart] call stopped, whether or not they came back.
-  List<RecordedNode> begun() {
-    return List.copyOf(begun);
+  List<RecordedNode> attempted() {
+    return List.copyOf(attempted);
   }
 
   /// Waits until the agent has been ready without interruption for `STABLE_PERIOD`. If the next
   /// agent were stopped earlier, the cluster could lose its majority.
   private void awaitReady(RecordedNode node) throws CommandFailed, InterruptedException {
-    long deadlineNanos = System.nanoTime() + READY_MAX.toNanos();
+    long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
     long lastNotReadyNanos = System.nanoTime();
     long reportedNanos = lastNotReadyNanos;
     while (System.nanoTime() - lastNotReadyNanos < STABLE_PERIOD.toNanos()) {

@@ -81,19 +81,19 @@ final class ServerOptions {
 
   /// Returns the connection settings that these options describe.
   ///
-  /// @param space the cluster's key namespace on the servers; see [KvServers]
-  KvServers servers(String space) throws CommandFailed {
+  /// @param namespace the cluster's key namespace on the servers; see [KvServers]
+  KvServers servers(String namespace) throws CommandFailed {
     return new KvServers(
         endpoints,
-        space,
+        namespace,
         user,
-        password == null ? null : text(password),
+        password == null ? null : readPassword(password),
         authority,
         certificate,
         key);
   }
 
-  private static String text(Path file) throws CommandFailed {
+  private static String readPassword(Path file) throws CommandFailed {
     try {
       return TypedText.word(TypedText.decode(Files.readAllBytes(file)));
     } catch (IOException e) {

@@ -8,18 +8,18 @@ import dev.dcore.cli.command.CommandFailed;
 final class StartGate {
   /// An action that runs only if the gate is open. The gate cannot close while the action runs.
   @FunctionalInterface
-  interface Passage {
+  interface Action {
     void run() throws CommandFailed;
   }
 
   private boolean closed;
 
   /// Runs the action, or throws if the gate is closed.
-  synchronized void pass(Passage passage) throws CommandFailed {
+  synchronized void pass(Action action) throws CommandFailed {
     if (closed) {
       throw new CommandFailed("interrupted while starting");
     }
-    passage.run();
+    action.run();
   }
 
   synchronized void close() {

@@ -10,7 +10,7 @@ public final class StatusCommand extends AskingCommand {
   @Override
   public Integer call() throws CommandFailed {
     // Query the running agents, starting with the one that --agent selects.
-    ClusterStatus status = ClusterStatus.look(agents, agents.namedFirst());
+    ClusterStatus status = ClusterStatus.collect(agents, agents.namedFirst());
     System.out.print(status.render(output.json(), agents.directory()));
     return 0;
   }

@@ -95,7 +95,7 @@ final class SystemdNotices {
     }
   }
 
-  /// @return whether systemd got the notice
+  /// Sends a notice to systemd, and returns whether that succeeded.
   private boolean send(NotifySocket socket, String notice) {
     try {
       socket.send(notice);

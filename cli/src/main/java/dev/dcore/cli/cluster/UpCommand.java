@@ -66,9 +66,11 @@ public final class UpCommand extends AskingCommand {
       paramLabel = "KIND",
       converter = Word.Kind.class,
       description =
-          "raft: the agents replicate one store, with up to five voters. gossip: no leader; "
-              + "services and settings converge, and keys need --shared-keys. etcd, zookeeper: uses the --endpoints servers, or else "
-              + "starts a local one (default: the previous setting, initially raft).")
+          "How the agents share state (default: the previous setting, initially raft). "
+              + "raft replicates one store, with up to five voters. gossip has no leader and "
+              + "is eventually consistent; it shares services and settings, and with "
+              + "--shared-keys also keys. etcd and zookeeper use the --endpoints servers, or "
+              + "else start a local server.")
   private @Nullable String coordinator;
 
   @Option(
@@ -155,7 +157,7 @@ public final class UpCommand extends AskingCommand {
   /// Ctrl-C closes this gate, which prevents any more agents from being started.
   private final StartGate gate = new StartGate();
 
-  private final CountDownLatch broughtUp = new CountDownLatch(1);
+  private final CountDownLatch startupFinished = new CountDownLatch(1);
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
@@ -172,7 +174,7 @@ public final class UpCommand extends AskingCommand {
       try {
         startedSome = bringUp(dataDirectory);
       } finally {
-        broughtUp.countDown();
+        startupFinished.countDown();
       }
       if (detach || !startedSome) {
         return 0;
@@ -209,9 +211,9 @@ public final class UpCommand extends AskingCommand {
       throw CommandFailed.unknown("coordinator", requested, ClusterPlan.COORDINATORS);
     }
     try {
-      String named = label;
-      if (named != null) {
-        MemberName.require("a cluster's label", named);
+      String clusterLabel = label;
+      if (clusterLabel != null) {
+        MemberName.require("a cluster's label", clusterLabel);
       }
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
@@ -224,7 +226,7 @@ public final class UpCommand extends AskingCommand {
   private boolean bringUp(Path dataDirectory) throws CommandFailed, InterruptedException {
     long began = System.nanoTime();
     boolean startsSome;
-    if (detection.given()) {
+    if (detection.anyGiven()) {
       // Reject unachievable failure detection targets before creating anything.
       Requirements.Plan _ =
           detection.plan(
@@ -261,7 +263,7 @@ public final class UpCommand extends AskingCommand {
       ClusterFile updatedCluster =
           startsSome ? start(cluster, plan, dataDirectory, began) : cluster;
       if (applicationsChanged && !running.isEmpty()) {
-        replace(updatedCluster, running, plan.cluster().applications(), dataDirectory);
+        redeploy(updatedCluster, running, plan.cluster().applications(), dataDirectory);
       } else if (!startsSome) {
         ClusterFile _ = withCoordinator(cluster, dataDirectory); // Restarts a stopped server.
         System.err.println("all " + cluster.nodes().size() + " agents are already running");
@@ -270,7 +272,7 @@ public final class UpCommand extends AskingCommand {
         awaitApplications(updatedCluster, dataDirectory, startsSome && !detach);
       }
     }
-    ClusterStatus status = ClusterStatus.look(agents, agents.known().recorded()).justStarted();
+    ClusterStatus status = ClusterStatus.collect(agents, agents.known().recorded()).justStarted();
     System.out.print(status.render(output.json(), dataDirectory));
     ClusterEtcd.announce(dataDirectory, output.json() ? System.err : System.out);
     System.out.flush();
@@ -284,7 +286,7 @@ public final class UpCommand extends AskingCommand {
     ClusterFile configured = withCoordinator(cluster, dataDirectory);
     ClusterFile started =
         new ClusterStart(configured, dataDirectory, gate).start(plan.missing(), plan.added());
-    NewVoters.settle(started, plan, dataDirectory);
+    NewVoters.adjust(started, plan, dataDirectory);
     DroppedAgents.forget(started, plan.dropped(), dataDirectory);
     double seconds = (System.nanoTime() - beganNanos) / NANOS_PER_SECOND;
     System.err.println(
@@ -330,7 +332,7 @@ public final class UpCommand extends AskingCommand {
   /// Deploys new applications with a rolling restart, and rolls back on failure.
   ///
   /// @param previousApplications the applications to roll back to
-  private void replace(
+  private void redeploy(
       ClusterFile cluster,
       List<RecordedNode> running,
       List<String> previousApplications,
@@ -346,7 +348,7 @@ public final class UpCommand extends AskingCommand {
       old.write(dataDirectory);
       if (!gate.isClosed()) {
         var _ =
-            restart.restart(old, restart.begun(), start -> start, "with its previous applications");
+            restart.restart(old, restart.attempted(), start -> start, "with its previous applications");
       }
       throw e;
     }
@@ -360,9 +362,9 @@ public final class UpCommand extends AskingCommand {
   /// an agent starts.
   private ClusterFile applyStartupOptions(ClusterPlan plan, Path dataDirectory)
       throws CommandFailed {
-    MemorySize given = memory;
+    MemorySize budget = memory;
     String kind = state;
-    ClusterFile cluster = given == null ? plan.cluster() : plan.cluster().withMemory(given.bytes());
+    ClusterFile cluster = budget == null ? plan.cluster() : plan.cluster().withMemory(budget.bytes());
     cluster = withSharedKeys(kind == null ? cluster : cluster.withState(kind), plan);
     Duration election = electionTimeout;
     if (election != null && cluster.voters().isEmpty()) {
@@ -370,7 +372,7 @@ public final class UpCommand extends AskingCommand {
           "--election-timeout applies to a replicated store, and this cluster has none");
     }
     cluster = election == null ? cluster : cluster.withElectionMillis(election.toMillis());
-    if ((given != null || kind != null || election != null)
+    if ((budget != null || kind != null || election != null)
         && plan.missing().size() < cluster.nodes().size()) {
       cluster.write(dataDirectory);
       System.err.println(
@@ -466,7 +468,7 @@ public final class UpCommand extends AskingCommand {
       if (detach) {
         // Wait for the main thread, which stops the agents that it has just launched. Agents that
         // were already running keep running.
-        var _ = broughtUp.await(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        var _ = startupFinished.await(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return 1;
       }
       // Do not take the cluster lock, because the main thread may still hold it.

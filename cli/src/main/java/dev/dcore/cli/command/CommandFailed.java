@@ -18,25 +18,25 @@ public final class CommandFailed extends Exception implements Coded {
   private final ErrorCode code;
 
   /// Creates a failure with exit code 1.
-  public CommandFailed(String sentence) {
-    this(ErrorCode.FAILED_PRECONDITION, sentence);
+  public CommandFailed(String message) {
+    this(ErrorCode.FAILED_PRECONDITION, message);
   }
 
-  public CommandFailed(ErrorCode code, String sentence) {
-    this(1, code, sentence, null);
+  public CommandFailed(ErrorCode code, String message) {
+    this(1, code, message, null);
   }
 
   /// Creates a failure whose error code is derived from `cause`.
-  public CommandFailed(String sentence, Throwable cause) {
-    this(1, codeOf(cause), sentence, cause);
+  public CommandFailed(String message, Throwable cause) {
+    this(1, codeOf(cause), message, cause);
   }
 
-  public CommandFailed(ErrorCode code, String sentence, Throwable cause) {
-    this(1, code, sentence, cause);
+  public CommandFailed(ErrorCode code, String message, Throwable cause) {
+    this(1, code, message, cause);
   }
 
-  private CommandFailed(int exitCode, ErrorCode code, String sentence, @Nullable Throwable cause) {
-    super(sentence, cause);
+  private CommandFailed(int exitCode, ErrorCode code, String message, @Nullable Throwable cause) {
+    super(message, cause);
     this.exitCode = exitCode;
     this.code = code;
   }
@@ -54,12 +54,12 @@ public final class CommandFailed extends Exception implements Coded {
   }
 
   /// Returns a usage error, with exit code 2.
-  public static CommandFailed usage(String sentence) {
-    return usage(ErrorCode.INVALID_ARGUMENT, sentence);
+  public static CommandFailed usage(String message) {
+    return usage(ErrorCode.INVALID_ARGUMENT, message);
   }
 
-  public static CommandFailed usage(ErrorCode code, String sentence) {
-    return new CommandFailed(2, code, sentence, null);
+  public static CommandFailed usage(ErrorCode code, String message) {
+    return new CommandFailed(2, code, message, null);
   }
 
   /// Returns a usage error for a name that the user typed but that does not exist. The message

@@ -8,10 +8,10 @@ public class HelpOption {
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Shows this help.")
-  private boolean asked;
+  private boolean helpRequested;
 
   /// Returns whether the user asked for help.
   boolean asked() {
-    return asked;
+    return helpRequested;
   }
 }

@@ -20,7 +20,9 @@ public record MemorySize(long bytes) {
   /// probably means that the user forgot the unit.
   private static final Pattern BYTES = Pattern.compile("[1-9]\\d{6,17}");
 
-  /// @throws IllegalArgumentException with a message for the user
+  /// Parses a memory budget.
+  ///
+  /// @throws IllegalArgumentException if the text is malformed or the budget is too small
   static MemorySize parse(String text) {
     MemorySize size = new MemorySize(bytes("memory", text));
     if (size.bytes < BYTES_MIN) {

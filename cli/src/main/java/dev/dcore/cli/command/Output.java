@@ -33,8 +33,9 @@ public final class Output extends HelpOption {
   @Option(names = "--json", description = "Prints the output as JSON.")
   private boolean json;
 
-  /// Whether the command has started printing its result. A later failure then prints no JSON.
-  private boolean answered;
+  /// Whether the command has started printing its result. If it fails after that, the error is not
+  /// printed as JSON, so that stdout never holds two results.
+  private boolean resultStarted;
 
   /// Formats a JSON result as text.
   @FunctionalInterface
@@ -51,7 +52,7 @@ public final class Output extends HelpOption {
   /// Returns whether `--json` was given. Call it only when about to print the result, because it
   /// also stops [#failure] from printing JSON.
   public boolean json() {
-    answered = true;
+    resultStarted = true;
     return json;
   }
 
@@ -64,7 +65,7 @@ public final class Output extends HelpOption {
   ///
   /// @return the exit code 0
   public <E extends Exception> int line(JsonObject answer, Text<E> text) throws E {
-    answered = true;
+    resultStarted = true;
     System.out.println(json ? json(answer) : text.of(answer));
     return 0;
   }
@@ -74,7 +75,7 @@ public final class Output extends HelpOption {
   /// @param text formats the answer, including the final line break
   /// @return the exit code 0
   public <E extends Exception> int lines(JsonObject answer, Text<E> text) throws E {
-    answered = true;
+    resultStarted = true;
     System.out.print(json ? prettyJson(answer) + "\n" : text.of(answer));
     return 0;
   }
@@ -84,7 +85,7 @@ public final class Output extends HelpOption {
   /// @param text formats the answer, after [#shown] has escaped it
   /// @return the exit code 0
   public <A extends Record, E extends Exception> int line(A answer, TextOf<A, E> text) throws E {
-    answered = true;
+    resultStarted = true;
     System.out.println(json ? json(answer) : text.of(shown(answer)));
     return 0;
   }
@@ -95,14 +96,14 @@ public final class Output extends HelpOption {
   ///   escaped by [#shown]
   /// @return the exit code 0
   public <A extends Record, E extends Exception> int lines(A answer, TextOf<A, E> text) throws E {
-    answered = true;
+    resultStarted = true;
     System.out.print(json ? prettyJson(answer) + "\n" : text.of(shown(answer)));
     return 0;
   }
 
   /// With `--json`, prints a failure in the admin API's error format.
   public void failure(ErrorCode code, String message) {
-    if (json && !answered) {
+    if (json && !resultStarted) {
       System.out.println(json(new JsonObject().with("error", message).with("code", code.name())));
     }
   }
@@ -148,7 +149,8 @@ public final class Output extends HelpOption {
     return text.toString();
   }
 
-  /// One row of CSV, without its line break. A map becomes `a=1;b=2`, and null an empty cell.
+  /// Formats one CSV row, without a line break. A map is written as `a=1;b=2`, and null is written
+  /// as an empty cell.
   public static String csv(Collection<? extends @Nullable Object> cells) {
     return cells.stream().map(Output::cell).collect(Collectors.joining(","));
   }
@@ -184,11 +186,11 @@ public final class Output extends HelpOption {
   }
 
   /// Returns a number with its noun: `1 key`, `2 keys`.
-  public static String count(long number, String what) {
-    return number + " " + what + (number == 1 ? "" : "s");
+  public static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
   }
 
-  /// The value as text, or a dash for a missing one in a table.
+  /// Formats a value for a table cell. A null or empty value becomes a dash.
   public static String orDash(@Nullable Object value) {
     return value == null || value.toString().isEmpty() ? "-" : value.toString();
   }
@@ -211,12 +213,12 @@ public final class Output extends HelpOption {
   /// Formats a byte count with a binary unit, such as `1.5 MiB`.
   public static String bytes(long value) {
     String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
-    double left = value;
+    double scaled = value;
     int unit = 0;
-    while (left >= 1_024 && unit < units.length - 1) {
-      left /= 1_024;
+    while (scaled >= 1_024 && unit < units.length - 1) {
+      scaled /= 1_024;
       unit++;
     }
-    return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", left, units[unit]);
+    return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", scaled, units[unit]);
   }
 }

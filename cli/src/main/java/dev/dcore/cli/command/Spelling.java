@@ -21,9 +21,9 @@ public final class Spelling {
     String closest = null;
     int smallestDistance = Math.max(1, letters / 3) + 1;
     for (String each : known) {
-      int mistakes = mistakes(word, each.toLowerCase(Locale.ROOT));
-      if (mistakes < smallestDistance) {
-        smallestDistance = mistakes;
+      int edits = editDistance(word, each.toLowerCase(Locale.ROOT));
+      if (edits < smallestDistance) {
+        smallestDistance = edits;
         closest = each;
       }
     }
@@ -43,27 +43,27 @@ public final class Spelling {
 
   /// Returns the restricted Damerau-Levenshtein distance: the number of insertions, deletions,
   /// substitutions and swaps of adjacent letters.
-  static int mistakes(String typed, String meant) {
-    int[][] distance = new int[typed.length() + 1][meant.length() + 1];
+  static int editDistance(String typed, String candidate) {
+    int[][] distance = new int[typed.length() + 1][candidate.length() + 1];
     for (int i = 0; i <= typed.length(); i++) {
-      for (int j = 0; j <= meant.length(); j++) {
+      for (int j = 0; j <= candidate.length(); j++) {
         if (i == 0 || j == 0) {
           distance[i][j] = i + j;
           continue;
         }
-        boolean same = typed.charAt(i - 1) == meant.charAt(j - 1);
+        boolean same = typed.charAt(i - 1) == candidate.charAt(j - 1);
         int change = distance[i - 1][j - 1] + (same ? 0 : 1);
         distance[i][j] = Math.min(change, 1 + Math.min(distance[i - 1][j], distance[i][j - 1]));
         boolean swapped =
             i > 1
                 && j > 1
-                && typed.charAt(i - 1) == meant.charAt(j - 2)
-                && typed.charAt(i - 2) == meant.charAt(j - 1);
+                && typed.charAt(i - 1) == candidate.charAt(j - 2)
+                && typed.charAt(i - 2) == candidate.charAt(j - 1);
         if (swapped) {
           distance[i][j] = Math.min(distance[i][j], distance[i - 2][j - 2] + 1);
         }
       }
     }
-    return distance[typed.length()][meant.length()];
+    return distance[typed.length()][candidate.length()];
   }
 }

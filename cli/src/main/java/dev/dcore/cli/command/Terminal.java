@@ -3,7 +3,8 @@ package dev.dcore.cli.command;
 import java.io.Console;
 import java.util.Optional;
 
-/// The standard streams. [#isOne] says whether a stream is a terminal.
+/// Detects whether stdin, stdout or stderr is connected to a terminal. For example,
+/// `Terminal.OUTPUT.isOne()` is true if stdout is a terminal.
 public enum Terminal {
   INPUT("0"),
   OUTPUT("1"),

@@ -12,19 +12,19 @@ public final class Word implements ITypeConverter<String> {
   public String convert(String text) {
     String word = TypedText.word(text);
     if (word.isEmpty()) {
-      throw new TypeConversionException("it is empty, or two commas follow each other");
+      throw new TypeConversionException("it is empty, or the list has an empty item");
     }
     return word;
   }
 
-  /// Converts an option that means "any" when omitted. Rejects an empty value, so that a script's
-  /// unset variable does not match everything.
+  /// A converter for a filter option, which matches everything when omitted. It rejects an empty
+  /// value, so that an unset variable in a script does not match everything by accident.
   public static final class Named implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
       String word = TypedText.word(text);
       if (word.isEmpty()) {
-        throw new TypeConversionException("it is empty: name one, or leave the option out");
+        throw new TypeConversionException("it is empty: give a value, or omit the option");
       }
       return word;
     }

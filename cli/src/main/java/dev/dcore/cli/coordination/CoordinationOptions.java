@@ -53,8 +53,7 @@ final class CoordinationOptions {
     }
   }
 
-  /// Returns the name that identifies this process to others that compete with it, for example for
-  /// a lock.
+  /// Returns this process's client name, which appears in lists of lock holders and waiters.
   private static String name() {
     String user = System.getProperty("user.name", "");
     String host = ThisMachine.name().orElse("localhost");

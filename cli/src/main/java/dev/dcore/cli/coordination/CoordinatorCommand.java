@@ -50,7 +50,7 @@ public final class CoordinatorCommand extends CommandGroup {
         rows.add(List.of("services and settings", "shared by all agents, eventually consistent"));
       }
       if (!info.sharesKeys()) {
-        rows.add(List.of("keys and values", "each agent's own, and lost with its disk"));
+        rows.add(List.of("keys and values", "local to each agent, and lost if its disk fails"));
         rows.add(List.of("locks and elections", "not available across agents"));
         return Output.table(rows);
       }
@@ -62,7 +62,7 @@ public final class CoordinatorCommand extends CommandGroup {
                 case "LINEARIZABLE" -> "see every acknowledged write";
                 case "LINEARIZABLE_AFTER_SYNC" ->
                     "see every acknowledged write, after the server has caught up";
-                case "EVENTUAL" -> "see the agent's own writes, and others once they arrive";
+                case "EVENTUAL" -> "see the agent's own writes, and other writes once replicated";
                 default -> info.reads();
               }));
       rows.add(
@@ -119,17 +119,17 @@ public final class CoordinatorCommand extends CommandGroup {
     public Integer call() throws CommandFailed, InterruptedException {
       try (LinearizableStore store = CoordinationOptions.open(agents)) {
         boolean standalone = !CoordinationOptions.describe(agents).sharesKeys();
-        ExportFile.Written written = ExportFile.write(store.store(), standalone, file);
+        ExportFile.ExportResult result = ExportFile.write(store.store(), standalone, file);
         JsonObject json =
-            new JsonObject().with("keys", written.keys()).with("leftOut", written.leftOut());
+            new JsonObject().with("keys", result.keys()).with("leftOut", result.skipped());
         return output.line(
             json,
             _ ->
                 "wrote "
-                    + Output.count(written.keys(), "key")
-                    + (written.leftOut() == 0
+                    + Output.count(result.keys(), "key")
+                    + (result.skipped() == 0
                         ? ""
-                        : ", and skipped " + written.leftOut() + " attached to a lease")
+                        : ", and skipped " + result.skipped() + " attached to a lease")
                     + "; queues, topics and your own state machines are not exported: `dcore"
                     + " backup` saves them");
       } catch (KvStoreFailed e) {
@@ -161,27 +161,27 @@ public final class CoordinatorCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       try (LinearizableStore store = CoordinationOptions.open(agents)) {
-        ExportFile.Taken taken = ExportFile.read(store.store(), file, replace);
+        ExportFile.ImportResult result = ExportFile.read(store.store(), file, replace);
         JsonObject json =
             new JsonObject()
-                .with("keys", taken.keys())
-                .with("different", taken.different())
-                .with("tokensRise", taken.tokensRise());
+                .with("keys", result.keys())
+                .with("different", result.different())
+                .with("tokensRise", result.tokensRise());
         int exitCode =
             output.line(
                 json,
                 _ ->
                     "the store has "
-                        + Output.count(taken.keys(), "key")
+                        + Output.count(result.keys(), "key")
                         + " from the file"
-                        + (taken.tokensRise()
+                        + (result.tokensRise()
                             ? ""
                             : "; the file has no fencing token, so new tokens may be lower than old"
                                 + " ones: export it again with this release"));
-        if (taken.different() > 0) {
+        if (result.different() > 0) {
           throw new CommandFailed(
-              Output.count(taken.different(), "key")
-                  + " kept a different value: use --replace to overwrite");
+              Output.count(result.different(), "key")
+                  + " already had a different value: use --replace to overwrite");
         }
         return exitCode;
       } catch (KvStoreFailed e) {

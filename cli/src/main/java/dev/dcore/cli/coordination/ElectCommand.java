@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
     })
 public final class ElectCommand extends HoldingCommand {
   @Override
-  Lock of(LinearizableStore store, String name) {
+  Lock lockFor(LinearizableStore store, String name) {
     return store.election(name).lock();
   }
 

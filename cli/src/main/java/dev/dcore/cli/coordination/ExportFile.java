@@ -69,8 +69,8 @@ final class ExportFile {
 
   /// The result of an export.
   ///
-  /// @param leftOut the number of keys skipped because they are attached to a lease
-  record Written(long keys, long leftOut) {}
+  /// @param skipped the number of keys skipped because they are attached to a lease
+  record ExportResult(long keys, long skipped) {}
 
   /// The result of an import.
   ///
@@ -79,19 +79,19 @@ final class ExportFile {
   ///   overwritten
   /// @param tokensRise whether new fencing tokens will be higher than those that the exported store
   ///   issued
-  record Taken(long keys, long different, boolean tokensRise) {}
+  record ImportResult(long keys, long different, boolean tokensRise) {}
 
   /// Exports the store's keys, replacing the file atomically.
   ///
   /// @param standalone whether the store belongs to a single agent, in which case its service keys
   ///   need a separate scan
-  static Written write(KvStore store, boolean standalone, Path file)
+  static ExportResult write(KvStore store, boolean standalone, Path file)
       throws IOException, KvStoreFailed, InterruptedException {
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-    requireNoPipe(target);
+    requireRegularFile(target);
     Path temporary = PrivateFiles.createTempFile(target.resolveSibling(""), ".export", ".part");
     try {
-      Written written =
+      ExportResult written =
           writeAll(store, standalone ? AROUND_SERVICES : List.of(KeyRange.ALL), temporary);
       PrivateFiles.move(temporary, target);
       return written;
@@ -102,16 +102,16 @@ final class ExportFile {
 
   /// Rejects anything but a regular file. A pipe would not work, because an export replaces its
   /// file and an import reads the file twice.
-  private static void requireNoPipe(Path file) throws IOException {
+  private static void requireRegularFile(Path file) throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw new IOException("it is not a regular file");
     }
   }
 
-  private static Written writeAll(KvStore store, List<KeyRange> ranges, Path file)
+  private static ExportResult writeAll(KvStore store, List<KeyRange> ranges, Path file)
       throws IOException, KvStoreFailed, InterruptedException {
     long keys = 0;
-    long leftOut = 0;
+    long skipped = 0;
     try (BufferedWriter out = Files.newBufferedWriter(file)) {
       line(out, new JsonObject().with("format", FORMAT).with("content", "keys and values"));
       for (KeyRange remaining : ranges) {
@@ -134,7 +134,7 @@ final class ExportFile {
                       .withBytes("key", "keyEncoding", item.key())
                       .withBytes("value", "encoding", item.value()));
             } else {
-              leftOut++;
+              skipped++;
             }
           }
         } while (page.more());
@@ -142,7 +142,7 @@ final class ExportFile {
       long token = hasTransactions(store) ? token(base(store)) : 1;
       line(out, new JsonObject().with("keys", keys).with("fencingToken", token));
     }
-    return new Written(keys, leftOut);
+    return new ExportResult(keys, skipped);
   }
 
   private static KvAnswer.Found base(KvStore store) throws KvStoreFailed, InterruptedException {
@@ -209,9 +209,9 @@ final class ExportFile {
   }
 
   /// Imports the file into the store. Existing keys are overwritten only if `replace` is set.
-  static Taken read(KvStore store, Path file, boolean replace)
+  static ImportResult read(KvStore store, Path file, boolean replace)
       throws IOException, KvStoreFailed, InterruptedException {
-    requireNoPipe(file);
+    requireRegularFile(file);
     long token = validate(file);
     // Raise the base before importing any key. An imported resource is assigned an owner
     // immediately, and that owner's fencing token must already be high enough.
@@ -235,7 +235,7 @@ final class ExportFile {
         }
       }
     }
-    return new Taken(keys, different, token > 0);
+    return new ImportResult(keys, different, token > 0);
   }
 
   /// Imports one key, overwriting an existing value only if `replace` is set. Returns whether the
@@ -250,7 +250,7 @@ final class ExportFile {
         || put.value().length > defaultLimits.valueBytesMax()) {
       KvMutation large = LargePut.of(put.key(), put.value(), replace);
       return StoreCalls.await(store.execute(large), KvAnswer.Decided.class).succeeded()
-          || holds(get(store, put.key()), put.value());
+          || hasValue(get(store, put.key()), put.value());
     }
     if (replace) {
       KvAnswer _ = StoreCalls.await(store.execute(put), KvAnswer.Stored.class);
@@ -262,7 +262,7 @@ final class ExportFile {
     try {
       KvAnswer.Decided decided = StoreCalls.await(store.execute(create), KvAnswer.Decided.class);
       return decided.succeeded()
-          || holds((KvAnswer.Found) decided.answers().getFirst(), put.value());
+          || hasValue((KvAnswer.Found) decided.answers().getFirst(), put.value());
     } catch (KvStoreFailed e) {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
@@ -276,7 +276,7 @@ final class ExportFile {
     try {
       KvAnswer.Found found = get(store, put.key());
       if (!replace && !found.items().isEmpty()) {
-        return holds(found, put.value());
+        return hasValue(found, put.value());
       }
       KvAnswer _ = StoreCalls.await(store.execute(put), KvAnswer.Stored.class);
       return true;
@@ -287,7 +287,7 @@ final class ExportFile {
     }
   }
 
-  private static boolean holds(KvAnswer.Found found, byte[] value) {
+  private static boolean hasValue(KvAnswer.Found found, byte[] value) {
     return !found.items().isEmpty() && Arrays.equals(found.items().getFirst().value(), value);
   }
 
@@ -302,7 +302,7 @@ final class ExportFile {
         throw new IOException("it is not an export of keys and values");
       }
       if (head.number("format") != FORMAT) {
-        throw new IOException("its format " + head.number("format") + " is not known");
+        throw new IOException("its format " + head.number("format") + " is not supported");
       }
       long keys = 0;
       JsonObject line = next(in);
@@ -321,13 +321,13 @@ final class ExportFile {
                 + " keys, but there are "
                 + keys);
       }
-      if (text(in) != null) {
+      if (nextLine(in) != null) {
         throw new IOException(
-            "line " + in.getLineNumber() + " comes after its end: import one export at a time");
+            "line " + in.getLineNumber() + " follows the end of the export: import one export at a time");
       }
       long token = line.numberOrNull("fencingToken") == null ? 0 : line.number("fencingToken");
       if (token < 0 || token > TOKEN_MAX) {
-        throw new IOException("its fencing token " + token + " is not 0 to " + TOKEN_MAX);
+        throw new IOException("its fencing token " + token + " is outside the range 0 to " + TOKEN_MAX);
       }
       return token;
     } catch (CharacterCodingException e) {
@@ -340,7 +340,7 @@ final class ExportFile {
   }
 
   /// Returns the next non-blank line, or null at the end.
-  private static @Nullable String text(LineNumberReader in) throws IOException {
+  private static @Nullable String nextLine(LineNumberReader in) throws IOException {
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       String text = TypedText.word(line);
       if (!text.isEmpty()) {
@@ -351,7 +351,7 @@ final class ExportFile {
   }
 
   private static JsonObject next(LineNumberReader in) throws IOException {
-    String text = text(in);
+    String text = nextLine(in);
     if (text == null) {
       throw new IOException("it is truncated");
     }
@@ -368,7 +368,7 @@ final class ExportFile {
     byte[] key = item.bytes("key", "keyEncoding");
     byte[] value = item.bytes("value", "encoding");
     if (key.length == 0 || key.length > LargePut.KEY_BYTES_MAX) {
-      throw new IOException("the key does not have 1 to " + LargePut.KEY_BYTES_MAX + " bytes");
+      throw new IOException("the key must have 1 to " + LargePut.KEY_BYTES_MAX + " bytes");
     }
     if (key.length + value.length > LargePut.BYTES_MAX) {
       throw new IOException(

@@ -63,23 +63,23 @@ abstract class HoldingCommand extends AskingCommand {
   private boolean show;
 
   // The child process, once started. Guarded by `this`.
-  private @Nullable GuardedProcess running;
+  private @Nullable GuardedProcess child;
 
   /// Set on Ctrl-C or when the lock is lost, so that no child starts afterwards. Guarded by `this`.
-  private boolean ending;
+  private boolean stopping;
 
   /// Returns the lock to acquire.
-  abstract Lock of(LinearizableStore store, String name);
+  abstract Lock lockFor(LinearizableStore store, String name);
 
-  /// The holders and waiters of a different primitive with the same name. A lock and a semaphore
-  /// can share a name, and `--show` lists both.
+  /// The holders and waiters of another primitive with the same name. A lock and a semaphore can
+  /// share a name, and `--show` lists both.
   ///
-  /// @param how how to select the other primitive, such as "with --permits"
-  record Namesake(String how, List<Contender> contenders) {}
+  /// @param selector tells the user how to select the other primitive, such as "with --permits"
+  record OtherContenders(String selector, List<Contender> contenders) {}
 
-  Namesake namesake(LinearizableStore store, String name)
+  OtherContenders otherContenders(LinearizableStore store, String name)
       throws KvStoreFailed, InterruptedException {
-    return new Namesake("", List.of());
+    return new OtherContenders("", List.of());
   }
 
   /// Returns the message to print on acquiring the lock without a child command, or null if a
@@ -92,11 +92,12 @@ abstract class HoldingCommand extends AskingCommand {
       throw CommandFailed.usage("name a command to run, after --; --show prints the holder");
     }
     if (show && !command.isEmpty()) {
-      throw CommandFailed.usage("--show runs no command: write -- before a command with options");
+      throw CommandFailed.usage("--show cannot be combined with a command: if it is the command's own option, put "
+          + "-- before the command");
     }
     try (LinearizableStore store = CoordinationOptions.openForLocks(agents)) {
-      Lock lock = of(store, name);
-      return show ? print(lock.contenders(), namesake(store, name)) : hold(store, lock);
+      Lock lock = lockFor(store, name);
+      return show ? print(lock.contenders(), otherContenders(store, name)) : hold(store, lock);
     } catch (KvStoreFailed e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
     } catch (IllegalArgumentException e) {
@@ -139,14 +140,14 @@ abstract class HoldingCommand extends AskingCommand {
 
   /// Starts the child, unless the lock has already been lost or released.
   private synchronized GuardedProcess start(Grant grant) throws CommandFailed {
-    if (ending || !grant.held()) {
+    if (stopping || !grant.held()) {
       throw new CommandFailed(name + " was lost before the command began");
     }
     ProcessBuilder builder = GuardedProcess.builder(command).inheritIO();
     builder.environment().put("DCORE_FENCING_TOKEN", Long.toString(grant.fencingToken()));
     try {
       GuardedProcess started = GuardedProcess.start(builder);
-      running = started;
+      child = started;
       return started;
     } catch (IOException e) {
       throw new CommandFailed("the command cannot be run: " + e.getMessage(), e);
@@ -154,8 +155,10 @@ abstract class HoldingCommand extends AskingCommand {
   }
 
   /// Waits for the child process, and returns its exit code. If the child exits normally, its
-  /// background processes may keep running. If a signal killed it, they are stopped here, because
-  /// Ctrl-C can kill the child before this process's own handler runs.
+  /// background processes may keep running.
+  ///
+  /// If a signal killed the child, this method stops its background processes. We cannot leave that
+  /// to our Ctrl-C handler, because Ctrl-C can kill the child before the handler runs.
   private static int await(GuardedProcess started) throws InterruptedException {
     int exitCode = started.process().waitFor();
     if (GuardedProcess.isSignal(exitCode)) {
@@ -171,8 +174,8 @@ abstract class HoldingCommand extends AskingCommand {
   private @Nullable Integer stop(Duration gracePeriod) {
     GuardedProcess started;
     synchronized (this) {
-      ending = true;
-      started = running;
+      stopping = true;
+      started = child;
     }
     return started == null ? null : started.stop(gracePeriod);
   }
@@ -185,14 +188,14 @@ abstract class HoldingCommand extends AskingCommand {
     return exitCode == null ? INTERRUPTED : exitCode;
   }
 
-  private int print(List<Contender> contenders, Namesake namesake) {
+  private int print(List<Contender> contenders, OtherContenders otherContenders) {
     JsonObject json = new JsonObject().with("name", name).with("contenders", json(contenders));
-    if (namesake.contenders.isEmpty()) {
+    if (otherContenders.contenders.isEmpty()) {
       return output.lines(json, _ -> contenders.isEmpty() ? "no holder\n" : table(contenders));
     }
-    String others = "held " + namesake.how + ":\n" + table(namesake.contenders);
+    String others = "held " + otherContenders.selector + ":\n" + table(otherContenders.contenders);
     return output.lines(
-        json.with("otherContenders", json(namesake.contenders)),
+        json.with("otherContenders", json(otherContenders.contenders)),
         _ -> contenders.isEmpty() ? others : table(contenders) + "\n" + others);
   }
 

@@ -39,7 +39,7 @@ public final class LockCommand extends HoldingCommand {
   }
 
   @Override
-  Lock of(LinearizableStore store, String name) {
+  Lock lockFor(LinearizableStore store, String name) {
     Integer number = permits;
     if (number != null) {
       return store.semaphore(name, number);
@@ -47,15 +47,15 @@ public final class LockCommand extends HoldingCommand {
     return read ? store.readLock(name) : store.lock(name);
   }
 
-  /// A lock and a semaphore can have the same name. Returns the holders and waiters of the one that
-  /// the user did not select, so that `--show` can list both.
+  /// Returns the semaphore's contenders if the user selected the lock, and vice versa. A lock and a
+  /// semaphore can have the same name, and `--show` lists both.
   @Override
-  Namesake namesake(LinearizableStore store, String name)
+  OtherContenders otherContenders(LinearizableStore store, String name)
       throws KvStoreFailed, InterruptedException {
     // The permit count of 1 is arbitrary: it does not affect which contenders are listed.
     return permits == null
-        ? new Namesake("with --permits", store.semaphore(name, 1).contenders())
-        : new Namesake("without --permits", store.lock(name).contenders());
+        ? new OtherContenders("with --permits", store.semaphore(name, 1).contenders())
+        : new OtherContenders("without --permits", store.lock(name).contenders());
   }
 
   /// Returns null, which tells the base class that a child command is required.

@@ -24,8 +24,9 @@ import picocli.CommandLine.Command;
     name = "schedules",
     description = {
       "Shows where and when each scheduled method last ran.",
-      "Lists the @OnOneInstance methods of Spring applications, with their current leaders. A run "
-          + "is running, succeeded, failed, or unknown if its leader did not record an end."
+      "Lists the @OnOneInstance methods of Spring applications, with their current "
+          + "leaders. The state of a run is running, succeeded, failed or unknown. It is "
+          + "unknown if the instance lost the leadership without recording the result."
     })
 public final class SchedulesCommand extends AskingCommand {
   private static final String RUN_KEY_PREFIX = "dcore/scheduled-run/";
@@ -60,28 +61,28 @@ public final class SchedulesCommand extends AskingCommand {
   }
 
   private static @Nullable Run run(String stored, @Nullable Contender leader) {
-    Matcher words = RUN.matcher(stored);
-    if (!words.matches()) {
+    Matcher fields = RUN.matcher(stored);
+    if (!fields.matches()) {
       return null;
     }
-    long token = Long.parseLong(words.group(4));
-    if (!words.group(1).equals("running")) {
-      return new Run(words.group(5), words.group(2), words.group(3), words.group(1), token);
+    long token = Long.parseLong(fields.group(4));
+    if (!fields.group(1).equals("running")) {
+      return new Run(fields.group(5), fields.group(2), fields.group(3), fields.group(1), token);
     }
     // The run is still active only if its instance has stayed the leader. A higher fencing token
     // means that the instance lost the leadership and was elected again.
-    boolean leads =
-        leader != null && leader.name().equals(words.group(5)) && leader.fencingToken() <= token;
-    return new Run(words.group(5), words.group(2), null, leads ? "running" : "unknown", token);
+    boolean stillLeader =
+        leader != null && leader.name().equals(fields.group(5)) && leader.fencingToken() <= token;
+    return new Run(fields.group(5), fields.group(2), null, stillLeader ? "running" : "unknown", token);
   }
 
-  private static String text(Schedules all) {
-    if (all.methods().isEmpty()) {
+  private static String text(Schedules schedules) {
+    if (schedules.methods().isEmpty()) {
       return "no scheduled methods found\n";
     }
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("METHOD", "LEADER", "LAST RAN ON", "BEGAN", "ENDED", "STATE"));
-    for (Method method : all.methods()) {
+    for (Method method : schedules.methods()) {
       String leader = Output.orDash(method.leader());
       Run run = method.lastRun();
       rows.add(

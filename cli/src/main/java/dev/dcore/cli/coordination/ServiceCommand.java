@@ -52,7 +52,7 @@ public final class ServiceCommand extends CommandGroup {
   @Command(
       name = "register",
       description = {
-        "Registers a service instance until it is deleted.",
+        "Registers a service instance, which stays until deleted.",
         "The contacted agent runs the health checks, and the command returns after the "
             + "first one. Registering the same address and port again replaces the instance."
       })
@@ -189,7 +189,8 @@ public final class ServiceCommand extends CommandGroup {
       aliases = "remove",
       description = {
         "Deregisters one instance of a service, or all of them.",
-        "An instance returns only if it is registered again. Exits 1 if no instance matches."
+        "A deregistered instance reappears only if it is registered again. Exits 1 if no "
+            + "instance matches."
       })
   static final class Remove extends AskingCommand {
     @Parameters(

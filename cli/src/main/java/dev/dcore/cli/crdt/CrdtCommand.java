@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
     description = {
       "Updates and reads counters, sets and maps that need no leader.",
       "Every agent has a replica and accepts updates, even in a partition. The replicas "
-          + "converge once they can reach each other. An object exists from its first update."
+          + "converge once they can reach each other. The first update creates an object."
     },
     subcommands = {
       UpdateCommands.Add.class,

@@ -24,7 +24,7 @@ abstract class ObjectCommand extends AskingCommand {
   static final List<Kind> ALL = List.of(Kind.values());
   static final List<Kind> KEYED = ALL.stream().filter(Kind::keyed).toList();
 
-  static final String TYPE = "The object's type. Needed only if the name has several.";
+  static final String TYPE = "The object's type. Needed only if objects of several types have this name.";
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the object.")
   private String name = "";
@@ -55,17 +55,17 @@ abstract class ObjectCommand extends AskingCommand {
   /// name, so without `--type` this asks the agent which of them exist.
   ///
   /// @param typeOption the value of `--type`, or null if it was omitted
-  /// @param possible the types that the command works on
-  final Optional<Target> find(@Nullable String typeOption, List<Kind> possible)
+  /// @param acceptedTypes the types that the command works on
+  final Optional<Target> find(@Nullable String typeOption, List<Kind> acceptedTypes)
       throws CommandFailed, InterruptedException {
     if (typeOption != null) {
-      List<String> words = possible.stream().map(CrdtNames::word).toList();
-      if (!words.contains(typeOption)) {
-        throw CommandFailed.usage("--type must be one of these here: " + String.join(", ", words));
+      List<String> typeNames = acceptedTypes.stream().map(CrdtNames::word).toList();
+      if (!typeNames.contains(typeOption)) {
+        throw CommandFailed.usage("--type for this command must be one of: " + String.join(", ", typeNames));
       }
-      return Optional.of(target(possible.get(words.indexOf(typeOption))));
+      return Optional.of(target(acceptedTypes.get(typeNames.indexOf(typeOption))));
     }
-    List<Kind> found = typesAtAgent().stream().filter(possible::contains).toList();
+    List<Kind> found = typesAtAgent().stream().filter(acceptedTypes::contains).toList();
     if (found.size() > 1) {
       throw CommandFailed.usage(
           "\"%s\" names objects of several types (%s): choose one with --type"
@@ -82,15 +82,16 @@ abstract class ObjectCommand extends AskingCommand {
   ///   object
   final Target existing(@Nullable String typeOption, @Nullable String key, LevelOptions level)
       throws CommandFailed, InterruptedException {
-    List<Kind> possible = key == null ? ALL : KEYED;
-    Optional<Target> found = find(typeOption, possible);
+    List<Kind> acceptedTypes = key == null ? ALL : KEYED;
+    Optional<Target> found = find(typeOption, acceptedTypes);
     if (found.isEmpty() && !level.isOne()) {
-      for (Kind each : possible) {
+      for (Kind each : acceptedTypes) {
         if (each.keyed() == (key != null)) {
+          // As a side effect, the read copies the data from the other replicas to this agent.
           var _ = call(CrdtApi.GET, new CrdtApi.Key(target(each), key, level.level()));
         }
       }
-      found = find(null, possible);
+      found = find(null, acceptedTypes);
     }
     if (found.isEmpty()) {
       throw missing((key == null ? "object" : "set or map") + " \"" + name + "\"", "");

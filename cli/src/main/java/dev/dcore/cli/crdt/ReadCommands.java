@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 
 /// The commands of `dcore crdt` that read objects.
 final class ReadCommands {
-  private static final String FROM = "Continues a listing. The previous page ends with the value.";
+  private static final String FROM = "Continues a listing from the cursor printed at the end of the previous page.";
 
   private ReadCommands() {}
 
@@ -47,7 +47,7 @@ final class ReadCommands {
     };
   }
 
-  private static String more(@Nullable String next) {
+  private static String nextPageHint(@Nullable String next) {
     return next == null ? "" : "there are more: continue with --from=" + next + "\n";
   }
 
@@ -87,7 +87,7 @@ final class ReadCommands {
         return output.lines(call(CrdtApi.ENTRIES, CrdtApi.Scan.of(target, from, PAGE)), Get::table);
       }
       if (from != null) {
-        throw CommandFailed.usage("--from applies only to all keys of a set or map");
+        throw CommandFailed.usage("--from applies only when listing the keys of a set or map");
       }
       Found found = call(CrdtApi.GET, new CrdtApi.Key(target, key, level.level()));
       if (!found.entry().exists() && kind != Kind.COUNTER && kind != Kind.FLAG) {
@@ -106,7 +106,7 @@ final class ReadCommands {
           formatValues(page.type(), entry).forEach(value -> rows.add(List.of(entry.key(), value)));
         }
       }
-      return (rows.isEmpty() ? "" : Output.table(rows)) + more(page.next());
+      return (rows.isEmpty() ? "" : Output.table(rows)) + nextPageHint(page.next());
     }
   }
 
@@ -121,7 +121,8 @@ final class ReadCommands {
     @Option(
         names = "--type",
         paramLabel = "TYPE",
-        description = "The object's type. Needed if the name has several, or none yet.")
+        description = "The object's type. Needed if the object does not exist yet, or if objects of "
+            + "several types have this name.")
     private @Nullable String type;
 
     @Override
@@ -192,7 +193,7 @@ final class ReadCommands {
       for (ObjectInfo each : page.objects()) {
         rows.add(List.of(each.name(), CrdtNames.word(each.type()), Long.toString(each.size())));
       }
-      return Output.table(rows) + more(page.next());
+      return Output.table(rows) + nextPageHint(page.next());
     }
   }
 }

@@ -29,9 +29,10 @@ final class ReplicaCommands {
   @Command(
       name = "status",
       description = {
-        "Shows how far the other replicas differ from an agent's.",
-        "BEHIND counts the updates that a member lacks, and AHEAD those that the agent lacks, "
-            + "as of their last comparison. AGREED is the time since the agent last had all of "
+        "Compares an agent's replica with the other replicas.",
+        "BEHIND is the number of updates that the other member is missing, and AHEAD is "
+            + "the number that this agent is missing. Both date from their last comparison. "
+            + "AGREED is the time since the agent last had all of "
             + "that member's data."
       })
   static final class Status extends AskingCommand {
@@ -74,15 +75,16 @@ final class ReplicaCommands {
   @Command(
       name = "forget",
       description = {
-        "Stops counting a member that is gone for good as a replica.",
+        "Removes a permanently lost member from the replicas.",
         "Stop the member first.",
         Forget.RISK
       })
   static final class Forget extends AskingCommand {
     static final String RISK =
-        "If a forgotten member returns, updates that only forgotten members had can be lost. A key"
-            + " that two of them overwrote can lose its old value too. To keep such keys, bring the"
-            + " members back one at a time, and wait after each until `dcore crdt status` shows the"
+        "If a forgotten member returns, its updates can be lost unless they had reached "
+            + "a remaining replica. If two forgotten members overwrote the same key, the key "
+            + "can lose its old value too. To keep such keys, bring the members back one at a "
+            + "time, and wait after each until `dcore crdt status` shows the"
             + " same digest on all replicas.";
 
     @Parameters(index = "0", paramLabel = "MEMBER", description = "Name of the member.")
@@ -95,15 +97,15 @@ final class ReplicaCommands {
       if (!answer.forgotten()) {
         throw new CommandFailed(
             ErrorCode.NOT_FOUND,
-            "\"" + member + "\" is not a replica; `dcore crdt status` lists those that are");
+            "\"" + member + "\" is not a replica; `dcore crdt status` lists the replicas");
       }
       System.err.println(RISK);
       return output.line(answer, _ -> "forgot " + ShownText.of(member) + quorumWarning(agent));
     }
 
-    /// Returns a warning if `--crdt-replicas` still exceeds the number of replicas, because calls
-    /// with consistency `all` then keep failing even though the member was forgotten. Otherwise
-    /// returns an empty string.
+    /// Returns a warning if `--crdt-replicas` exceeds the number of remaining replicas, or else an
+    /// empty string. With too few replicas, calls with consistency `all` keep failing even though
+    /// the member was forgotten.
     private String quorumWarning(AdminClient agent) {
       try {
         ReplicaStatus status = Caller.of(agent).call(CrdtApi.STATUS);

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 /// The commands of `dcore crdt` that update an object.
 final class UpdateCommands {
   private static final String VALUE =
-      "The value, up to 32 KiB. A JSON object or array is stored as it is, and other text as a "
-          + "JSON string, as Java programs expect.";
+      "The value, up to 32 KiB. A JSON object or array is stored unchanged. Other text "
+          + "is stored as a JSON string, which is what Java programs expect.";
 
   private static final String TTL =
       "Removes the entry after this time, such as 10s or 1m30s, unless it is written again.";
@@ -48,7 +48,7 @@ final class UpdateCommands {
   }
 
   abstract static class Write extends Update {
-    @Option(names = "--raw", description = "Stores the value exactly as typed, such as a number.")
+    @Option(names = "--raw", description = "Stores the value exactly as typed. Use it to store a number.")
     private boolean raw;
 
     /// Writes a value to a register, or to a key of a map.
@@ -79,7 +79,7 @@ final class UpdateCommands {
   }
 
   /// `dcore crdt add`.
-  @Command(name = "add", description = "Adds to a counter, and prints its value on the agent.")
+  @Command(name = "add", description = "Adds to a counter, and prints the agent's new count.")
   static final class Add extends Update {
     @Parameters(
         index = "1",
@@ -96,7 +96,7 @@ final class UpdateCommands {
   }
 
   /// `dcore crdt enable`.
-  @Command(name = "enable", description = "Enables a flag, which wins over concurrent disabling.")
+  @Command(name = "enable", description = "Enables a flag. This wins over a concurrent disable.")
   static final class Enable extends Update {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
@@ -208,7 +208,7 @@ final class UpdateCommands {
   @Command(
       name = "delete",
       description = {
-        "Deletes an object, with all the entries that the agent has of it.",
+        "Deletes an object and all its entries known to the agent.",
         "Concurrent updates survive."
       })
   static final class Delete extends Update {

@@ -1,6 +1,7 @@
-/// The commands for replicated data types. Start with [CrdtCommand].
+/// The commands for conflict-free replicated data types (CRDTs). Start with [CrdtCommand].
 ///
-/// Invariant: this package never guesses an object's type when its name has several.
+/// Invariant: this package never guesses which object is meant when objects of different types have
+/// the same name.
 @NullMarked
 package dev.dcore.cli.crdt;
 

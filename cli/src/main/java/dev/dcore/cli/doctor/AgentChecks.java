@@ -69,7 +69,7 @@ final class AgentChecks {
 
   private final Set<String> rejected = new TreeSet<>();
 
-  /// The problems already reported, so that one seen by all agents appears only once.
+  /// The problems already reported. A problem that several agents see is reported only once.
   private final Set<String> reported = new TreeSet<>();
 
   /// True if the agents were started individually with `dcore agent`, rather than by `dcore up`.
@@ -92,12 +92,12 @@ final class AgentChecks {
   }
 
   /// Checks every agent in the cluster file, and returns all findings.
-  List<Finding> look(ClusterFile cluster) {
+  List<Finding> check(ClusterFile cluster) {
     int running = 0;
     replicated = !cluster.voters().isEmpty();
     coordinatedElsewhere = cluster.coordinatedElsewhere();
     for (RecordedNode node : cluster.nodes()) {
-      identity(node);
+      checkIdentity(node);
       Optional<AgentProcess> process = node.running(dataDirectory);
       if (process.isPresent()) {
         running++;
@@ -112,9 +112,9 @@ final class AgentChecks {
   }
 
   /// Checks an agent by its admin API alone.
-  void look(String name, AdminClient client) {
+  void check(String name, AdminClient client) {
     try {
-      ask(name, name, client, "`dcore logs --agent " + client.name() + "`");
+      checkThroughApi(name, name, client, "`dcore logs --agent " + client.name() + "`");
     } catch (IOException e) {
       allFindings.add(Finding.wrong(name, name + " stopped answering: " + e.getMessage()));
     }
@@ -126,19 +126,19 @@ final class AgentChecks {
       checkViewsAgree();
     }
     allFindings.addAll(crdts.findings());
-    if (crdts.namesGone()) {
+    if (crdts.reportsUnreachableMember()) {
       explained.add(Alert.CRDT_REPLICA_GONE);
     }
-    voters(allRunning);
+    checkVoters(allRunning);
     explained.addAll(store.explained());
     allFindings.addAll(alerts.findings(explained, allFindings));
     return allFindings;
   }
 
   /// Checks this agent's connection to etcd or ZooKeeper. Each agent has its own connection.
-  private void coordinator(String name, AdminClient client) {
+  private void checkCoordinator(String name, AdminClient client) {
     try {
-      CoordinatorStatus.look(client, COORDINATOR_TIMEOUT)
+      CoordinatorStatus.fetch(client, COORDINATOR_TIMEOUT)
           .map(
               status ->
                   status.problem() == null
@@ -153,7 +153,7 @@ final class AgentChecks {
   }
 
   /// Checks the identity files, without which an agent cannot start or restart.
-  private void identity(RecordedNode node) {
+  private void checkIdentity(RecordedNode node) {
     try {
       Node.findIdentity(node.directory(dataDirectory)).map(NodeId::toString).ifPresent(ids::add);
     } catch (IOException e) {
@@ -161,13 +161,13 @@ final class AgentChecks {
           Finding.wrong(
               node.name(),
               e.getMessage()
-                  + ": restore one from a copy, or delete the directory, and "
+                  + ": restore an identity file from a copy, or delete the directory so that "
                   + node.name()
                   + " starts again without its data and its vote"));
     }
   }
 
-  private void voters(boolean allRunning) {
+  private void checkVoters(boolean allRunning) {
     Set<String> alive = new TreeSet<>();
     for (List<MemberInfo> view : views.values()) {
       view.stream().filter(MemberInfo::alive).map(MemberInfo::id).forEach(alive::add);
@@ -194,7 +194,7 @@ final class AgentChecks {
     }
     // Recommend restoring from the most up-to-date replica, because a restore loses any writes that
     // the chosen replica lacks. A replica on a replaced disk has no data at all.
-    String newest = "the one with the highest term, and then revision";
+    String newest = "the backup with the highest term (on a tie, the highest revision)";
     if (startedByHand) {
       return "start it; "
           + (majority
@@ -215,7 +215,7 @@ final class AgentChecks {
     }
     return lost
         + "back up each agent with `dcore backup FILE --read local --agent NAME`, run `dcore down`,"
-        + " and give `dcore restore FILE` "
+        + " and run `dcore restore FILE` with "
         + newest;
   }
 
@@ -235,10 +235,10 @@ final class AgentChecks {
 
   /// Checks the agent's replica of the store. An agent that `up` did not start may have no replica,
   /// so an error response from it is not necessarily a problem.
-  private void replica(String check, String who, Caller agent) throws IOException {
+  private void checkReplica(String check, String agentLabel, Caller agent) throws IOException {
     try {
       GroupApi.GroupStatus group = Output.shown(agent.call(GroupApi.STATUS));
-      store.replica(who, group, group.leads() && group.notes() != null && policyBlocks(agent));
+      store.replica(agentLabel, group, group.leads() && group.notes() != null && policyBlocks(agent));
     } catch (AdminClient.Refused e) {
       if (!startedByHand) {
         throw e;
@@ -247,36 +247,37 @@ final class AgentChecks {
       // Release 0.2 sends no error code. If such an agent uses Raft, any error here means that its
       // store is unavailable.
       if (e.code() == ErrorCode.UNAVAILABLE || coordinator.coordinator().equals("raft")) {
-        store.unavailable(check, who + ": " + e.getMessage());
+        store.unavailable(check, agentLabel + ": " + e.getMessage());
       } else if (!coordinator.sharesKeys() && !dataSplitReported) {
         allFindings.add(
             Finding.note(
                 check,
-                who
-                    + " has a standalone store, which no other agent shares: if it should share"
-                    + " one, give it the other agents' --coordinator and --shared-keys, or for raft"
-                    + " start it with an empty directory and --expect"));
+                agentLabel
+                    + " has a standalone store, which no other agent shares: to use the "
+                        + "cluster's store, start it with the other agents' --coordinator and "
+                        + "--shared-keys; if they use raft, start it with an empty directory "
+                        + "and --expect"));
       }
     }
   }
 
   private void checkRunning(RecordedNode node, AgentProcess process) {
     String check = node.name();
-    String who = node.name() + " (pid " + process.pid() + ")";
+    String agentLabel = node.name() + " (pid " + process.pid() + ")";
     if (Processes.isStopped(process.pid())) {
       allFindings.add(
           Finding.wrong(
-              check, who + " is stopped by a signal: resume it with kill -CONT " + process.pid()));
+              check, agentLabel + " is stopped by a signal: resume it with kill -CONT " + process.pid()));
       return;
     }
     try {
       Path log = node.directory(dataDirectory).resolve("agent.log");
-      ask(check, who, node.client(dataDirectory).within(TIMEOUT), log.toString());
+      checkThroughApi(check, agentLabel, node.client(dataDirectory).within(TIMEOUT), log.toString());
     } catch (IOException e) {
       allFindings.add(
           Finding.wrong(
               check,
-              who
+              agentLabel
                   + " is running but does not answer ("
                   + e.getMessage()
                   + "): see its log, or stop it with kill -9 "
@@ -289,32 +290,32 @@ final class AgentChecks {
   /// Runs the checks that use the agent's admin API.
   ///
   /// @param check the agent's name, which labels the findings
-  /// @param who how messages refer to the agent
+  /// @param agentLabel how messages refer to the agent
   /// @param log the path or command that shows the agent's log
-  private void ask(String check, String who, AdminClient client, String log) throws IOException {
+  private void checkThroughApi(String check, String agentLabel, AdminClient client, String log) throws IOException {
     Caller caller = Caller.of(client);
     AgentStatus status = Output.shown(caller.call(MembersApi.STATUS));
     String rejection = status.rejection();
     if (rejection != null) {
       // Skip the remaining checks. They would fail too, and wrongly suggest a network problem.
-      allFindings.add(Finding.wrong(check, who + " is rejected by the cluster: " + rejection));
+      allFindings.add(Finding.wrong(check, agentLabel + " is rejected by the cluster: " + rejection));
       rejected.add(status.id());
       return;
     }
     views.put(check, Output.shown(caller.call(MembersApi.MEMBERS)));
-    chaos(caller);
+    reportInjectedFaults(caller);
     checkStableView(caller);
-    options(client);
+    compareOptions(client);
     crdts.ask(caller);
-    alerts.ask(check, who, client);
+    alerts.ask(check, agentLabel, client);
     if (replicated || startedByHand) {
-      replica(check, who, caller);
+      checkReplica(check, agentLabel, caller);
     }
     if (coordinatedElsewhere || startedByHand) {
-      coordinator(check, client);
+      checkCoordinator(check, client);
     }
-    String phaseText = who + " is " + status.phase();
-    if (Readiness.takesPart(status.phase())) {
+    String phaseText = agentLabel + " is " + status.phase();
+    if (Readiness.isHealthyPhase(status.phase())) {
       allFindings.add(Finding.ok(check, phaseText + " and sees " + status.alive() + " alive"));
     } else {
       String why = status.phaseDetail() == null ? "" : " (" + status.phaseDetail() + ")";
@@ -324,7 +325,7 @@ final class AgentChecks {
   }
 
   /// Compares the members' options. One agent is enough, because it queries all members.
-  private void options(AdminClient client) {
+  private void compareOptions(AdminClient client) {
     if (optionsCompared) {
       return;
     }
@@ -344,7 +345,7 @@ final class AgentChecks {
   }
 
   /// Reports injected faults, which usually explain the other findings.
-  private void chaos(Caller agent) {
+  private void reportInjectedFaults(Caller agent) {
     try {
       for (ActiveFault each : Output.shown(agent.call(ChaosApi.LIST)).faults()) {
         String fault = each.fault();
@@ -367,7 +368,7 @@ final class AgentChecks {
 
   private void checkStableView(Caller agent) {
     try {
-      stuck(Output.shown(agent.call(MembersApi.STABLE_VIEW)))
+      findStuckView(Output.shown(agent.call(MembersApi.STABLE_VIEW)))
           .filter(finding -> reported.add(finding.check()))
           .ifPresent(allFindings::add);
     } catch (IOException _) {
@@ -378,38 +379,39 @@ final class AgentChecks {
   /// Returns a finding if the stable view (the agreed member list) cannot change because no
   /// majority of its members is alive. Dead members count towards the view's size, since they may
   /// merely be cut off by a partition.
-  static Optional<Finding> stuck(ViewInfo view) {
+  static Optional<Finding> findStuckView(ViewInfo view) {
     List<ViewMember> members = view.members();
-    List<String> silent = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
     int left = 0;
     for (ViewMember member : members) {
       String state = member.state();
       if (state == null) {
         // Identify the member by its id, because another agent has taken over its name.
-        silent.add(member.id());
+        missing.add(member.id());
       } else if (state.equals("dead")) {
-        silent.add(String.valueOf(member.name()));
+        missing.add(String.valueOf(member.name()));
       } else if (state.equals("left")) {
         left++;
       }
     }
-    int living = members.size() - silent.size() - left;
-    if (silent.isEmpty() || 2 * living > members.size()) {
+    int alive = members.size() - missing.size() - left;
+    if (missing.isEmpty() || 2 * alive > members.size()) {
       return Optional.empty();
     }
     return Optional.of(
         Finding.wrong(
             "stable view",
             "it cannot change while only "
-                + living
+                + alive
                 + " of its "
                 + members.size()
                 + " members are alive (missing: "
-                + String.join(", ", silent)
-                + "): run `dcore force-leave NODE` for each that will not come back"));
+                + String.join(", ", missing)
+                + "): run `dcore force-leave NODE` for each member that will not come back"));
   }
 
   private void checkStopped(RecordedNode node) {
+    // An agent deletes this file when it shuts down cleanly.
     boolean died = Files.exists(node.directory(dataDirectory).resolve("agent.json"));
     if (died) {
       allFindings.add(
@@ -453,18 +455,19 @@ final class AgentChecks {
     return member.id() + " " + member.state() + " " + member.incarnation();
   }
 
-  /// @return a description of the first difference between two views, or null
+  /// Describes the first difference between two agents' member lists, or returns null if they
+  /// match.
   static @Nullable String difference(
-      String one, List<MemberInfo> firstView, String other, List<MemberInfo> secondView) {
+      String firstAgent, List<MemberInfo> firstView, String other, List<MemberInfo> secondView) {
     Map<String, MemberInfo> byId = new LinkedHashMap<>();
     secondView.forEach(member -> byId.put(member.id(), member));
     for (MemberInfo member : firstView) {
       MemberInfo counterpart = byId.remove(member.id());
       if (counterpart == null) {
-        return other + " does not know " + member.name() + ", which " + one + " knows";
+        return other + " does not know " + member.name() + ", which " + firstAgent + " knows";
       }
       if (!stateKey(member).equals(stateKey(counterpart))) {
-        return one
+        return firstAgent
             + " sees "
             + member.name()
             + " "
@@ -481,7 +484,7 @@ final class AgentChecks {
     }
     return byId.isEmpty()
         ? null
-        : one
+        : firstAgent
             + " does not know "
             + byId.values().iterator().next().name()
             + ", which "

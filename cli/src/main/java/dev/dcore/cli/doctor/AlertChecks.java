@@ -46,10 +46,10 @@ final class AlertChecks {
   /// Releases 0.2 and 0.3 both report this version string.
   private static final String AMBIGUOUS_VERSION = "0.2.0";
 
-  private record Raised(Alert alert, Finding finding) {}
+  private record RaisedAlert(Alert alert, Finding finding) {}
 
   /// The raised alerts, keyed by message so that an alert about the shared store appears only once.
-  private final Map<String, Raised> raised = new LinkedHashMap<>();
+  private final Map<String, RaisedAlert> raised = new LinkedHashMap<>();
 
   private final List<Finding> nonAlertFindings = new ArrayList<>();
   private boolean versionsKnown;
@@ -57,18 +57,18 @@ final class AlertChecks {
   /// Fetches an agent's metrics and evaluates the alerts.
   ///
   /// @param check the agent's name, which labels the findings
-  /// @param who how messages refer to the agent, such as `n1 (pid 4711)`
-  void ask(String check, String who, AdminClient client) {
+  /// @param agentLabel how messages refer to the agent, such as `n1 (pid 4711)`
+  void ask(String check, String agentLabel, AdminClient client) {
     AdminClient agentClient = client.within(TIMEOUT);
     try {
       List<Sample> samples = MetricsCommand.samples(agentClient);
-      judge(check, who, samples);
+      evaluate(check, agentLabel, samples);
       if (Alert.NOT_READY.worst(samples).isPresent() || !reportsReadiness(samples)) {
-        checkReadiness(check, who, Caller.of(agentClient));
+        checkReadiness(check, agentLabel, Caller.of(agentClient));
       }
     } catch (IOException e) {
       nonAlertFindings.add(
-          Finding.note(check, who + " did not return its metrics: " + e.getMessage()));
+          Finding.note(check, agentLabel + " did not return its metrics: " + e.getMessage()));
     }
     try {
       if (!versionsKnown) {
@@ -78,32 +78,33 @@ final class AlertChecks {
                 overview.members().stream()
                     .collect(
                         Collectors.toMap(
-                            MemberReport::name, MemberReport::version, (one, _) -> one)))
+                            MemberReport::name, MemberReport::version, (first, _) -> first)))
             .ifPresent(nonAlertFindings::add);
         versionsKnown = true;
       }
     } catch (IOException _) {
-      // The next agent may know the versions.
+      // Ask the next agent for the versions instead.
     }
   }
 
-  /// Agents before release 0.4 have no readiness metric.
+  /// Returns whether the samples include the readiness metric, which release 0.4 added.
   private static boolean reportsReadiness(List<Sample> samples) {
     return samples.stream().anyMatch(each -> each.series().equals(Metric.READY.series()));
   }
 
-  private void checkReadiness(String check, String who, Caller agent) throws IOException {
+  private void checkReadiness(String check, String agentLabel, Caller agent) throws IOException {
+    // Replace the metric's alert with the readiness endpoint's answer, which gives the reason.
     raised.values().removeIf(it -> it.alert == Alert.NOT_READY && it.finding.check().equals(check));
     try {
       var _ = agent.call(DiagnosticsApi.READY);
     } catch (AdminClient.Refused e) {
-      raise(Alert.NOT_READY, check, Alert.NOT_READY.problem(who, "") + ": " + e.getMessage());
+      raise(Alert.NOT_READY, check, Alert.NOT_READY.problem(agentLabel, "") + ": " + e.getMessage());
     }
   }
 
   /// Raises each alert whose condition holds for an agent's metrics, unless a more severe alert
   /// suppresses it.
-  void judge(String check, String who, List<Sample> samples) {
+  void evaluate(String check, String agentLabel, List<Sample> samples) {
     for (Alert each : Alert.values()) {
       Alert worse = SUPPRESSED_BY.get(each);
       if (worse == null || worse.worst(samples).isEmpty()) {
@@ -113,7 +114,7 @@ final class AlertChecks {
                     raise(
                         each,
                         check,
-                        each.problem(who, MetricsTable.number(worst)) + ": " + each.remedy()));
+                        each.problem(agentLabel, MetricsTable.number(worst)) + ": " + each.remedy()));
       }
     }
   }
@@ -124,7 +125,7 @@ final class AlertChecks {
             ? Finding.wrong(check, message)
             : Finding.note(check, message);
     raised.putIfAbsent(
-        CLUSTER_WIDE.contains(alert) ? alert.name() : message, new Raised(alert, finding));
+        CLUSTER_WIDE.contains(alert) ? alert.name() : message, new RaisedAlert(alert, finding));
   }
 
   /// Returns a finding if the members run different versions.
@@ -138,7 +139,7 @@ final class AlertChecks {
     if (members.size() < 2) {
       return Optional.empty();
     }
-    String all =
+    String summary =
         members.entrySet().stream()
             .map(
                 each ->
@@ -148,7 +149,7 @@ final class AlertChecks {
             .collect(Collectors.joining("; "));
     return Optional.of(
         Finding.note(
-            "versions", "the members run different versions (" + all + "): finish the upgrade"));
+            "versions", "the members run different versions (" + summary + "): finish the upgrade"));
   }
 
   /// Returns the findings, except those that would repeat what other checks have reported.
@@ -163,7 +164,7 @@ final class AlertChecks {
             .map(Finding::check)
             .collect(Collectors.toSet());
     List<Finding> found = new ArrayList<>(nonAlertFindings);
-    for (Raised each : raised.values()) {
+    for (RaisedAlert each : raised.values()) {
       boolean redundant =
           each.alert == Alert.NOT_READY
               && (failed.contains(each.finding.check()) || failed.contains("store"));

@@ -34,8 +34,8 @@ final class CrdtChecks {
   }
 
   /// Whether the findings report a member that no agent can reach.
-  boolean namesGone() {
-    return replicas.stream().anyMatch(ReplicaStatus::active) && !gone(replicas).isEmpty();
+  boolean reportsUnreachableMember() {
+    return replicas.stream().anyMatch(ReplicaStatus::active) && !unreachable(replicas).isEmpty();
   }
 
   static List<Finding> findings(List<ReplicaStatus> replicas) {
@@ -43,22 +43,24 @@ final class CrdtChecks {
       return List.of();
     }
     List<Finding> found = new ArrayList<>(List.of(checkDigests(replicas)));
-    for (String member : gone(replicas)) {
+    for (String member : unreachable(replicas)) {
       found.add(
           Finding.note(
               CHECK,
-              "quorums count %s, which no agent reaches: start it, or run `dcore crdt forget %s` if it is gone for good"
+              ("quorums count %s, which no agent can reach: start it, or run `dcore crdt "
+                  + "forget %s` if it is permanently lost")
                   .formatted(member, Output.quoted(member))));
     }
-    found.addAll(minimum(replicas));
+    found.addAll(checkMinimum(replicas));
     return found;
   }
 
   /// Checks that `--crdt-replicas` is at most the number of members, and at least the number of
-  /// agents. The lower bound ignores nodes embedded in programs, which may be short-lived.
-  private static List<Finding> minimum(List<ReplicaStatus> replicas) {
+  /// agents. Members also include nodes embedded in programs. Those may be short-lived, so they do
+  /// not count towards the lower bound.
+  private static List<Finding> checkMinimum(List<ReplicaStatus> replicas) {
     Set<String> members = new TreeSet<>();
-    replicas.forEach(each -> each.replicas().forEach(one -> members.add(one.member())));
+    replicas.forEach(each -> each.replicas().forEach(replica -> members.add(replica.member())));
     replicas.forEach(each -> members.add(each.agent()));
     for (ReplicaStatus each : replicas) {
       Integer minimum = each.minimum();
@@ -66,13 +68,19 @@ final class CrdtChecks {
         return List.of(
             Finding.note(
                 CHECK,
-                "%s has --crdt-replicas %d, but the cluster has %s, so `all` fails and old writers are not retired: start the others, or restart the agents with a lower number"
+                ("%s has --crdt-replicas %d, but the cluster has %s, so calls with "
+                    + "consistency `all` fail and the metadata of former writers is not "
+                    + "cleaned up: start the missing agents, or restart the agents with a "
+                    + "lower number")
                     .formatted(each.agent(), minimum, Output.count(members.size(), "replica"))));
       } else if (minimum != null && minimum < replicas.size()) {
         return List.of(
             Finding.note(
                 CHECK,
-                "%s has --crdt-replicas %d, but %d agents hold replicas, so with an emptied or restored directory it can mistake a minority for a majority: restart it with the number of permanent members"
+                ("%s has --crdt-replicas %d, but %d agents hold replicas. If its "
+                    + "directory is emptied or restored, it can mistake a minority for a "
+                    + "majority: restart it with --crdt-replicas set to the number of "
+                    + "permanent members")
                     .formatted(each.agent(), minimum, replicas.size())));
       }
     }
@@ -90,7 +98,8 @@ final class CrdtChecks {
     }
     return Finding.note(
         CHECK,
-        "the replicas differ, by up to %s as far as they know: that is normal during writes; if it lasts, run `dcore crdt status` and `dcore reachability`"
+        ("the replicas differ, by up to %s at their last comparison. This is normal "
+            + "during writes; if it persists, run `dcore crdt status` and `dcore reachability`")
             .formatted(Output.count(lagMax(replicas), "update")));
   }
 
@@ -103,11 +112,11 @@ final class CrdtChecks {
   }
 
   /// Returns the members that no agent can reach.
-  private static Set<String> gone(List<ReplicaStatus> replicas) {
+  private static Set<String> unreachable(List<ReplicaStatus> replicas) {
     List<ReplicaInfo> all = replicas.stream().flatMap(each -> each.replicas().stream()).toList();
-    Set<String> gone = new TreeSet<>(all.stream().map(ReplicaInfo::member).toList());
-    all.stream().filter(ReplicaInfo::reachable).map(ReplicaInfo::member).forEach(gone::remove);
-    replicas.stream().map(ReplicaStatus::agent).forEach(gone::remove);
-    return gone;
+    Set<String> unreachable = new TreeSet<>(all.stream().map(ReplicaInfo::member).toList());
+    all.stream().filter(ReplicaInfo::reachable).map(ReplicaInfo::member).forEach(unreachable::remove);
+    replicas.stream().map(ReplicaStatus::agent).forEach(unreachable::remove);
+    return unreachable;
   }
 }

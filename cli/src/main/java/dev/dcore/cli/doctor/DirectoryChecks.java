@@ -33,7 +33,7 @@ final class DirectoryChecks {
   }
 
   /// Runs the checks and returns their findings.
-  List<Finding> look() {
+  List<Finding> check() {
     findings.addAll(DiskChecks.look(directory, Scheduler.SYSTEM));
     if (Files.isDirectory(directory)) {
       checkClusterFile();
@@ -49,7 +49,7 @@ final class DirectoryChecks {
             Files.exists(directory.resolve(AgentFacts.FILE))
                 ? Finding.ok("agent", directory + " belongs to one agent")
                 : Finding.note(
-                    "agent", "no agent listens in " + directory + ": start it with `dcore agent`"));
+                    "agent", "no agent is running in " + directory + ": start it with `dcore agent`"));
         return;
       }
       if (cluster.isEmpty()) {
@@ -65,14 +65,14 @@ final class DirectoryChecks {
                   + cluster.get().nodes().size()
                   + " nodes is recorded in "
                   + directory));
-      unrecorded(cluster.get());
+      reportUnrecorded(cluster.get());
     } catch (CommandFailed e) {
       findings.add(Finding.wrong("cluster", String.valueOf(e.getMessage())));
     }
   }
 
   /// Adds a note for each agent directory that does not belong to the cluster.
-  private void unrecorded(ClusterFile cluster) {
+  private void reportUnrecorded(ClusterFile cluster) {
     unrecorded(directory, cluster)
         .forEach(
             (home, id) ->
@@ -99,7 +99,7 @@ final class DirectoryChecks {
           .sorted(Comparator.comparing(home -> home.getFileName().toString(), NaturalOrder.BY_NAME))
           .forEach(home -> unrecorded.put(home, id(home)));
     } catch (IOException | UncheckedIOException _) {
-      // Another check says that the directory cannot be read.
+      // Another check reports that the directory is unreadable.
     }
     return unrecorded;
   }

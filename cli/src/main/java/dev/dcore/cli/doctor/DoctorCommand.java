@@ -30,11 +30,11 @@ import picocli.CommandLine.Command;
 public final class DoctorCommand extends AskingCommand {
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    List<Finding> found =
-        new ArrayList<>(isRemote() ? new RemoteChecks(agents).look() : checkLocally());
-    found.replaceAll(this::withDirectory);
-    System.out.print(render(found, output.json()));
-    return isHealthy(found) ? 0 : 1;
+    List<Finding> findings =
+        new ArrayList<>(isRemote() ? new RemoteChecks(agents).check() : checkLocally());
+    findings.replaceAll(this::withDirectory);
+    System.out.print(render(findings, output.json()));
+    return isHealthy(findings) ? 0 : 1;
   }
 
   /// Returns whether to check agents only through their API. `--agent` always selects this mode.
@@ -48,31 +48,31 @@ public final class DoctorCommand extends AskingCommand {
   }
 
   private List<Finding> checkLocally() throws InterruptedException {
-    List<Finding> found = new ArrayList<>(MachineChecks.look(Scheduler.SYSTEM));
-    found.addAll(new DirectoryChecks(agents.directory()).look());
-    cluster().ifPresent(cluster -> found.addAll(new AgentChecks(agents.directory()).look(cluster)));
-    return found;
+    List<Finding> findings = new ArrayList<>(MachineChecks.look(Scheduler.SYSTEM));
+    findings.addAll(new DirectoryChecks(agents.directory()).check());
+    cluster().ifPresent(cluster -> findings.addAll(new AgentChecks(agents.directory()).check(cluster)));
+    return findings;
   }
 
   /// Adds `--data-dir` to the commands that the finding suggests.
   private Finding withDirectory(Finding finding) {
-    String sentence = DataDirectory.inCommands(agents.directory(), finding.sentence());
-    return new Finding(finding.level(), finding.check(), sentence);
+    String message = DataDirectory.inCommands(agents.directory(), finding.sentence());
+    return new Finding(finding.level(), finding.check(), message);
   }
 
   /// Formats the findings as JSON, or as a table with one line per finding. In JSON, `findings`
   /// lists them, and `well` is true if none is an error.
-  static String render(List<Finding> found, boolean json) {
+  static String render(List<Finding> findings, boolean json) {
     if (json) {
-      JsonObject all = new JsonObject().with("well", isHealthy(found)).with("findings", found);
-      return Output.prettyJson(all) + "\n";
+      JsonObject report = new JsonObject().with("well", isHealthy(findings)).with("findings", findings);
+      return Output.prettyJson(report) + "\n";
     }
     List<List<String>> rows = new ArrayList<>();
-    for (Finding finding : found) {
+    for (Finding finding : findings) {
       rows.add(List.of(finding.level().label(), finding.check(), finding.sentence()));
     }
-    long errors = count(found, Finding.Level.WRONG);
-    long notes = count(found, Finding.Level.NOTE);
+    long errors = count(findings, Finding.Level.WRONG);
+    long notes = count(findings, Finding.Level.NOTE);
     String summary;
     if (errors > 0) {
       summary = errors == 1 ? "1 problem found" : errors + " problems found";
@@ -85,12 +85,12 @@ public final class DoctorCommand extends AskingCommand {
     return Output.table(rows) + "\n" + summary + "\n";
   }
 
-  private static boolean isHealthy(List<Finding> found) {
-    return count(found, Finding.Level.WRONG) == 0;
+  private static boolean isHealthy(List<Finding> findings) {
+    return count(findings, Finding.Level.WRONG) == 0;
   }
 
-  private static long count(List<Finding> found, Finding.Level level) {
-    return found.stream().filter(each -> each.level() == level).count();
+  private static long count(List<Finding> findings, Finding.Level level) {
+    return findings.stream().filter(each -> each.level() == level).count();
   }
 
   /// Returns the cluster to check. Returns empty if its files are unreadable, which

@@ -37,11 +37,12 @@ final class RemoteChecks {
   /// Checks each listed agent, and returns the findings.
   ///
   /// @throws CommandFailed on a usage error in the agent options
-  List<Finding> look() throws CommandFailed {
+  List<Finding> check() throws CommandFailed {
     for (String entry : agents.options().listed()) {
       try {
-        look(agents.named(entry));
+        check(agents.named(entry));
       } catch (CommandFailed e) {
+        // Rethrow usage errors. Any other failure has exit code 1, and becomes a finding.
         if (e.exitCode() != 1) {
           throw e;
         }
@@ -62,7 +63,7 @@ final class RemoteChecks {
     return findings;
   }
 
-  private void look(AdminClient client) throws IOException {
+  private void check(AdminClient client) throws IOException {
     Caller agent = Caller.of(client);
     String name = Output.shown(agent.call(MembersApi.STATUS)).facts().name();
     if (checkedAgents.add(name)) {
@@ -70,7 +71,7 @@ final class RemoteChecks {
           .filter(MemberInfo::alive)
           .forEach(member -> alive.add(member.name()));
       checkMachine(name, agent);
-      checks.look(name, client);
+      checks.check(name, client);
     }
   }
 
@@ -81,12 +82,12 @@ final class RemoteChecks {
             new Finding(each.level(), each.check(), "on " + name + ": " + each.sentence()));
       }
     } catch (IOException e) {
-      boolean old = e instanceof AdminClient.Refused it && it.code() == ErrorCode.NOT_FOUND;
+      boolean isOldRelease = e instanceof AdminClient.Refused it && it.code() == ErrorCode.NOT_FOUND;
       findings.add(
           Finding.note(
               name,
               "the machine and the data directory of %s were not checked (%s): run doctor there, with --data-dir"
-                  .formatted(name, old ? "it is older than 0.4" : e.getMessage())));
+                  .formatted(name, isOldRelease ? "it is older than 0.4" : e.getMessage())));
     }
   }
 }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Checks of `doctor` for the replicated store: stopped replicas, failing checkpoints, and missing
-/// voters.
+/// The checks that `dcore doctor` runs on the replicated store. They find stopped replicas, failing
+/// checkpoints, and missing voters.
 final class StoreChecks {
 
   private final List<Finding> findings;
@@ -26,7 +26,7 @@ final class StoreChecks {
   /// Whether any responding replica is the leader or knows one.
   private boolean hasLeader;
 
-  /// The names of the agents that are running without a running replica.
+  /// The names of the running agents whose replica has stopped or has not opened.
   private final Set<String> agentsWithoutReplica = new HashSet<>();
 
   StoreChecks(List<Finding> findings) {
@@ -40,9 +40,9 @@ final class StoreChecks {
 
   /// Checks one agent's replica.
   ///
-  /// @param who how messages refer to the agent, such as `n1 (pid 4711)`
+  /// @param label how messages refer to the agent, such as `n1 (pid 4711)`
   /// @param policyBlocks whether the agent is the leader and its quorum policy blocks all writes
-  void replica(String who, GroupStatus group, boolean policyBlocks) {
+  void replica(String label, GroupStatus group, boolean policyBlocks) {
     String check = group.name();
     String stopped = group.stopped();
     String notes = group.notes();
@@ -55,24 +55,25 @@ final class StoreChecks {
               : "; if files are damaged or missing, repair it with `dcore backup FILE`, `dcore down` and"
                   + " `dcore restore FILE`";
       findings.add(
-          Finding.wrong(check, who + " has stopped its replica of the store: " + stopped + repair));
+          Finding.wrong(check, label + " has stopped its replica of the store: " + stopped + repair));
     } else if (group.failing() != null) {
       explained.add(Alert.CHECKPOINTS_FAIL);
       findings.add(
-          Finding.wrong(check, "the store of " + who + ": " + notes + "; look at its directory"));
+          Finding.wrong(check, "the store of " + label + ": " + notes + "; look at its directory"));
     } else if (notes != null && policyBlocks) {
       findings.add(
           Finding.wrong(
               "store",
               notes
-                  + "; start or tag the voters that it requires, or run `dcore quorum set none`"));
+                  + "; start or tag the voters that the quorum policy requires, or run "
+                      + "`dcore quorum set none`"));
     } else if (notes != null) {
-      findings.add(Finding.note(check, "the store of " + who + ": " + notes));
+      findings.add(Finding.note(check, "the store of " + label + ": " + notes));
     }
     String conflict = group.conflict();
     if (conflict != null) {
       explained.add(Alert.TWO_STORES);
-      findings.add(Finding.wrong(check, who + " sees that " + conflict));
+      findings.add(Finding.wrong(check, label + " sees that " + conflict));
     }
     hasLeader |= stopped == null && group.leader() != null;
     GroupStatus known = newest;
@@ -114,14 +115,14 @@ final class StoreChecks {
     }
     List<String> ids = group.voterIds();
     List<String> names = group.voters();
-    long living = ids.stream().filter(alive::contains).count();
+    long aliveCount = ids.stream().filter(alive::contains).count();
     int needed = ids.size() / 2 + 1;
-    if (living == ids.size()) {
-      long voting = living - names.stream().filter(agentsWithoutReplica::contains).count();
-      StoreView.Votes votes = new StoreView.Votes(living, voting);
-      if (voting < living) {
+    if (aliveCount == ids.size()) {
+      long voting = aliveCount - names.stream().filter(agentsWithoutReplica::contains).count();
+      StoreView.Votes votes = new StoreView.Votes(aliveCount, voting);
+      if (voting < aliveCount) {
         findings.add(Finding.note("store", votes.text()));
-      } else if (votes.spare() == 0 && recorded.size() > living) {
+      } else if (votes.spare() == 0 && recorded.size() > aliveCount) {
         findings.add(
             Finding.note("store", votes.text() + ": add voters with `dcore voters --add`"));
       } else {
@@ -132,20 +133,20 @@ final class StoreChecks {
       String id = ids.get(i);
       if (!alive.contains(id)) {
         explained.add(Alert.REPLICA_SILENT);
-        String who = names.get(i).equals(id) ? id : names.get(i) + " (" + id + ")";
+        String label = names.get(i).equals(id) ? id : names.get(i) + " (" + id + ")";
         findings.add(
             Finding.wrong(
                 "store",
                 "the voter "
-                    + who
+                    + label
                     + " is not alive: the store has "
-                    + living
+                    + aliveCount
                     + " of "
                     + ids.size()
                     + " voters and needs "
                     + needed
                     + "; "
-                    + remedy.apply(id, living >= needed)));
+                    + remedy.apply(id, aliveCount >= needed)));
       }
     }
   }

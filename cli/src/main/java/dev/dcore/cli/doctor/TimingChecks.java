@@ -18,6 +18,7 @@ final class TimingChecks {
     for (MemberReport member : overview.members()) {
       MemberReport.Store store = member.store();
       if (store != null && store.replicated()) {
+        // A member that reports no election timeout uses the default.
         Object timeout =
             member.reports().getOrDefault(StoreTiming.STATEMENT, StoreTiming.DEFAULT.text());
         membersByTimeout.computeIfAbsent(timeout, _ -> new ArrayList<>()).add(member.name());
@@ -32,7 +33,8 @@ final class TimingChecks {
     return List.of(
         Finding.note(
             "store",
-            "the election timeouts differ (%s): that is safe during a change; afterwards give every agent the same --election-timeout"
+            ("the election timeouts differ (%s): this is safe while you roll out a new "
+                + "value, but afterwards give every agent the same --election-timeout")
                 .formatted(String.join("; ", groups))));
   }
 }

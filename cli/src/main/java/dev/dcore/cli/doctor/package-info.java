@@ -1,7 +1,7 @@
-/// The command `doctor`: checks of the machine, the data directory and its agents. Start with
-/// [DoctorCommand].
+/// Implements `dcore doctor`, which checks the machine, the data directory and its agents. Start
+/// with [DoctorCommand].
 ///
-/// Invariant: this package never changes what it looks at.
+/// Invariant: this package never modifies the state that it checks.
 @NullMarked
 package dev.dcore.cli.doctor;
 

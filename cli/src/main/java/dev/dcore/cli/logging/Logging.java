@@ -45,7 +45,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     TEXT,
     JSON;
 
-    /// The spelling on the command line.
+    /// Returns the name as it is written on the command line.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -60,7 +60,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
   private static final int QUEUE_LINES_MAX = 1_024;
 
   /// The logger that announces level changes, whatever the current level.
-  private static final String OWN_LOGGER = Logging.class.getName();
+  private static final String LEVEL_CHANGE_LOGGER = Logging.class.getName();
 
   /// The non-blocking replacement for stderr. Null unless this process runs an agent.
   private static volatile @Nullable StandardError standardError;
@@ -130,17 +130,17 @@ public final class Logging extends ContextAwareBase implements Configurator {
     context.getLogger(TraceLog.LOGGER).setLevel(Level.convertAnSLF4JLevel(level));
   }
 
-  /// Changes the level of trace events while the agent runs, and says so in the log.
+  /// Changes the level of trace events while the agent runs, and logs the change.
   public static void change(LogLevel level) {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       context.getLogger(TraceLog.LOGGER).setLevel(Level.convertAnSLF4JLevel(level.level()));
-      context.getLogger(OWN_LOGGER).info("the log level is {}", level);
+      context.getLogger(LEVEL_CHANGE_LOGGER).info("the log level is {}", level);
     }
   }
 
   private static void setLevels(LoggerContext context) {
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
-    context.getLogger(OWN_LOGGER).setLevel(Level.INFO);
+    context.getLogger(LEVEL_CHANGE_LOGGER).setLevel(Level.INFO);
     // ZooKeeper's client repeatedly logs a warning with a stack trace for each unreachable server.
     context.getLogger("org.apache.zookeeper").setLevel(Level.ERROR);
   }
@@ -163,7 +163,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
   /// An appender that opens its file on first use, so that an agent that fails immediately leaves
   /// no log file behind.
-  private static final class LateFile extends RollingFileAppender<ILoggingEvent> {
+  private static final class LazyFileAppender extends RollingFileAppender<ILoggingEvent> {
     @Override
     public void start() {}
 
@@ -185,7 +185,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
   /// Triggers rotation by size. Logback's own policy checks only once a minute, and in that time an
   /// agent that logs every step writes a gigabyte.
-  private static final class BySize extends TriggeringPolicyBase<ILoggingEvent> {
+  private static final class SizeTrigger extends TriggeringPolicyBase<ILoggingEvent> {
     private static final int LINES_PER_CHECK = 64;
     private int lines;
 
@@ -197,11 +197,11 @@ public final class Logging extends ContextAwareBase implements Configurator {
   }
 
   /// An appender that queues events for the stderr thread. Formatting also happens on that thread.
-  private static final class Queued extends UnsynchronizedAppenderBase<ILoggingEvent> {
+  private static final class QueueAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final StandardError target;
     private final Layout<ILoggingEvent> layout;
 
-    Queued(StandardError target, Layout<ILoggingEvent> layout) {
+    QueueAppender(StandardError target, Layout<ILoggingEvent> layout) {
       this.target = target;
       this.layout = layout;
     }
@@ -216,7 +216,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
   private static Appender<ILoggingEvent> console(LoggerContext context, Format format) {
     StandardError captured = standardError;
     if (captured != null) {
-      Queued queued = new Queued(captured, layout(context, format));
+      QueueAppender queued = new QueueAppender(captured, layout(context, format));
       queued.setContext(context);
       queued.start();
       return queued;
@@ -228,7 +228,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
   private static Appender<ILoggingEvent> file(
       LoggerContext context, Path directory, Format format) {
-    RollingFileAppender<ILoggingEvent> appender = new LateFile();
+    RollingFileAppender<ILoggingEvent> appender = new LazyFileAppender();
     String file = directory.resolve(FILE).toString();
     appender.setFile(file);
     appender.setContext(context);
@@ -239,7 +239,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     window.setMinIndex(1);
     window.setMaxIndex(1);
     window.start();
-    BySize size = new BySize();
+    SizeTrigger size = new SizeTrigger();
     size.setContext(context);
     size.start();
     appender.setRollingPolicy(window);

@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// An agent's standard error. A dedicated thread writes it, so a stalled reader blocks no other
-/// thread. Entries that overflow the queue are dropped and counted. Thread-safe.
+/// Writes an agent's stderr asynchronously. A dedicated thread does the writing, so no other thread
+/// blocks if the process that reads stderr stalls. Entries that overflow the queue are dropped and
+/// counted. Thread-safe.
 final class StandardError {
   /// Maximum number of queued entries. This queue is larger than the log file's, so any burst that
   /// reaches the file without loss also reaches stderr.
@@ -37,7 +38,7 @@ final class StandardError {
   private final AtomicLong dropped = new AtomicLong();
   private final Lines lines = new Lines();
 
-  /// Entries that were accepted and are not written yet.
+  /// The number of queued entries that have not been written yet.
   private final AtomicLong unwritten = new AtomicLong();
 
   /// @param formatter a function that turns printed text, including its line break, into a log line
@@ -58,14 +59,15 @@ final class StandardError {
     }
   }
 
-  /// A replacement for `System.err`. Each call that ends a line becomes one entry.
+  /// Returns a replacement for `System.err`. It buffers text, and queues it as one entry when a
+  /// write ends with a line break.
   PrintStream printer() {
     return new PrintStream(lines, false, StandardCharsets.UTF_8);
   }
 
   /// Waits until everything is written, or until the timeout.
   void flush() {
-    lines.end();
+    lines.queueLine();
     await(FLUSH_TIMEOUT);
   }
 
@@ -95,6 +97,7 @@ final class StandardError {
     } catch (RuntimeException _) {
       dropped.incrementAndGet(); // Formatting failed for this entry only.
     }
+    // Report dropped entries once the queue has drained.
     long missing = unwritten.decrementAndGet() == 0 ? dropped.getAndSet(0) : 0;
     if (missing > 0) {
       target.print(formatter.apply(missing + " lines are missing here: read them in agent.log\n"));
@@ -102,7 +105,7 @@ final class StandardError {
     target.flush();
   }
 
-  /// Collects printed bytes until they end a line.
+  /// Buffers printed bytes until a line is complete.
   private final class Lines extends OutputStream {
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
@@ -115,15 +118,16 @@ final class StandardError {
     public synchronized void write(byte[] bytes, int offset, int length) {
       line.write(bytes, offset, length);
       if (line.size() >= LINE_BYTES_MAX || (length > 0 && bytes[offset + length - 1] == '\n')) {
+        // Wait for the text only if the writer has no backlog, which may mean that it is stalled.
         boolean writerIsIdle = unwritten.get() == 0;
-        end();
+        queueLine();
         if (writerIsIdle) {
           await(PRINT_TIMEOUT);
         }
       }
     }
 
-    synchronized void end() {
+    synchronized void queueLine() {
       if (line.size() > 0) {
         String text = line.toString(StandardCharsets.UTF_8);
         line.reset();

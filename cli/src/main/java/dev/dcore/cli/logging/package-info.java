@@ -1,6 +1,6 @@
-/// Logging of the `dcore` processes. Start with [Logging].
+/// Configures logging for the `dcore` processes. Start with [Logging].
 ///
-/// Invariant: this package never makes a node's loop wait for a disk or a terminal.
+/// Invariant: this package never blocks a node's event loop on a disk or a terminal.
 @NullMarked
 package dev.dcore.cli.logging;
 

@@ -28,9 +28,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "aggregate",
     description = {
-      "Sums up a number or a histogram over all members.",
-      "Programs publish the values, and so does --publish. The agents of `dcore up` publish `load`. "
-          + "Results follow a change within seconds."
+      "Aggregates a number or a histogram across all members.",
+      "Values are published by programs or with --publish. The agents of `dcore up` "
+          + "publish `load`. "
+          + "Results reflect a changed value within seconds."
     })
 public final class AggregateCommand extends AskingCommand {
   /// Significant digits shown in a table. Digits before the decimal point are always kept.
@@ -53,7 +54,7 @@ public final class AggregateCommand extends AskingCommand {
   @Option(
       names = "--publish",
       paramLabel = "NUMBER",
-      description = "Publishes this number as one agent's share, until the agent stops.")
+      description = "Publishes this number as the selected agent's value, until the agent stops.")
   private @Nullable String publish;
 
   @Option(
@@ -62,7 +63,7 @@ public final class AggregateCommand extends AskingCommand {
       description = "With --publish: withdraws the number after this time.")
   private @Nullable Duration ttl;
 
-  @Option(names = "--withdraw", description = "Withdraws one agent's share.")
+  @Option(names = "--withdraw", description = "Withdraws the selected agent's value.")
   private boolean withdraw;
 
   @Override
@@ -84,12 +85,12 @@ public final class AggregateCommand extends AskingCommand {
     } else if (publish != null) {
       return output.line(
           call(agents.one(), AggregatesApi.PUBLISH, new AggregatesApi.Publish(name, publish, ttl)),
-          done -> done.member() + " publishes " + done.name());
+          reply -> reply.member() + " publishes " + reply.name());
     } else if (withdraw) {
       return output.line(
           call(agents.one(), AggregatesApi.WITHDRAW, new AggregatesApi.Withdraw(name)),
-          done ->
-              done.member() + (done.existed() ? " withdrew " : " does not publish ") + done.name());
+          reply ->
+              reply.member() + (reply.existed() ? " withdrew " : " does not publish ") + reply.name());
     }
     return show(new AggregatesApi.Get(name, by));
   }
@@ -121,7 +122,7 @@ public final class AggregateCommand extends AskingCommand {
       throws CommandFailed, InterruptedException {
     return AgentCalls.ask(
         agent,
-        asked -> Caller.of(asked).call(endpoint, request),
+        client -> Caller.of(client).call(endpoint, request),
         refused ->
             refused.code() == ErrorCode.INVALID_ARGUMENT
                 ? CommandFailed.usage(String.valueOf(refused.getMessage()))
@@ -140,11 +141,11 @@ public final class AggregateCommand extends AskingCommand {
     return Output.table(rows);
   }
 
-  private static List<String> row(String label, Figures of) {
-    List<String> row = new ArrayList<>(List.of(label, "" + of.members(), "" + of.count()));
-    DoubleStream.of(of.sum(), of.min(), of.mean(), of.p50(), of.p90(), of.p99(), of.max())
+  private static List<String> row(String label, Figures figures) {
+    List<String> row = new ArrayList<>(List.of(label, "" + figures.members(), "" + figures.count()));
+    DoubleStream.of(figures.sum(), figures.min(), figures.mean(), figures.p50(), figures.p90(), figures.p99(), figures.max())
         .forEach(value -> row.add(formatNumber(value)));
-    row.add(String.format(Locale.ROOT, "%.1f s", of.age().toMillis() / 1e3));
+    row.add(String.format(Locale.ROOT, "%.1f s", figures.age().toMillis() / 1e3));
     return row;
   }
 

@@ -60,10 +60,10 @@ public final class ChangeText {
   /// Formats an event. A binary payload is shown in base64.
   private static String event(EventInfo event) {
     String payload = event.payload();
-    String shown = payload == null ? event.payloadBase64() + " (base64)" : payload;
+    String payloadText = payload == null ? event.payloadBase64() + " (base64)" : payload;
     return "event "
         + event.name()
-        + (shown.isEmpty() ? "" : " " + shown)
+        + (payloadText.isEmpty() ? "" : " " + payloadText)
         + " (from "
         + event.origin()
         + ")";

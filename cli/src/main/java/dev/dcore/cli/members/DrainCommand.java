@@ -35,7 +35,7 @@ public final class DrainCommand extends AskingCommand {
       description = "The agent to drain (default: the one given by --agent).")
   private @Nullable String name;
 
-  @Option(names = "--off", description = "Stops draining, so that the agent is up again.")
+  @Option(names = "--off", description = "Stops draining, so that the agent accepts work again.")
   private boolean off;
 
   @Option(
@@ -74,8 +74,8 @@ public final class DrainCommand extends AskingCommand {
 
   private void awaitEmpty(AdminClient agent, String agentName)
       throws IOException, CommandFailed, InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
-    long shown = -1;
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    long lastReported = -1;
     while (true) {
       long remaining =
           Caller.of(agent).call(ResourcesApi.LIST, new ResourcesApi.Find(null)).resources().stream()
@@ -84,11 +84,11 @@ public final class DrainCommand extends AskingCommand {
       if (remaining == 0) {
         return;
       }
-      if (remaining != shown && output.showsProgress()) {
+      if (remaining != lastReported && output.showsProgress()) {
         System.err.println("dcore: " + agentName + " has " + Output.count(remaining, "resource"));
       }
-      shown = remaining;
-      if (System.nanoTime() >= end) {
+      lastReported = remaining;
+      if (System.nanoTime() >= deadlineNanos) {
         throw new CommandFailed(
             agentName
                 + " still has "

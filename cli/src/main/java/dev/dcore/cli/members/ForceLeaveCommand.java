@@ -50,7 +50,8 @@ public final class ForceLeaveCommand extends AskingCommand {
           name
               + " was "
               + before
-              + ": if it is alive it refutes this; to stop it, run `dcore leave --agent "
+              + ": if it is alive, it will refute this and stay a member; to stop it, run "
+                  + "`dcore leave --agent "
               + name
               + "`";
     };

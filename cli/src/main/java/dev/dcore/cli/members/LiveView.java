@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// sees. If that agent stops, the view switches to another agent, and begins by printing the new
 /// agent's member list.
 ///
-/// @param over a check for whether the user has interrupted the command
+/// @param interrupted a check for whether the user has interrupted the command
 /// @param deadlineNanos when to stop, as a `System.nanoTime()` value, or `Long.MAX_VALUE` for no
 ///   deadline
-public record LiveView(Agents agents, boolean json, BooleanSupplier over, long deadlineNanos) {
+public record LiveView(Agents agents, boolean json, BooleanSupplier interrupted, long deadlineNanos) {
   /// How long to wait for `dcore down` to update `cluster.json` after the last agent exits.
   private static final Duration CLUSTER_FILE_UPDATE_DELAY = Duration.ofMillis(200);
 
@@ -32,21 +32,21 @@ public record LiveView(Agents agents, boolean json, BooleanSupplier over, long d
   ///
   /// @return the exit code 0. It is not an error if `dcore down` stopped the cluster.
   public int show() throws CommandFailed, InterruptedException {
-    String last = "";
+    String previousAgent = "";
     while (true) {
-      Optional<AdminClient> agent = next(last);
+      Optional<AdminClient> agent = next(previousAgent);
       if (isOver()) {
         return 0;
       }
       if (agent.isEmpty()) {
-        return end();
+        return reportNoAgents();
       }
-      last = agent.get().name();
+      previousAgent = agent.get().name();
       String why = follow(agent.get());
       if (why == null || isOver()) {
         return 0;
       }
-      System.err.println(last + " stopped answering: " + why);
+      System.err.println(previousAgent + " stopped answering: " + why);
     }
   }
 
@@ -68,22 +68,23 @@ public record LiveView(Agents agents, boolean json, BooleanSupplier over, long d
   }
 
   private boolean isOver() {
-    return over.getAsBoolean() || System.nanoTime() >= deadlineNanos;
+    return interrupted.getAsBoolean() || System.nanoTime() >= deadlineNanos;
   }
 
-  /// Waits for an agent that responds, and returns empty if none is running. Avoids the agent named
-  /// `last` if possible; an empty name avoids none.
-  private Optional<AdminClient> next(String last) throws CommandFailed, InterruptedException {
-    Optional<AdminClient> found = agents.answering(last);
+  /// Waits for an agent that responds, and returns empty if none is running.
+  ///
+  /// @param previousAgent the name of an agent to avoid if possible, or "" for no preference
+  private Optional<AdminClient> next(String previousAgent) throws CommandFailed, InterruptedException {
+    Optional<AdminClient> found = agents.answering(previousAgent);
     Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
     while (found.isEmpty() && !isOver() && !agents.known().recorded().isEmpty()) {
       Thread.sleep(backoff.next());
-      found = agents.answering(last);
+      found = agents.answering(previousAgent);
     }
     return found;
   }
 
-  private int end() throws CommandFailed, InterruptedException {
+  private int reportNoAgents() throws CommandFailed, InterruptedException {
     Thread.sleep(CLUSTER_FILE_UPDATE_DELAY);
     boolean stopped =
         ClusterFile.read(agents.directory()).stream()

@@ -40,7 +40,8 @@ public final class MembersCommand extends AskingCommand {
       defaultValue = "weak",
       description = {
         "weak: the agent's current view (default).",
-        "stable: the agreed, numbered view, identical on all members that hold it."
+        "stable: the member list that the members have agreed on. Views with the same "
+            + "number are identical on all members."
       })
   private View view = View.WEAK;
 
@@ -50,10 +51,10 @@ public final class MembersCommand extends AskingCommand {
         agents.any(),
         agent -> {
           Caller caller = Caller.of(agent);
-          List<MemberInfo> members = wanted(caller.call(MembersApi.MEMBERS), zone, tags);
+          List<MemberInfo> members = filter(caller.call(MembersApi.MEMBERS), zone, tags);
           if (view == View.STABLE) {
             return output.lines(
-                StableView.only(StableView.await(caller, members), members), StableView::text);
+                StableView.restrictTo(StableView.await(caller, members), members), StableView::text);
           }
           System.out.print(render(members, output.json()));
           return 0;
@@ -62,7 +63,7 @@ public final class MembersCommand extends AskingCommand {
 
   /// Returns the members that are in the zone and have all the tags. A null zone matches every
   /// member.
-  static List<MemberInfo> wanted(
+  static List<MemberInfo> filter(
       List<MemberInfo> members, @Nullable String zone, Map<String, String> tags) {
     return members.stream()
         .filter(member -> zone == null || zone.equals(member.zone()))
@@ -105,7 +106,7 @@ public final class MembersCommand extends AskingCommand {
     WEAK,
     STABLE;
 
-    /// The spelling on the command line.
+    /// Returns the name as it is written on the command line.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);

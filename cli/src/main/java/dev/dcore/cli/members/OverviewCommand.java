@@ -101,15 +101,15 @@ public final class OverviewCommand extends AskingCommand {
     return bytes < 1 << 20 ? ((bytes + 1_023) >> 10) + " KiB" : mebibytes(bytes) + " MiB";
   }
 
-  private static String summary(String name, DoubleSummaryStatistics all) {
-    if (all.getCount() == 0) {
+  private static String summary(String name, DoubleSummaryStatistics statistics) {
+    if (statistics.getCount() == 0) {
       return "";
     }
     return name
         + ": "
-        + number(all.getSum())
+        + number(statistics.getSum())
         + " in total, "
-        + number(all.getAverage())
+        + number(statistics.getAverage())
         + " on average\n";
   }
 

@@ -91,21 +91,21 @@ public final class ReachabilityCommand extends AskingCommand {
   }
 
   private static List<String> problems(ReachabilityInfo reachability) {
-    List<String> sentences = new ArrayList<>();
+    List<String> problems = new ArrayList<>();
     for (Silent silent : reachability.silent()) {
-      sentences.add(silent.name() + " did not answer when asked: " + silent.reason());
+      problems.add(silent.name() + " did not answer when asked: " + silent.reason());
     }
     for (Reachability.Broken broken : reachability.broken()) {
       String from = broken.from();
       String to = broken.to();
       if (!broken.certain()) {
-        sentences.add(from + " had no answer from " + to + " to its last direct ping");
+        problems.add(from + " had no answer from " + to + " to its last direct ping");
       } else if (broken.bothWays()) {
-        sentences.add("datagrams between " + from + " and " + to + " are lost in both directions");
+        problems.add("datagrams between " + from + " and " + to + " are lost in both directions");
       } else {
-        sentences.add("datagrams from " + from + " do not arrive at " + to);
+        problems.add("datagrams from " + from + " do not arrive at " + to);
       }
     }
-    return sentences;
+    return problems;
   }
 }

@@ -54,15 +54,16 @@ final class StableView {
     }
   }
 
-  /// Returns whether this is the cluster's first view and still lacks live members. Later views
-  /// omit members deliberately, so waiting would not help.
+  /// Returns whether this is the cluster's first view and some live members are still missing from
+  /// it. If a later view omits a live member, the omission is deliberate, so waiting would not
+  /// help.
   static boolean isForming(ViewInfo view, long alive) {
     return view.number() <= 1 && view.members().size() < alive;
   }
 
   /// Filters the view to the `wanted` members. Members that are absent from the agent's current
   /// member list are kept too, since they have no tags to filter by.
-  static ViewInfo only(ViewInfo view, List<MemberInfo> wanted) {
+  static ViewInfo restrictTo(ViewInfo view, List<MemberInfo> wanted) {
     Set<String> ids = wanted.stream().map(MemberInfo::id).collect(Collectors.toSet());
     List<ViewMember> members =
         view.members().stream()

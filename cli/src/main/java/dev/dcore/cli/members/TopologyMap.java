@@ -50,12 +50,12 @@ final class TopologyMap {
     if (points.size() < 3) {
       return "";
     }
-    Point first = axis(points);
+    Point firstAxis = axis(points);
     List<Point> flat =
-        points.stream().map(each -> each.minus(first.times(each.dot(first)))).toList();
-    Point second = axis(flat);
-    double[] across = project(points, point -> point.dot(first));
-    double[] down = project(points, point -> point.dot(second));
+        points.stream().map(each -> each.minus(firstAxis.times(each.dot(firstAxis)))).toList();
+    Point secondAxis = axis(flat);
+    double[] across = project(points, point -> point.dot(firstAxis));
+    double[] down = project(points, point -> point.dot(secondAxis));
     double millisPerColumn =
         Math.max(
             Math.max(max(across) / (COLUMNS - 1), max(down) / ((ROWS - 1) * ASPECT)),
@@ -107,9 +107,9 @@ final class TopologyMap {
   }
 
   private static double[] project(List<Point> points, ToDoubleFunction<Point> axis) {
-    double[] all = points.stream().mapToDouble(axis).toArray();
-    double least = Arrays.stream(all).min().orElse(0);
-    return Arrays.stream(all).map(each -> each - least).toArray();
+    double[] positions = points.stream().mapToDouble(axis).toArray();
+    double least = Arrays.stream(positions).min().orElse(0);
+    return Arrays.stream(positions).map(each -> each - least).toArray();
   }
 
   private static double max(double[] values) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "dead-letters",
     description = {
       "Lists, retries and deletes undeliverable messages.",
-      "Each agent keeps the dead letters of the messages sent through it."
+      "A dead letter is stored by the agent through which the message was sent."
     },
     subcommands = {
       DeadLettersCommand.ListLetters.class,
@@ -88,7 +88,7 @@ public final class DeadLettersCommand extends CommandGroup {
   }
 
   /// The base class of the commands that act on a single dead letter.
-  abstract static class OfOne extends AskingCommand {
+  abstract static class SingleLetterCommand extends AskingCommand {
     @Parameters(
         index = "0",
         paramLabel = "NUMBER",
@@ -110,7 +110,7 @@ public final class DeadLettersCommand extends CommandGroup {
 
   /// `dcore dead-letters retry`.
   @Command(name = "retry", description = "Resends a dead letter.")
-  static final class Retry extends OfOne {
+  static final class Retry extends SingleLetterCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return ask(MessagingApi.RETRY, "resent as");
@@ -119,7 +119,7 @@ public final class DeadLettersCommand extends CommandGroup {
 
   /// `dcore dead-letters delete`.
   @Command(name = "delete", description = "Deletes a dead letter.")
-  static final class Delete extends OfOne {
+  static final class Delete extends SingleLetterCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return ask(MessagingApi.DISCARD, "deleted");

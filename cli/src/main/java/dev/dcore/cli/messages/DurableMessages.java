@@ -118,6 +118,6 @@ final class DurableMessages implements TopicFollower.Handler {
     return (lost == 0 ? "" : Output.count(lost, "message") + " expired unread\n")
         + message.number()
         + ": "
-        + MessageText.among(message.bytes());
+        + MessageText.ofOneLine(message.bytes());
   }
 }

@@ -13,17 +13,18 @@ import java.util.Base64;
 public final class MessageText {
   private MessageText() {}
 
-  public static byte[] bytes(String typed) throws IOException {
-    String text = typed.strip();
+  /// Encodes a command-line argument as a message body.
+  public static byte[] bytes(String argument) throws IOException {
+    String text = argument.strip();
     if (text.startsWith("{") || text.startsWith("[")) {
       try {
         var _ = JSON.std.anyFrom(text);
         return text.getBytes(StandardCharsets.UTF_8);
       } catch (IOException _) {
-        // Plain text that only starts like JSON, such as "[WARN] disk full".
+        // This is plain text that merely starts like JSON, such as "[WARN] disk full".
       }
     }
-    return JSON.std.asBytes(typed);
+    return JSON.std.asBytes(argument);
   }
 
   /// Formats a message for display.
@@ -33,23 +34,24 @@ public final class MessageText {
       return Base64.getEncoder().encodeToString(message) + " (base64)";
     }
     // Escape the text only if standard output is a terminal.
-    return Terminal.OUTPUT.isOne() ? ShownText.lines(typed(text)) : typed(text);
+    return Terminal.OUTPUT.isOne() ? ShownText.lines(unquote(text)) : unquote(text);
   }
 
-  /// Like [#of(byte\[\])], but for a message that is printed as one of many. If the output is a
-  /// terminal, the message is formatted as a single line.
-  static String among(byte[] message) {
+  /// Formats a message for display in a stream of messages. If the output is a terminal, line
+  /// breaks are escaped, so that each message takes one line.
+  static String ofOneLine(byte[] message) {
     return Terminal.OUTPUT.isOne() ? ShownText.of(of(message)) : of(message);
   }
 
-  /// Returns a message as it was typed or sent, for input to another program.
+  /// Returns the message's content as input for another program. A JSON string is unquoted, and
+  /// nothing is escaped.
   public static byte[] exact(byte[] message) {
     String text = Texts.ofValid(message);
-    return text == null ? message : typed(text).getBytes(StandardCharsets.UTF_8);
+    return text == null ? message : unquote(text).getBytes(StandardCharsets.UTF_8);
   }
 
   /// Removes the quoting from a JSON string. Any other text is returned unchanged.
-  private static String typed(String text) {
+  private static String unquote(String text) {
     if (text.startsWith("\"")) {
       try {
         return JSON.std.beanFrom(String.class, text);

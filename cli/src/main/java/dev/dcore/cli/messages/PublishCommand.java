@@ -35,14 +35,14 @@ public final class PublishCommand extends AskingCommand {
         "Saves the message in the store, where `dcore subscribe TOPIC --as NAME` can read it.",
         "Returns once the message is durable on a majority of the voters."
       })
-  private boolean keep;
+  private boolean durable;
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return keep ? keep() : publish(agents, output, topic, null, message);
+    return durable ? publishDurably() : publish(agents, output, topic, null, message);
   }
 
-  private int keep() throws CommandFailed, InterruptedException {
+  private int publishDurably() throws CommandFailed, InterruptedException {
     return agents.askStore(
         agent ->
             output.line(
@@ -92,11 +92,11 @@ public final class PublishCommand extends AskingCommand {
           "How long to keep trying to deliver the message, such as 10m or 1d.",
           "An expired message appears in `dcore dead-letters list`."
         })
-    private @Nullable Duration within;
+    private @Nullable Duration ttl;
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      if (within == null) {
+      if (ttl == null) {
         return publish(agents, output, Messages.INBOX, member, message);
       }
       return AgentCalls.ask(
@@ -107,7 +107,7 @@ public final class PublishCommand extends AskingCommand {
                       .call(
                           MessagingApi.SEND_RELIABLY,
                           new MessagingApi.SendReliably(
-                              member, within, MessageText.bytes(message))),
+                              member, ttl, MessageText.bytes(message))),
                   receipt -> "message " + receipt.number() + " is queued for " + member),
           AgentCalls::refused);
     }

@@ -36,7 +36,7 @@ final class StartConverter implements ITypeConverter<Instant> {
       }
     }
     throw new TypeConversionException(
-        "give start, an age such as 1h, or a time such as 2026-12-21T10:00, not \""
+        "expected `start`, an age such as 1h, or a time such as 2026-12-21T10:00, not \""
             + argument
             + "\"");
   }

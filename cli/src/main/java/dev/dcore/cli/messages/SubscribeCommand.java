@@ -87,6 +87,6 @@ public final class SubscribeCommand extends AskingCommand {
       return notice.name() + " is subscribed to " + ShownText.of(topic);
     }
     String lost = message.lost() == 0 ? "" : message.lost() + " messages were lost\n";
-    return lost + message.from() + ": " + MessageText.among(message.body());
+    return lost + message.from() + ": " + MessageText.ofOneLine(message.body());
   }
 }

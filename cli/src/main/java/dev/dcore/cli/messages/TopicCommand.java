@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {
       TopicCommand.ListTopics.class,
-      TopicCommand.Keep.class,
+      TopicCommand.SetRetention.class,
       TopicCommand.Skip.class,
       TopicCommand.Delete.class
     })
@@ -47,7 +47,7 @@ public final class TopicCommand extends CommandGroup {
     @Option(
         names = "--after",
         paramLabel = "TOPIC",
-        description = "Starts after this topic. The previous page ends with the value to use.")
+        description = "Starts after this topic, the last one on the previous page.")
     private @Nullable String after;
 
     @Override
@@ -98,7 +98,7 @@ public final class TopicCommand extends CommandGroup {
         "Sets how long a topic retains its messages.",
         "The topic removes its oldest messages, even if a subscriber has not read them."
       })
-  static final class Keep extends AskingCommand {
+  static final class SetRetention extends AskingCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
     private String topic = "";
 
@@ -121,6 +121,7 @@ public final class TopicCommand extends CommandGroup {
       if (time == null && size == null) {
         throw CommandFailed.usage("give --ttl, --size or both");
       }
+      // Zero leaves the corresponding limit unchanged.
       var retention =
           new TopicApi.Retention(
               topic, time == null ? Duration.ZERO : time, size == null ? 0 : size);

@@ -1,6 +1,7 @@
 /// Commands that send and receive messages. Start with [MessageText].
 ///
-/// Invariant: this package never changes a member itself. A message's effect is up to its handler.
+/// Invariant: this package never changes a member's state directly. It only delivers messages, and
+/// their handlers decide what happens.
 @NullMarked
 package dev.dcore.cli.messages;
 

@@ -54,8 +54,8 @@ final class GrafanaDashboard {
         + "\n";
   }
 
-  /// Returns the metric's subsystem, which is the second word of its name, such as `store`. Metrics
-  /// of no listed subsystem are grouped under `members`.
+  /// Returns the metric's subsystem, which is the second word of its name, such as `store`. A
+  /// metric that matches none of the listed subsystems is grouped under `members`.
   private static String subsystem(Metric metric) {
     return List.of("network", "raft", "store", "queue", "crdt", "aggregate", "disk", "http")
         .stream()

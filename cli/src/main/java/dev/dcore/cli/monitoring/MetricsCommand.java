@@ -61,10 +61,10 @@ public final class MetricsCommand extends AskingCommand {
   @Option(names = "--watch", description = "Refreshes every two seconds until Ctrl-C.")
   private boolean watch;
 
-  @ArgGroup private Form form = new Form();
+  @ArgGroup private OutputMode mode = new OutputMode();
 
-  /// Forms of the output other than a table.
-  private static final class Form {
+  /// The mutually exclusive options that print something other than the default table.
+  private static final class OutputMode {
     @Option(names = "--csv", description = "Prints CSV with time, agent, metric, labels and value.")
     private boolean csv;
 
@@ -79,11 +79,11 @@ public final class MetricsCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    if (form.rules || form.grafana) {
-      System.out.print(form.rules ? PrometheusRules.render() : GrafanaDashboard.render());
+    if (mode.rules || mode.grafana) {
+      System.out.print(mode.rules ? PrometheusRules.render() : GrafanaDashboard.render());
       return 0;
     }
-    if (form.csv) {
+    if (mode.csv) {
       Output.next("time,agent,metric,labels,value");
     }
     while (true) {
@@ -98,27 +98,27 @@ public final class MetricsCommand extends AskingCommand {
   /// Reads the matching metrics from the agents that the command targets. Skips unresponsive agents
   /// with a warning.
   private Map<String, List<Sample>> read() throws CommandFailed {
-    Map<String, List<Sample>> all = new LinkedHashMap<>();
+    Map<String, List<Sample>> samplesByAgent = new LinkedHashMap<>();
     String failure = "no agent is running: start some with `dcore up --detach`";
     for (AdminClient agent : agents.targets()) {
       try {
-        all.put(agent.name(), samples(agent.within(TIMEOUT)));
+        samplesByAgent.put(agent.name(), samples(agent.within(TIMEOUT)));
       } catch (IOException e) {
         failure = agent.name() + " did not return its metrics: " + e.getMessage();
         System.err.println(failure);
       }
     }
-    if (all.isEmpty()) {
+    if (samplesByAgent.isEmpty()) {
       throw new CommandFailed(failure);
     }
     Pattern wanted = pattern(pattern);
-    all.replaceAll(
+    samplesByAgent.replaceAll(
         (_, samples) ->
             samples.stream().filter(each -> wanted.matcher(each.series()).matches()).toList());
-    if (all.values().stream().allMatch(List::isEmpty)) {
+    if (samplesByAgent.values().stream().allMatch(List::isEmpty)) {
       throw new CommandFailed("no metric matches " + pattern);
     }
-    return all;
+    return samplesByAgent;
   }
 
   /// Scrapes an agent's metrics.
@@ -130,19 +130,19 @@ public final class MetricsCommand extends AskingCommand {
 
   /// Converts the user's glob to a regular expression. The user may omit the common prefix of
   /// dcore's metrics and the suffixes that Prometheus appends.
-  static Pattern pattern(String typed) {
+  static Pattern pattern(String glob) {
     String name =
-        List.of(typed.replace('.', '_').split("\\*", -1)).stream()
+        List.of(glob.replace('.', '_').split("\\*", -1)).stream()
             .map(Pattern::quote)
             .collect(Collectors.joining(".*"));
     return Pattern.compile("(" + MetricsTable.PREFIX + ")?" + name + SUFFIXES);
   }
 
-  private void show(Map<String, List<Sample>> all) throws CommandFailed {
+  private void show(Map<String, List<Sample>> samplesByAgent) throws CommandFailed {
     String now = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
-    if (form.csv || output.json()) {
+    if (mode.csv || output.json()) {
       List<JsonObject> rows = new ArrayList<>();
-      all.forEach((agent, samples) -> samples.forEach(each -> rows.add(row(now, agent, each))));
+      samplesByAgent.forEach((agent, samples) -> samples.forEach(each -> rows.add(row(now, agent, each))));
       if (output.json()) {
         Output.next(watch ? Output.json(rows) : Output.prettyJson(rows));
       } else {
@@ -153,7 +153,7 @@ public final class MetricsCommand extends AskingCommand {
       return;
     }
     MetricsTable table = new MetricsTable();
-    all.forEach(table::add);
+    samplesByAgent.forEach(table::add);
     // With --watch, clear the screen if the output is a terminal. Otherwise print a timestamp.
     String clear = !watch ? "" : Terminal.OUTPUT.isOne() ? CLEAR : "\n" + now + "\n";
     Output.next(clear + table.render().stripTrailing());

@@ -5,10 +5,11 @@ import dev.dcore.node.monitoring.Alert;
 
 /// Generates Prometheus alerting rules from [Alert].
 final class PrometheusRules {
-  /// The start of the YAML file, with two hand-written rules. They have no [Alert], because a
-  /// single agent's metrics cannot reveal these problems. Agents before 0.4 lack
-  /// `dcore_build_info`, so the version rule falls back to `dcore_phase` and counts them all as one
-  /// version.
+  /// The start of the YAML file, with two hand-written rules. These rules are not in [Alert],
+  /// because a single agent's metrics cannot reveal their problems.
+  ///
+  /// Agents before 0.4 do not export `dcore_build_info`. The version rule finds those agents by
+  /// `dcore_phase` instead, and treats them as all running the same version.
   private static final String HEAD =
       """
       groups:

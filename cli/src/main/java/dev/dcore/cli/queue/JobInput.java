@@ -37,11 +37,12 @@ final class JobInput {
     this.utf8 = charset.equals(StandardCharsets.UTF_8);
     // Read UTF-8 input as raw bytes (ISO 8859-1) and decode each line later, so that a decoding
     // error has the right line number.
-    Charset read = utf8 ? StandardCharsets.ISO_8859_1 : charset;
-    this.lines = new BufferedReader(new InputStreamReader(bytes, read.newDecoder()));
+    Charset readerCharset = utf8 ? StandardCharsets.ISO_8859_1 : charset;
+    this.lines = new BufferedReader(new InputStreamReader(bytes, readerCharset.newDecoder()));
   }
 
-  /// @return the next job, or null at the end of the input
+  /// Returns the next job, or null at the end of the input.
+  ///
   /// @throws IOException if the input is not text, or contains malformed JSON
   @Nullable String next() throws IOException {
     for (String line = line(); line != null; line = line()) {
@@ -78,16 +79,16 @@ final class JobInput {
 
   private String json(String first) throws IOException {
     int firstLineNumber = lineNumber;
-    StringBuilder all = new StringBuilder(first);
-    for (int open = depth(first); open > 0 && all.length() <= JSON_CHARS_MAX; ) {
+    StringBuilder buffer = new StringBuilder(first);
+    for (int open = depth(first); open > 0 && buffer.length() <= JSON_CHARS_MAX; ) {
       String line = line();
       if (line == null) {
         break;
       }
-      all.append('\n').append(line);
+      buffer.append('\n').append(line);
       open += depth(line);
     }
-    String text = all.toString().strip();
+    String text = buffer.toString().strip();
     if (text.length() > JSON_CHARS_MAX) {
       throw new IOException(
           "the JSON that begins in line "

@@ -54,7 +54,7 @@ public final class QueueCommand extends CommandGroup {
   }
 
   /// The base class of commands that operate on one queue.
-  abstract static class OfQueue extends AskingCommand {
+  abstract static class SingleQueueCommand extends AskingCommand {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
     String queue = "";
   }
@@ -66,7 +66,7 @@ public final class QueueCommand extends CommandGroup {
         "Adds a job to a queue.",
         "Returns once the job is durable on a majority of the voters."
       })
-  static final class Put extends OfQueue {
+  static final class Put extends SingleQueueCommand {
     @Parameters(
         index = "1",
         arity = "0..1",
@@ -111,17 +111,17 @@ public final class QueueCommand extends CommandGroup {
     /// Adds one job through this agent, and returns the agent so that the next job can use it too.
     private AdminClient putAt(AdminClient agent, String text)
         throws CommandFailed, InterruptedException {
-      var _ = AgentCalls.askStore(agent, asked -> put(asked, text));
+      var _ = AgentCalls.askStore(agent, client -> put(client, text));
       return agent;
     }
 
     private int putLines() throws CommandFailed, InterruptedException {
       if (id != null) {
-        throw CommandFailed.usage("--id is for one job: give it as an argument");
+        throw CommandFailed.usage("--id is for one job: pass the job as an argument");
       }
       // Prompt only if standard input is a terminal.
       if (Terminal.INPUT.isOne()) {
-        System.err.println("dcore: type one job per line, and end them with Ctrl-D");
+        System.err.println("dcore: type one job per line, and press Ctrl-D to finish");
       }
       // Pick an agent. The argument names an agent to avoid; empty means none.
       AdminClient agent = agents.ofStore("");
@@ -156,7 +156,7 @@ public final class QueueCommand extends CommandGroup {
         "Acknowledge a finished job with `dcore queue ack QUEUE RECEIPT`. Exits 1 if no job "
             + "is available."
       })
-  static final class Take extends OfQueue {
+  static final class Take extends SingleQueueCommand {
     @Option(
         names = "--max",
         paramLabel = "N",
@@ -171,7 +171,7 @@ public final class QueueCommand extends CommandGroup {
         description =
             "How long an unacknowledged job stays hidden from other workers (default: "
                 + "${DEFAULT-VALUE}).")
-    private Duration time = Duration.ZERO;
+    private Duration visibilityTimeout = Duration.ZERO;
 
     @Option(
         names = {"--timeout", "--wait"},
@@ -181,13 +181,13 @@ public final class QueueCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      long end = System.nanoTime() + wait.toNanos();
+      long deadlineNanos = System.nanoTime() + wait.toNanos();
       while (true) {
-        long left = Math.max(0, (end - System.nanoTime()) / 1_000_000);
-        Duration pollTimeout = Duration.ofMillis(Math.min(left, QueueApi.WAIT_MILLIS_MAX));
+        long remainingMillis = Math.max(0, (deadlineNanos - System.nanoTime()) / 1_000_000);
+        Duration pollTimeout = Duration.ofMillis(Math.min(remainingMillis, QueueApi.WAIT_MILLIS_MAX));
         QueueApi.Taken taken =
-            agents.callStore(QueueApi.TAKE, new QueueApi.Take(queue, max, time, pollTimeout));
-        if (!taken.jobs().isEmpty() || left <= QueueApi.WAIT_MILLIS_MAX) {
+            agents.callStore(QueueApi.TAKE, new QueueApi.Take(queue, max, visibilityTimeout, pollTimeout));
+        if (!taken.jobs().isEmpty() || remainingMillis <= QueueApi.WAIT_MILLIS_MAX) {
           return print(taken);
         }
       }
@@ -211,7 +211,7 @@ public final class QueueCommand extends CommandGroup {
 
   /// The base class of commands that operate on a job that a worker has taken. The receipt from
   /// `dcore queue take` identifies the job.
-  abstract static class OfReceipt extends OfQueue {
+  abstract static class ReceiptCommand extends SingleQueueCommand {
     @Parameters(
         index = "1",
         paramLabel = "RECEIPT",
@@ -245,7 +245,7 @@ public final class QueueCommand extends CommandGroup {
         "Acknowledges a job as done.",
         "Exits 1 if the job has already gone to another worker, or no longer exists."
       })
-  static final class Ack extends OfReceipt {
+  static final class Ack extends ReceiptCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       QueueApi.Acked answer = agents.callStore(QueueApi.ACK, attempt());
@@ -255,7 +255,7 @@ public final class QueueCommand extends CommandGroup {
 
   /// `dcore queue release`.
   @Command(name = "release", description = "Returns a job to the queue for its next attempt.")
-  static final class Release extends OfReceipt {
+  static final class Release extends ReceiptCommand {
     @Option(
         names = "--delay",
         paramLabel = "TIME",
@@ -278,19 +278,19 @@ public final class QueueCommand extends CommandGroup {
 
   /// `dcore queue extend`.
   @Command(name = "extend", description = "Extends a job's visibility timeout.")
-  static final class Extend extends OfReceipt {
+  static final class Extend extends ReceiptCommand {
     @Option(
         names = {"--visibility-timeout", "--time"},
         paramLabel = "TIME",
         defaultValue = "30s",
         description = "The new visibility timeout, counted from now (default: ${DEFAULT-VALUE}).")
-    private Duration time = Duration.ZERO;
+    private Duration visibilityTimeout = Duration.ZERO;
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       QueueApi.Extended answer =
-          agents.callStore(QueueApi.EXTEND, new QueueApi.Extend(attempt(), time));
-      return print(answer, answer.extended(), "extended by " + SpanConverter.text(time.toMillis()));
+          agents.callStore(QueueApi.EXTEND, new QueueApi.Extend(attempt(), visibilityTimeout));
+      return print(answer, answer.extended(), "extended by " + SpanConverter.text(visibilityTimeout.toMillis()));
     }
   }
 
@@ -324,7 +324,7 @@ public final class QueueCommand extends CommandGroup {
     @Option(
         names = "--after",
         paramLabel = "PLACE",
-        description = "Starts after this cursor. The previous page ends with the value to use.")
+        description = "Starts after this cursor, which is printed at the end of the previous page.")
     private @Nullable String after;
 
     @Override
@@ -397,7 +397,7 @@ public final class QueueCommand extends CommandGroup {
 
   /// The base class of commands that operate on one job, or on all dead jobs (those with no
   /// attempts left).
-  abstract static class OfJobs extends OfQueue {
+  abstract static class JobSelectionCommand extends SingleQueueCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "JOB", description = "The job number.")
     @Nullable Long job;
 
@@ -432,7 +432,7 @@ public final class QueueCommand extends CommandGroup {
   @Command(
       name = "retry",
       description = {"Requeues dead jobs and resets their attempts.", "Exits 1 if no job matches."})
-  static final class Retry extends OfJobs {
+  static final class Retry extends JobSelectionCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       requireOneChoice(false, "");
@@ -448,7 +448,7 @@ public final class QueueCommand extends CommandGroup {
         "Deletes one job in any state, all dead jobs, or all jobs.",
         "Exits 1 if no job matches."
       })
-  static final class Delete extends OfJobs {
+  static final class Delete extends JobSelectionCommand {
     @Option(names = "--all", description = "Selects all jobs, including those in flight.")
     private boolean all;
 

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
           + "does not count.",
       "Example: `dcore queue work mails -- ./send-mail`."
     })
-final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<CommandFailed> {
+final class WorkCommand extends QueueCommand.SingleQueueCommand implements Worker.Runner<CommandFailed> {
   /// How long the command gets between SIGTERM and SIGKILL when this worker shuts down. The worker
   /// keeps its claim on the job during that time.
   private static final Duration GRACE = Duration.ofSeconds(20);
@@ -45,9 +45,9 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
   /// job. The command gets less time if the visibility timeout is short.
   private static final Duration GRACE_AFTER_LOSS = Duration.ofMillis(1_500);
 
-  /// How long a stopping worker waits for its pending requests. This is enough for a long poll to
-  /// end by itself, because agents of release 0.2 cannot cancel one.
-  private static final Duration LAST_REQUESTS = Duration.ofSeconds(12);
+  /// How long a stopping worker waits for its pending requests. Agents of release 0.2 cannot cancel
+  /// a long poll, so this must be long enough for the poll to time out.
+  private static final Duration PENDING_REQUESTS_TIMEOUT = Duration.ofSeconds(12);
 
   /// After a signal kills the command, how long to wait and see whether this worker is signalled
   /// too. Ctrl-C and service managers signal both processes, and the command may die first. Such a
@@ -68,7 +68,7 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
       description =
           "Time until another worker gets the job if this worker dies (default: "
               + "${DEFAULT-VALUE}). The worker keeps extending it while the command runs.")
-  private Duration time = Duration.ZERO;
+  private Duration visibilityTimeout = Duration.ZERO;
 
   @Option(
       names = "--idle",
@@ -88,13 +88,13 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    if (time.isPositive() && time.compareTo(Worker.VISIBILITY_MIN) < 0) {
-      time = Worker.VISIBILITY_MIN;
+    if (visibilityTimeout.isPositive() && visibilityTimeout.compareTo(Worker.VISIBILITY_MIN) < 0) {
+      visibilityTimeout = Worker.VISIBILITY_MIN;
     }
     try (StoreSession session = new StoreSession(agents)) {
       Worker<CommandFailed> worker =
           new Worker<>(
-              new LegacyJobs(session.agents()), queue, time, this, StoreSession.retry(null));
+              new LegacyJobs(session.agents()), queue, visibilityTimeout, this, StoreSession.retry(null));
       try (Interrupts _ = Interrupts.to(() -> interrupted(worker))) {
         worker.run(idle);
         return 0;
@@ -117,7 +117,7 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
       int _ = current.command().stop(GRACE);
     }
     try {
-      TakenJob unsettledJob = worker.awaitEnd(LAST_REQUESTS) ? null : worker.unsettled();
+      TakenJob unsettledJob = worker.awaitEnd(PENDING_REQUESTS_TIMEOUT) ? null : worker.unsettled();
       if (unsettledJob != null) {
         System.err.println(
             "dcore: no agent answers, so job "
@@ -151,6 +151,7 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
     if (isStopped()) {
       return Worker.Outcome.CUT_SHORT;
     }
+    // Wait briefly even after a normal exit, because the command may have caught the signal.
     Duration delay = GuardedProcess.isSignal(exitCode) ? SIGNAL_DELAY : SIGNAL_DELAY.dividedBy(10);
     if (signalled.await(delay.toMillis(), TimeUnit.MILLISECONDS)) {
       return Worker.Outcome.CUT_SHORT;
@@ -190,7 +191,7 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
   }
 
   private Duration graceAfterLoss() {
-    Duration maxGrace = Worker.grace(time);
+    Duration maxGrace = Worker.grace(visibilityTimeout);
     return maxGrace.compareTo(GRACE_AFTER_LOSS) < 0 ? maxGrace : GRACE_AFTER_LOSS;
   }
 

@@ -37,14 +37,14 @@ public final class ResourceCommand extends CommandGroup {
   }
 
   /// The base class of the commands that act on a single resource.
-  abstract static class OfOne extends AskingCommand {
+  abstract static class SingleResourceCommand extends AskingCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the resource.")
     String name = "";
   }
 
   /// `dcore resource create`.
   @Command(name = "create", description = "Creates a resource and prints its owner.")
-  static final class Create extends OfOne {
+  static final class Create extends SingleResourceCommand {
     @Option(
         names = "--type",
         required = true,
@@ -141,7 +141,7 @@ public final class ResourceCommand extends CommandGroup {
   @Command(
       name = "explain",
       description = "Explains a resource's placement, and lists other candidate nodes.")
-  static final class Explain extends OfOne {
+  static final class Explain extends SingleResourceCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.lines(
@@ -162,7 +162,7 @@ public final class ResourceCommand extends CommandGroup {
         boolean isOwner = each.name().equals(owner);
         String eligibility =
             isOwner
-                ? refusal == null ? "current owner" : "current owner, against a rule: " + refusal
+                ? refusal == null ? "current owner" : "current owner, but violates a rule: " + refusal
                 : refusal != null ? "no: " + refusal : isNextChoice ? "yes, next choice" : "yes";
         misplaced |= isOwner && refusal != null && resource.movesTo() == null;
         isNextChoice &= isOwner || refusal != null;
@@ -188,7 +188,7 @@ public final class ResourceCommand extends CommandGroup {
 
   /// `dcore resource move`.
   @Command(name = "move", description = "Moves a resource to a node and waits until it arrives.")
-  static final class Move extends OfOne {
+  static final class Move extends SingleResourceCommand {
     @Parameters(index = "1", paramLabel = "NODE", description = "Name of the target node.")
     private String to = "";
 
@@ -202,7 +202,7 @@ public final class ResourceCommand extends CommandGroup {
 
   /// `dcore resource delete`.
   @Command(name = "delete", description = "Stops a resource and deletes it.")
-  static final class Delete extends OfOne {
+  static final class Delete extends SingleResourceCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.line(
@@ -221,8 +221,9 @@ public final class ResourceCommand extends CommandGroup {
         names = "--strategy",
         paramLabel = "NAME",
         description =
-            "least: the least loaded node. hash: by a hash of the names, so that few "
-                + "resources move. local: the node that created it. random: any node.")
+            "How to choose a resource's node. least picks the least loaded node. hash "
+                + "picks by a hash of the resource and node names, so that few resources move. "
+                + "local picks the node that created the resource. random picks any node.")
     private @Nullable String strategy;
 
     @Option(

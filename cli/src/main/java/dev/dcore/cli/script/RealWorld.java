@@ -49,11 +49,12 @@ public final class RealWorld implements World {
   private static final long POLL_NANOS = 2_000_000;
   private static final String NOT_STARTED = "the node is not running";
 
-  /// A ticket is a request id, which the node repeats in its response. A response with this ticket
-  /// blocks the node's event loop until the node is resumed.
+  /// The special ticket that pauses a node. (A ticket is a request id, which the node repeats in
+  /// its response.) Delivering a response with this ticket blocks the node's event loop until the
+  /// node is resumed.
   private static final long PAUSE_TICKET = -1;
 
-  /// The ticket for requests whose responses need not be told apart.
+  /// The ticket for requests whose responses do not have to be matched by id.
   private static final long ASK_TICKET = 1;
 
   /// Failure detector settings that are ten times as fast as the default. The suspicion timeout
@@ -331,10 +332,10 @@ public final class RealWorld implements World {
           Delivery delivery = answers.poll(Math.max(0, remainingNanos), TimeUnit.NANOSECONDS);
           switch (delivery) {
             case null -> throw new ScriptFailed(name + " does not answer");
-            case Delivery.GroupAnswered(long of, var _) when of == ticket -> {
+            case Delivery.GroupAnswered(long responseTicket, var _) when responseTicket == ticket -> {
               return delivery;
             }
-            case Delivery.Completed(long of, var _) when of == ticket -> {
+            case Delivery.Completed(long responseTicket, var _) when responseTicket == ticket -> {
               return delivery;
             }
             default -> {} // A late response to an earlier request.

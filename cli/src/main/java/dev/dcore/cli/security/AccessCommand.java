@@ -38,12 +38,13 @@ public final class AccessCommand extends CommandGroup {
   @Command(
       name = "grant",
       description = {
-        "Creates a token with a role or with rights by name, and prints it.",
-        "read can view everything. operate can also change data and members. administer can "
-            + "also manage voters, keys, certificates and access. --read and --write instead limit "
-            + "NAME to the keys, locks, queues, topics and other things whose names have a prefix. "
-            + "The token is shown only once, "
-            + "and replaces any earlier token of NAME. Client certificates with that name get the same rights."
+        "Creates a token with a role or per-prefix rights, and prints it.",
+        "The read role can view everything. The operate role can also change data and "
+            + "members. The administer role can also manage voters, keys, certificates and "
+            + "access. Alternatively, --read and --write limit access to the keys, locks, "
+            + "queues, topics and other objects whose names start with a given prefix. The "
+            + "token is shown only once, and replaces any earlier token of NAME. Client "
+            + "certificates with that name get the same rights."
       })
   static final class Grant extends AskingCommand {
     @Parameters(
@@ -65,8 +66,9 @@ public final class AccessCommand extends CommandGroup {
         names = "--read",
         paramLabel = "PREFIX",
         description =
-            "Allows reading names with this prefix, such as shared/, or of one kind, such as "
-                + "queues:shared/. Repeatable.")
+            "Allows reading objects whose names have this prefix, such as shared/. To "
+                + "cover only one kind of object, put the kind first, as in queues:shared/. "
+                + "Repeatable.")
     private List<String> read = new ArrayList<>();
 
     @Option(
@@ -126,8 +128,8 @@ public final class AccessCommand extends CommandGroup {
           showPrefixes ? rows : rows.stream().map(row -> row.subList(0, 3)).toList());
     }
 
-    private static String prefixes(List<String> all) {
-      return all.isEmpty() ? "-" : String.join(" ", all);
+    private static String prefixes(List<String> prefixes) {
+      return prefixes.isEmpty() ? "-" : String.join(" ", prefixes);
     }
   }
 
@@ -136,7 +138,8 @@ public final class AccessCommand extends CommandGroup {
       name = "revoke",
       description = {
         "Revokes a token on all agents, almost immediately.",
-        "Also ends the dashboard URLs and join tokens that NAME created, and the rights of client certificates with that name."
+        "Also invalidates the dashboard URLs and join tokens that NAME created. Client "
+            + "certificates with that name lose their rights."
       })
   static final class Revoke extends AskingCommand {
     @Parameters(

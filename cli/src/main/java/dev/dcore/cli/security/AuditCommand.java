@@ -19,20 +19,20 @@ import picocli.CommandLine.Option;
     name = "audit",
     description = {
       "Shows who changed what, and who was refused.",
-      "Merges the audit logs of all agents by time, and needs the role administer. Exits with 1 "
+      "Merges the audit logs of all agents by time, and requires the administer role. Exits with 1 "
           + "if an agent did not answer."
     })
 public final class AuditCommand extends AskingCommand {
   @Option(
       names = "--who",
       paramLabel = "NAME",
-      description = "Only calls of this token holder, user or certificate.")
+      description = "Only calls made by this token holder, user or certificate.")
   private @Nullable String who;
 
   @Option(
       names = "--name",
       paramLabel = "PREFIX",
-      description = "Only calls on keys, queues and other names with this prefix.")
+      description = "Only calls on keys, queues and other objects whose names have this prefix.")
   private @Nullable String name;
 
   @Option(
@@ -108,6 +108,8 @@ public final class AuditCommand extends AskingCommand {
     return text.toString();
   }
 
+  /// Formats the names that a call accessed, followed by the number of omitted names in parentheses
+  /// and any details in brackets.
   private static String names(AuditApi.Line line) {
     String names = joinWithSpaces(line.names());
     return (line.omitted() == 0 ? Output.orDash(names) : names + " (" + line.omitted() + ")")

@@ -34,8 +34,9 @@ import picocli.CommandLine.Parameters;
     name = "certs",
     description = {
       "Shows, issues, renews and revokes agent certificates.",
-      "A cluster on several machines starts with `init` and `dcore agent --authority-dir`. Use "
-          + "`issue` to keep the CA key off the machines, and `client` for etcd's API."
+      "To set up a cluster on several machines, run `init` and pass its directory to "
+          + "`dcore agent --authority-dir`. To keep the CA key off those machines, create each "
+          + "certificate with `issue` instead. Use `client` for clients of etcd's API."
     },
     subcommands = {
       CertsCommand.Show.class,
@@ -57,7 +58,8 @@ public final class CertsCommand extends CommandGroup {
       name = "show",
       description = {
         "Lists the members' certificates and when they expire.",
-        "ISSUES is `yes` for a member that holds the CA key and can sign certificates, and `down` "
+        "The ISSUES column is `yes` for a member that holds the CA key and can sign "
+            + "certificates, and `down` "
             + "for one that holds it but is not running."
       })
   static final class Show extends AskingCommand {
@@ -129,7 +131,8 @@ public final class CertsCommand extends CommandGroup {
 
     @Option(
         names = "--unseen",
-        description = "Revokes NAME even if `dcore certs show` does not list it, as for a client.")
+        description = "Revokes NAME even if `dcore certs show` does not list it. Use this for client "
+            + "certificates.")
     private boolean unseen;
 
     @Override

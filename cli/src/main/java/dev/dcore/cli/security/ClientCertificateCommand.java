@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ClientCertificateCommand implements Callable<Integer> {
   /// Maximum value of `--ttl`, equal to the lifetime of a certificate authority.
-  private static final Duration VALID_MAX = Duration.ofDays(3650);
+  private static final Duration TTL_MAX = Duration.ofDays(3650);
 
   @Mixin private Output output = new Output();
   @Mixin private DataDirectory data = new DataDirectory();
@@ -68,11 +68,11 @@ final class ClientCertificateCommand implements Callable<Integer> {
       names = "--ttl",
       paramLabel = "TIME",
       description = "How long the certificate is valid (default: 365d).")
-  private Duration valid = Authority.VALID;
+  private Duration ttl = Authority.VALID;
 
   @Override
   public Integer call() throws CommandFailed {
-    if (!valid.isPositive() || valid.compareTo(VALID_MAX) > 0) {
+    if (!ttl.isPositive() || ttl.compareTo(TTL_MAX) > 0) {
       throw CommandFailed.usage("--ttl takes a positive time of at most 3650d");
     }
     Path issuer = authority == null ? data.path().resolve(Credentials.DIRECTORY) : authority;
@@ -85,17 +85,17 @@ final class ClientCertificateCommand implements Callable<Integer> {
     try {
       Client client = new Client(Authority.load(issuer).cluster(), name);
       Path to = out == null ? defaultClientDirectory() : out;
-      List<Path> copies = copiesOf(issuer);
+      List<Path> copies = authorityDirectories(issuer);
       reserveName(copies);
-      X509Certificate issued = client.issue(issuer, valid, to);
+      X509Certificate issued = client.issue(issuer, ttl, to);
       IssuedCertificates.record(copies, "client", name, issued, Instant.now());
-      Instant ends = issued.getNotAfter().toInstant();
+      Instant expiry = issued.getNotAfter().toInstant();
       return output.line(
           new JsonObject()
               .with("name", name)
               .with("directory", to.toString())
-              .with("ends", ends.toString()),
-          _ -> "wrote the certificate of " + name + " into " + to + "; it expires at " + ends);
+              .with("ends", expiry.toString()),
+          _ -> "wrote the certificate of " + name + " into " + to + "; it expires at " + expiry);
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -121,7 +121,7 @@ final class ClientCertificateCommand implements Callable<Integer> {
 
   /// Returns all directories that hold the CA's key. There can be several, because every agent
   /// started by `dcore up` has a copy and can issue certificates.
-  private List<Path> copiesOf(Path issuer) throws CommandFailed, IOException {
+  private List<Path> authorityDirectories(Path issuer) throws CommandFailed, IOException {
     List<Path> copies = new ArrayList<>(List.of(issuer));
     Optional<ClusterFile> cluster =
         authority == null ? ClusterFile.read(data.path()) : Optional.empty();

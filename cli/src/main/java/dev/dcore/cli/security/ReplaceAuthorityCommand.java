@@ -27,9 +27,9 @@ import picocli.CommandLine.Option;
     name = "replace-authority",
     description = {
       "Replaces the certificate authority, and reissues the certificates of all live agents.",
-      "The contacted agent holds the new key. Afterwards, agents need the new authority "
-          + "directory if they use one, or else a join token if they were offline. Clients need "
-          + "the new authority.pem."
+      "The contacted agent holds the new key. Afterwards, give the new authority "
+          + "directory to all agents that use --authority-dir. Any other agent that was "
+          + "offline needs a join token. Clients need the new authority.pem."
     })
 final class ReplaceAuthorityCommand extends AskingCommand {
   /// Request timeout. Replacing the CA has four steps, and each contacts the members one at a time.
@@ -39,7 +39,8 @@ final class ReplaceAuthorityCommand extends AskingCommand {
       names = "--authority-dir",
       paramLabel = "DIR",
       description =
-          "The new CA, as `dcore certs init` created it (default: the agent creates one).")
+          "Directory with the new CA, created by `dcore certs init` (default: the agent "
+              + "creates a CA).")
   private @Nullable Path directory;
 
   @Option(

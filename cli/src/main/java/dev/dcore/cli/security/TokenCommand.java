@@ -37,7 +37,8 @@ public final class TokenCommand extends CommandGroup {
         paramLabel = "TIME",
         defaultValue = "1h",
         description =
-            "How long the token is valid, at most as long as this command's own (default: ${DEFAULT-VALUE}).")
+            "How long the join token is valid (default: ${DEFAULT-VALUE}). It cannot "
+                + "outlive the access token that this command uses.")
     private Duration expires = Duration.ofHours(1);
 
     @Override

@@ -26,12 +26,12 @@ class AgentPortsTest {
     ClusterFile cluster = plan.cluster();
     int admin = Address.parse(plan.added().getFirst().admin()).port();
 
-    assertEquals(List.of(), AgentPorts.lost(cluster, plan.added(), data));
-    assertEquals(List.of(), AgentPorts.lost(cluster.withDns(admin), List.of(), data));
+    assertEquals(List.of(), AgentPorts.withPortConflicts(cluster, plan.added(), data));
+    assertEquals(List.of(), AgentPorts.withPortConflicts(cluster.withDns(admin), List.of(), data));
     for (ClusterFile clashing : List.of(cluster.withDns(admin), cluster.withEtcd(admin, true))) {
-      assertEquals(List.of("n1"), AgentPorts.lost(clashing, plan.added(), data));
+      assertEquals(List.of("n1"), AgentPorts.withPortConflicts(clashing, plan.added(), data));
       ClusterFile moved = AgentPorts.replace(clashing, List.of("n1"));
-      assertEquals(List.of(), AgentPorts.lost(moved, plan.added(), data));
+      assertEquals(List.of(), AgentPorts.withPortConflicts(moved, plan.added(), data));
     }
   }
 }

@@ -33,9 +33,9 @@ class HeapReturnTest {
   @Test
   void aLightLoadKeepsHeadroomUntilItEnds() {
     assertFalse(isDue(20, 30));
-    assertEquals(0, heap.roomPercent(20L << 20), "it may be over");
+    assertEquals(0, heap.headroomPercent(20L << 20), "it may be over");
     assertFalse(isDue(40, 80));
-    assertEquals(75, heap.roomPercent(20L << 20), "a minute of it takes 60 MiB");
+    assertEquals(75, heap.headroomPercent(20L << 20), "a minute of it takes 60 MiB");
     assertTrue(isDue(60, 80), "it is not known yet what the state needs");
 
     heap.onCollected(80L << 20);
@@ -43,7 +43,7 @@ class HeapReturnTest {
       assertFalse(isDue(20L * look, 80));
     }
     assertTrue(isDue(180, 80), "the work has ended");
-    assertEquals(0, heap.roomPercent(20L << 20));
+    assertEquals(0, heap.headroomPercent(20L << 20));
   }
 
   private boolean isDue(long allocatedMib, long totalMib) {

@@ -23,14 +23,14 @@ class ProgramsTest {
 
     assertTrue(windows.has("setsid"));
     assertFalse(new Programs(OperatingSystem.LINUX, folder.toString()).has("setsid"));
-    assertEquals(List.of(), windows.detaching());
+    assertEquals(List.of(), windows.detachPrefix());
   }
 
   @Test
   @Needs("posix")
   void withoutSetsidACommandKeepsItsIdAndSurvivesTheTerminalsSignals() throws Exception {
     List<String> command =
-        new ArrayList<>(new Programs(OperatingSystem.MACOS, folder.toString()).detaching());
+        new ArrayList<>(new Programs(OperatingSystem.MACOS, folder.toString()).detachPrefix());
     command.addAll(List.of("sh", "-c", "kill -INT $$; kill -HUP $$; echo $$ \"$0\"", "a  b"));
 
     Process process = new ProcessBuilder(command).start();

@@ -34,7 +34,7 @@ class SpanConverterTest {
         String.valueOf(
             assertThrows(TypeConversionException.class, () -> new SpanConverter().convert(text))
                 .getMessage());
-    assertTrue(said.contains("above 0") && said.contains("1m30s"), said);
+    assertTrue(said.contains("must be positive") && said.contains("1m30s"), said);
   }
 
   @Test

@@ -92,7 +92,7 @@ class AlertChecksTest {
 
   private static List<Finding.Level> levels(Alert alert, String metrics) {
     AlertChecks checks = new AlertChecks();
-    checks.judge("a", "a", Sample.parse(metrics));
+    checks.evaluate("a", "a", Sample.parse(metrics));
     String start = alert.problem("a", "\n").lines().findFirst().orElseThrow();
     return checks.findings(Set.of(), List.of()).stream()
         .filter(each -> each.sentence().startsWith(start))

@@ -52,7 +52,7 @@ class DoctorTest {
 
   private static String stuck(ViewMember... members) {
     ViewInfo view = new ViewInfo("a", 1, true, List.of(members));
-    return AgentChecks.stuck(view).map(Finding::sentence).orElse("");
+    return AgentChecks.findStuckView(view).map(Finding::sentence).orElse("");
   }
 
   @Test
@@ -92,7 +92,7 @@ class DoctorTest {
         .write(directory);
     Files.createDirectories(directory.resolve("guest"));
     Files.writeString(directory.resolve("guest/identity.0"), "");
-    Finding last = new DirectoryChecks(directory).look().getLast();
+    Finding last = new DirectoryChecks(directory).check().getLast();
     assertEquals(Finding.Level.NOTE, last.level());
     assertTrue(last.sentence().contains("guest"), last::toString);
   }
@@ -102,7 +102,7 @@ class DoctorTest {
     ClusterFile cluster = ClusterPlan.make(directory, request()).cluster();
     Files.createDirectories(directory.resolve("n2"));
     Files.writeString(directory.resolve("n2/agent.json"), "{}");
-    List<Finding> found = new AgentChecks(directory).look(cluster);
+    List<Finding> found = new AgentChecks(directory).check(cluster);
     assertEquals(2, found.size(), found::toString);
     assertEquals("n2", found.getFirst().check());
     assertEquals(Finding.Level.WRONG, found.getFirst().level());
@@ -114,7 +114,7 @@ class DoctorTest {
     Path home = Files.createDirectories(directory.resolve("n1"));
     Files.writeString(home.resolve("identity.0"), "damaged");
     Files.writeString(home.resolve("identity.1"), "damaged");
-    Finding first = new AgentChecks(directory).look(cluster).getFirst();
+    Finding first = new AgentChecks(directory).check(cluster).getFirst();
     assertEquals(Finding.Level.WRONG, first.level());
     assertTrue(first.sentence().contains(home.toString()), first::toString);
   }
@@ -164,7 +164,7 @@ class DoctorTest {
     ClusterFile two = three.with(three.nodes().subList(0, 2)).withVoters(List.of(n1, n3));
     two.write(directory);
     AgentChecks checks = new AgentChecks(directory);
-    checks.look(two);
+    checks.check(two);
 
     assertEquals("start it with `dcore up --detach`", checks.remedy(n1, true, false));
     assertTrue(checks.remedy(n3, true, true).contains("`dcore voters --remove " + n3 + "`"));
@@ -174,14 +174,14 @@ class DoctorTest {
     assertTrue(checks.remedy("0c", false, true).contains("highest term"));
     assertFalse(checks.remedy("0c", false, false).contains("restore"), "a stopped voter may do");
     assertTrue(new AgentChecks(directory.resolve("n1")).remedy("0c", false, true).contains("each"));
-    Finding leftover = new DirectoryChecks(directory).look().getLast();
+    Finding leftover = new DirectoryChecks(directory).check().getLast();
     assertTrue(leftover.sentence().contains("keep it until"), leftover::toString);
   }
 
   @Test
   void theDirectoryOfOneAgentIsLookedAt() throws Exception {
     var _ = Node.identity(directory);
-    assertTrue(said().contains("no agent listens"), this::said);
+    assertTrue(said().contains("no agent is running in"), this::said);
     Files.writeString(
         directory.resolve("agent.json"),
         """
@@ -277,17 +277,17 @@ class DoctorTest {
   }
 
   private List<Finding.Level> levels() {
-    return new DirectoryChecks(directory).look().stream().map(Finding::level).toList();
+    return new DirectoryChecks(directory).check().stream().map(Finding::level).toList();
   }
 
   private String said() {
-    return new DirectoryChecks(directory).look().toString();
+    return new DirectoryChecks(directory).check().toString();
   }
 
   private void assertWrong(String named) {
     assertTrue(
         new DirectoryChecks(directory)
-            .look().stream()
+            .check().stream()
                 .anyMatch(
                     found ->
                         found.level() == Finding.Level.WRONG && found.sentence().contains(named)),

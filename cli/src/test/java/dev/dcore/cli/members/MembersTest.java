@@ -102,9 +102,9 @@ class MembersTest {
             Map.of("zone", "a", "rack", "r1"),
             null);
     List<MemberInfo> all = List.of(N1, N2, tagged);
-    assertEquals(List.of(N1, tagged), MembersCommand.wanted(all, "a", Map.of()));
-    assertEquals(List.of(tagged), MembersCommand.wanted(all, null, Map.of("rack", "r1")));
-    assertEquals(List.of(), MembersCommand.wanted(all, "b", Map.of("rack", "r1")));
-    assertEquals(all, MembersCommand.wanted(all, null, Map.of()));
+    assertEquals(List.of(N1, tagged), MembersCommand.filter(all, "a", Map.of()));
+    assertEquals(List.of(tagged), MembersCommand.filter(all, null, Map.of("rack", "r1")));
+    assertEquals(List.of(), MembersCommand.filter(all, "b", Map.of("rack", "r1")));
+    assertEquals(all, MembersCommand.filter(all, null, Map.of()));
   }
 }
