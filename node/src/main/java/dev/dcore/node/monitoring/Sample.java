@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 public record Sample(String series, SortedMap<String, String> labels, double value) {
   private static final Pattern LINE = Pattern.compile("([\\w:]+)(?:\\{(.*)})? (\\S+)");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
 
   /// Parses an agent's response to `GET /metrics`. Lines that are not samples are skipped.
   public static List<Sample> parse(String text) {
@@ -33,9 +34,11 @@ public record Sample(String series, SortedMap<String, String> labels, double val
     SortedMap<String, String> labels = new TreeMap<>();
     Matcher label = LABEL.matcher(text);
     while (label.find()) {
-      labels.put(
-          label.group(1),
-          label.group(2).replace("\\n", "\n").replace("\\\"", "\"").replace("\\\\", "\\"));
+      String value =
+          ESCAPE
+              .matcher(label.group(2))
+              .replaceAll(escape -> escape.group(1).equals("n") ? "\n" : "$1");
+      labels.put(label.group(1), value);
     }
     return labels;
   }
