@@ -41,11 +41,6 @@ final class AeronServers implements KvServers {
   }
 
   @Override
-  public String syncsCountedBy() {
-    return FileSyncs.DESCRIPTION;
-  }
-
-  @Override
   public List<String> command(int node) throws TestbedFailed {
     StringJoiner members = new StringJoiner("|");
     for (int each = 0; each < KvSystem.NODES; each++) {

@@ -36,11 +36,6 @@ final class DcoreServers implements KvServers {
   }
 
   @Override
-  public String syncsCountedBy() {
-    return FileSyncs.DESCRIPTION;
-  }
-
-  @Override
   public List<String> command(int node) {
     Agent agent = agents.get(node);
     List<String> others =

@@ -45,11 +45,6 @@ final class EtcdServers implements KvServers {
   }
 
   @Override
-  public String syncsCountedBy() {
-    return "etcd's metrics: wal_fsync + 2 × backend_commit (each bbolt commit syncs twice)";
-  }
-
-  @Override
   public List<String> command(int node) {
     String client = clientUrls.get(node);
     String peer = peerUrls.get(node);

@@ -35,11 +35,6 @@ interface KvServers {
   /// The names, versions and relevant settings of the store and its client.
   String version() throws TestbedFailed;
 
-  /// Describes, for the report, how [#syncs] obtains its count.
-  default String syncsCountedBy() {
-    return "nothing";
-  }
-
   /// Returns the command that starts or restarts a server.
   List<String> command(int node) throws TestbedFailed;
 

@@ -53,10 +53,6 @@ public final class KvSystem implements AutoCloseable {
     return servers.version();
   }
 
-  String syncsCountedBy() {
-    return servers.syncsCountedBy();
-  }
-
   /// Starts the servers that are not running, with their existing data. Returns when all answer and
   /// there is a leader.
   public void start() throws TestbedFailed, InterruptedException {
@@ -176,7 +172,9 @@ public final class KvSystem implements AutoCloseable {
   /// @param kind either this system's own kind, or one of our remote clients. A remote client is
   ///   given the leader's data directory, from which it reads the leader's address
   KvLoader loader(KvKind kind) throws TestbedFailed, InterruptedException {
-    return loader(kind, kind == place.kind() ? leaderConnectionDetails() : List.of(home(leader()).toString()));
+    return loader(
+        kind,
+        kind == place.kind() ? leaderConnectionDetails() : List.of(home(leader()).toString()));
   }
 
   /// Starts a load process that knows all servers, and finds a new leader by itself.

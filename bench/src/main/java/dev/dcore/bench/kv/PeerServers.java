@@ -34,11 +34,6 @@ final class PeerServers implements KvServers {
   }
 
   @Override
-  public String syncsCountedBy() {
-    return ratis ? FileSyncs.DESCRIPTION : "RocksDB's ticker rocksdb.wal.synced in each server";
-  }
-
-  @Override
   public List<String> command(int node) throws TestbedFailed {
     List<String> arguments = new ArrayList<>();
     arguments.add(place.data(node).toString());

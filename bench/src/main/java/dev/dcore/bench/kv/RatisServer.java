@@ -57,6 +57,7 @@ public final class RatisServer {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
         properties, TimeDuration.valueOf(0, TimeUnit.MILLISECONDS));
+    GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
     GrpcConfigKeys.Server.setPort(
         properties, Integer.parseInt(servers.get(node).replaceFirst(".*:", "")));
     RaftServer server =

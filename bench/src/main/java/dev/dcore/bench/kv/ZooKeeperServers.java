@@ -34,11 +34,6 @@ final class ZooKeeperServers implements KvServers {
   }
 
   @Override
-  public String syncsCountedBy() {
-    return "ZooKeeper's fsynctime metric, which has one sample per log sync";
-  }
-
-  @Override
   public List<String> command(int node) throws TestbedFailed {
     Path data = place.data(node);
     Path configuration = data.resolve("zoo.cfg");
@@ -99,8 +94,7 @@ final class ZooKeeperServers implements KvServers {
   private String value(int node, String name) throws TestbedFailed {
     try (Socket socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(node)),
-          TIMEOUT_MILLIS);
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(node)), TIMEOUT_MILLIS);
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.getOutputStream().write("mntr".getBytes(StandardCharsets.US_ASCII));
       String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
