@@ -75,6 +75,7 @@ final class EtcdServers implements KvServers {
     String metrics = metrics(node);
     return (long)
         (metric(metrics, "etcd_disk_wal_fsync_duration_seconds_count")
+            // Each commit of bbolt syncs twice.
             + 2 * metric(metrics, "etcd_disk_backend_commit_duration_seconds_count"));
   }
 

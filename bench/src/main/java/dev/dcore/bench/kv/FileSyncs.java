@@ -16,9 +16,6 @@ import jdk.jfr.consumer.RecordingFile;
 /// Counts the file syncs of other JVMs with Flight Recorder, instead of trusting a store's own
 /// counter. A sync may take a second to appear in the count. Not thread-safe.
 final class FileSyncs {
-  /// A human-readable description of how the syncs are counted.
-  static final String DESCRIPTION = "the JDK's event jdk.FileForce in each server";
-
   private static final String EVENT = "jdk.FileForce";
   private static final String RECORDING = "syncs";
   private static final Duration JCMD_TIMEOUT = Duration.ofSeconds(30);

@@ -1,7 +1,7 @@
 /// Measures how long resource placement takes, and how requests fare while all nodes are replaced.
 /// Start with [Resources].
 ///
-/// Invariant: this package never measures inside the processes that are replaced.
+/// Invariant: this package never times requests inside the processes that are replaced.
 @NullMarked
 package dev.dcore.bench.resources;
 

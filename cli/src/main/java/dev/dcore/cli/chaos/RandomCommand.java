@@ -106,7 +106,7 @@ final class RandomCommand extends AskingCommand {
     text.append(
         outcome.violation().isEmpty()
             ? "all answers are linearizable\n"
-            : "NOT linearizable: " + outcome.violation() + "\n");
+            : outcome.violation() + "\n");
     missed.forEach(each -> text.append("NOT as expected: ").append(each).append('\n'));
     return text.toString();
   }

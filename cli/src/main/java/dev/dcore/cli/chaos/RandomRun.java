@@ -53,7 +53,7 @@ final class RandomRun {
   /// Results of a run.
   ///
   /// @param figures the metrics by name, with latencies in milliseconds
-  /// @param violation why the history is not linearizable, or empty if it is
+  /// @param violation why the linearizability check failed or was undecided, or empty if it passed
   record Outcome(Map<String, Double> figures, String violation) {
     boolean passed() {
       return violation.isEmpty() && figures.getOrDefault("kv.lost", 1.0) == 0;
@@ -158,7 +158,7 @@ final class RandomRun {
     KeyValueModel model = new KeyValueModel();
     return switch (Linearizability.check(model, results.history())) {
       case Verdict.Linearizable _ -> "";
-      case Verdict.Violation violation -> HistoryPicture.text(model, violation);
+      case Verdict.Violation violation -> "NOT linearizable: " + HistoryPicture.text(model, violation);
       case Verdict.Unknown(Object part, long steps) ->
           "could not decide whether " + part + " is linearizable within " + steps + " steps";
     };
