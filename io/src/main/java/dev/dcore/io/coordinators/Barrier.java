@@ -14,7 +14,7 @@ public abstract class Barrier {
   ///
   /// @throws NotGranted if the wait times out
   /// @throws IllegalArgumentException if other programs wait with a different number of parties
-  public abstract void await(Duration atMost) throws KvStoreFailed, InterruptedException;
+  public abstract void await(Duration timeout) throws KvStoreFailed, InterruptedException;
 
   /// Closes the barrier if it is open.
   public abstract void reset() throws KvStoreFailed, InterruptedException;

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// A handle to a running [Controller], a loop that lists and watches a range of keys. The loop
-/// passes each change to a [Duty], which decides what to write in response. Closing the handle
-/// stops the loop.
+/// passes each change to a [Duty], a callback that decides what to write in response. Closing the
+/// handle stops the loop.
 ///
 /// After [#takePart], the duty also receives the lease of the client's session. If the session is
 /// lost, a new session is opened and the duty receives the new lease.
@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// The duty is called on the client's single coordination thread, and must not block that thread.
 @Internal
 public final class Control implements AutoCloseable {
-  /// Delay before retrying after an authentication failure. A restarted agent issues a new token,
-  /// so the retry can succeed once the client has read that token from the agent's data directory.
+  /// Delay before retrying after an authentication failure. Such a failure can be temporary: a
+  /// restarted server issues a new access token, which the client then reads from the server's data
+  /// directory.
   private static final Duration TOKEN_RETRY = Duration.ofSeconds(1);
 
   private final SessionLoop loop;
@@ -89,11 +90,11 @@ public final class Control implements AutoCloseable {
     boolean _ = loop.run(() -> runner.step(new HolderInput.Joined(lease)));
   }
 
-  private void onSessionLost(ProtocolRunner ended, String reason) {
+  private void onSessionLost(ProtocolRunner lostSession, String reason) {
     boolean _ = loop.run(() -> runner.step(new HolderInput.Lost(reason)));
     ErrorCode code =
-        ended.held.isCompletedExceptionally()
-            ? ErrorCode.of(ended.held.exceptionNow())
+        lostSession.held.isCompletedExceptionally()
+            ? ErrorCode.of(lostSession.held.exceptionNow())
             : ErrorCode.UNAVAILABLE;
     if (code == ErrorCode.PERMISSION_DENIED) {
       boolean _ = run(() -> duty.onFailure(Duty.SESSION, code, reason));

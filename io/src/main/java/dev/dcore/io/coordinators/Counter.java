@@ -17,10 +17,10 @@ public abstract class Counter {
   /// store command.
   ///
   /// @return the counter's value immediately after this addition
-  /// @throws KvStoreFailed if the store fails; if it is [KvStoreFailed#indeterminate], the number
+  /// @throws KvStoreFailed if the store fails; if it is [KvStoreFailed#indeterminate], the amount
   ///   may have been added
   /// @throws ArithmeticException if the sum overflows a `long`
-  public abstract long add(long number) throws KvStoreFailed, InterruptedException;
+  public abstract long add(long amount) throws KvStoreFailed, InterruptedException;
 
   /// Atomically sets the counter if it has the expected value.
   ///

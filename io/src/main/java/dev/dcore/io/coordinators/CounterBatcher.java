@@ -83,12 +83,12 @@ final class CounterBatcher {
   private synchronized List<Call> take(String key) {
     List<Call> batch = new ArrayList<>();
     long total = 0;
-    for (Iterator<Call> each = waiting.getOrDefault(key, Set.of()).iterator(); each.hasNext(); ) {
-      Call call = each.next();
+    for (Iterator<Call> queued = waiting.getOrDefault(key, Set.of()).iterator(); queued.hasNext(); ) {
+      Call call = queued.next();
       if (total == 0 || ((total < 0) == (call.amount < 0) && sumFitsInLong(total, call.amount))) {
         total += call.amount;
         batch.add(call);
-        each.remove();
+        queued.remove();
       }
     }
     if (batch.isEmpty()) {
@@ -119,24 +119,24 @@ final class CounterBatcher {
   private long compareAndSet(byte[] key, List<Call> batch)
       throws KvStoreFailed, InterruptedException {
     while (true) {
-      KvItem found = StoreCalls.get(store, key).orElse(null);
-      long currentValue = number(found);
+      KvItem item = StoreCalls.get(store, key).orElse(null);
+      long currentValue = number(item);
       long sum = currentValue;
       for (Call call : batch) {
         sum += sumFitsInLong(sum, call.amount) ? call.amount : 0;
       }
-      if (replace(key, found, sum)) {
+      if (replace(key, item, sum)) {
         return currentValue;
       }
     }
   }
 
-  /// Sets a counter, unless its key has been written since `found` was read. Returns whether it was
+  /// Sets a counter, unless its key has been written since `item` was read. Returns whether it was
   /// set.
-  boolean replace(byte[] key, @Nullable KvItem found, long number)
+  boolean replace(byte[] key, @Nullable KvItem item, long number)
       throws KvStoreFailed, InterruptedException {
     KvCompare unchanged =
-        found == null ? KvCompare.absent(key) : KvCompare.revisionIs(key, found.revision());
+        item == null ? KvCompare.absent(key) : KvCompare.revisionIs(key, item.revision());
     KvOp put = new KvOp.Put(key, Bytes.utf8(Long.toString(number)));
     KvMutation change = new KvMutation.Txn(List.of(unchanged), List.of(put), List.of());
     return StoreCalls.await(store.execute(change), KvAnswer.Decided.class).succeeded();

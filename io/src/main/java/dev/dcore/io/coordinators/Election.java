@@ -14,8 +14,8 @@ public abstract class Election {
   /// The program remains the leader until it closes or loses the grant.
   ///
   /// @throws NotGranted if the wait times out
-  public Grant lead(Duration atMost) throws KvStoreFailed, InterruptedException {
-    return lock().acquire(atMost);
+  public Grant lead(Duration timeout) throws KvStoreFailed, InterruptedException {
+    return lock().acquire(timeout);
   }
 
   /// Returns the lock that implements this election. The first contender in the lock's queue is the

@@ -38,7 +38,7 @@ public abstract class FencedLock implements java.util.concurrent.locks.Lock {
   /// end the wait: the thread moves to the end of the queue, and returns with its interrupt status
   /// set.
   ///
-  /// @throws LockLost if the thread has lost this lock and does not know yet
+  /// @throws LockLost if the thread has lost this lock and no earlier call has reported the loss
   /// @throws IllegalMonitorStateException if this is a write lock, and the thread holds only the
   ///   read lock
   @Override
@@ -48,7 +48,7 @@ public abstract class FencedLock implements java.util.concurrent.locks.Lock {
   @Override
   public abstract void lockInterruptibly() throws InterruptedException;
 
-  /// Acquires the lock if it is free and nothing waits for it. This asks the store, and returns
+  /// Acquires the lock if it is free and has no waiters. This call contacts the store, and returns
   /// false after a few seconds if the store does not respond.
   @Override
   public abstract boolean tryLock();
@@ -71,7 +71,7 @@ public abstract class FencedLock implements java.util.concurrent.locks.Lock {
   @Override
   public Condition newCondition() {
     throw new UnsupportedOperationException(
-        "a distributed lock has no conditions: watch a key, or use a queue or a barrier");
+        "a distributed lock does not support conditions; watch a key, or use a queue or a barrier");
   }
 
   /// Returns the fencing token that this thread received with the lock. Reentrant locking does not

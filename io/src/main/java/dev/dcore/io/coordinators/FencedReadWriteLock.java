@@ -4,11 +4,12 @@ import dev.dcore.kernel.annotations.Api;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /// A distributed [ReadWriteLock]. Readers and writers acquire it in order of arrival, except that a
-/// thread that holds it can always take the read lock again. Thread-safe.
+/// current holder can always take the read lock. Thread-safe.
 ///
 /// A writer downgrades by taking the read lock and then releasing the write lock. No other writer
-/// comes in between. Other readers are admitted at once, unless a writer is already waiting or the
-/// store does not respond: then they wait until the read lock is released too.
+/// can acquire the lock between those two steps. Other readers are normally admitted at once.
+/// However, if a writer is already waiting or the store does not respond, they must wait until the
+/// former writer has released its read lock too.
 ///
 /// A reader cannot upgrade, because it would wait for itself. If it asks for the write lock,
 /// `tryLock` returns false and `lock` throws `IllegalMonitorStateException`.

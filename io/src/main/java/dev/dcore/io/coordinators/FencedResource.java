@@ -30,7 +30,7 @@ public final class FencedResource {
   public synchronized <T, E extends Exception> T run(long fencingToken, Step<T, E> step) throws E {
     if (fencingToken < highestToken) {
       throw new IllegalStateException(
-          "the holder with token " + highestToken + " has taken over from " + fencingToken);
+          "the fencing token " + fencingToken + " is stale; the highest token is " + highestToken);
     }
     highestToken = fencingToken;
     return step.run();

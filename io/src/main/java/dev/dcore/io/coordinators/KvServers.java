@@ -29,7 +29,7 @@ public record KvServers(
     endpoints = List.copyOf(endpoints);
     if (space.contains("/")) {
       throw new IllegalArgumentException(
-          "the space \"" + space + "\" has a slash, so its keys could overlap another space's");
+          "the space \"" + space + "\" must not contain a slash, or its keys could overlap" + " those of another space");
     }
   }
 

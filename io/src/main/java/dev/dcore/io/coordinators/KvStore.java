@@ -91,7 +91,8 @@ public interface KvStore extends AutoCloseable {
                 "only the Raft store reports previous values and progress; watch without them"));
   }
 
-  /// Ends all watches, and all leases that only this connection keeps alive.
+  /// Closes this connection and ends its watches. Leases that no other connection keeps alive also
+  /// end.
   @Override
   void close();
 

@@ -12,8 +12,8 @@ public class KvStoreFailed extends DcoreException {
 
   /// Creates the exception, for example to throw it from a fake in a test. The code determines
   /// whether the failure is [#indeterminate], which means that the request may have taken effect.
-  public KvStoreFailed(ErrorCode code, String sentence) {
-    super(code, sentence);
+  public KvStoreFailed(ErrorCode code, String message) {
+    super(code, message);
   }
 
   /// Creates a failure with the code [ErrorCode#INDETERMINATE] if `indeterminate` is true, and
@@ -21,7 +21,7 @@ public class KvStoreFailed extends DcoreException {
   ///
   /// @hidden
   @Internal
-  public KvStoreFailed(String sentence, boolean indeterminate) {
-    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, sentence);
+  public KvStoreFailed(String message, boolean indeterminate) {
+    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, message);
   }
 }

@@ -42,19 +42,19 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// Null in a test fake, which must override the methods that use this field.
   private final @Nullable Program program;
 
-  /// For each group in which this program has announced itself, the registry that made the
-  /// announcement. The map's key is the group's key prefix.
+  /// The registries through which this program has joined groups, indexed by the group's key
+  /// prefix.
   private final Map<String, StoreRegistry> announcers = new ConcurrentHashMap<>();
 
   /// Whether this object has a single owner, is shared by several users, or is closed. [#close] has
   /// no effect while it is shared.
-  private enum Use {
-    SOLE,
+  private enum Ownership {
+    EXCLUSIVE,
     SHARED,
-    ENDED
+    CLOSED
   }
 
-  private final AtomicReference<Use> use = new AtomicReference<>(Use.SOLE);
+  private final AtomicReference<Ownership> ownership = new AtomicReference<>(Ownership.EXCLUSIVE);
 
   /// @param store the underlying store. Its owner must close it after closing this object
   /// @param name this program's unique name, which other programs see
@@ -127,12 +127,12 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// @param permits 1 to 500, the same number in all programs
   public Lock semaphore(String name, int permits) {
     if (permits < 1 || permits > 500) {
-      throw new IllegalArgumentException("a semaphore has 1 to 500 permits, not " + permits);
+      throw new IllegalArgumentException("a semaphore must have 1 to 500 permits, not " + permits);
     }
     String prefix = Names.prefix("permits", name);
     return newQueueLock(
         name,
-        new StoreLock.Queue(prefix + permits + StoreLock.OF_PERMITS, prefix, prefix, permits),
+        new StoreLock.Queue(prefix + permits + StoreLock.PERMITS_SEPARATOR, prefix, prefix, permits),
         exclusiveQueue("gate", name));
   }
 
@@ -226,7 +226,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
 
   /// Returns whether this handle has been closed and accepts no more calls.
   public boolean isClosed() {
-    return program == null ? use.get() == Use.ENDED : program.loop.isClosed();
+    return program == null ? ownership.get() == Ownership.CLOSED : program.loop.isClosed();
   }
 
   /// Stops without notifying the store, as if the program had crashed. For tests and emergencies.
@@ -245,13 +245,13 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// @hidden
   @Internal
   public boolean share() {
-    return !isClosed() && use.compareAndExchange(Use.SOLE, Use.SHARED) != Use.ENDED;
+    return !isClosed() && ownership.compareAndExchange(Ownership.EXCLUSIVE, Ownership.SHARED) != Ownership.CLOSED;
   }
 
   /// Releases everything that this program holds, unless this object is [shared][#share].
   @Override
   public void close() {
-    if (use.compareAndExchange(Use.SOLE, Use.ENDED) != Use.SHARED) {
+    if (ownership.compareAndExchange(Ownership.EXCLUSIVE, Ownership.CLOSED) != Ownership.SHARED) {
       closeForAll();
     }
   }

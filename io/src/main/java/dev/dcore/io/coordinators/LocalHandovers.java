@@ -62,8 +62,9 @@ final class LocalHandovers {
     }
   }
 
-  /// Tracks a claim until it ends, provided that it is exclusive. A claim is exclusive if the lock
-  /// has a single permit and the claim's own key lies in the range of keys that it waits for.
+  /// Tracks a claim until it ends, provided that it is exclusive. Semaphore claims are ignored, and
+  /// so are readers. A reader waits only for writers, so it can be recognised by its own key being
+  /// outside `place.ahead()`, the range of keys that it waits for.
   void add(Claim.Place place, Claim claim, ProtocolRunner runner) {
     if (place.permits() > 1 || !place.ahead().contains(place.key())) {
       return;

@@ -57,10 +57,10 @@ final class LocalQueues {
 
   /// Puts a caller at the end of a lock's queue.
   ///
-  /// @param competes whether callers of this kind exclude each other, as writers do
-  synchronized Turn join(String lock, boolean competes) {
+  /// @param exclusive whether callers of this kind exclude each other, as writers do
+  synchronized Turn join(String lock, boolean exclusive) {
     WaitQueue queue = queues.computeIfAbsent(lock, _ -> new WaitQueue());
-    Turn turn = new Turn(lock, queue, competes ? ADMITTED_MAX : SHARING_ADMITTED_MAX);
+    Turn turn = new Turn(lock, queue, exclusive ? ADMITTED_MAX : SHARING_ADMITTED_MAX);
     queue.waiting.add(turn);
     queue.advance();
     return turn;
@@ -122,11 +122,11 @@ final class LocalQueues {
     /// Queries the store about the lock. If [#ADMITTED_MAX] or more callers are admitted and a
     /// query is already in flight, the caller shares that query's result instead of sending
     /// another.
-    CompletableFuture<KvAnswer> query(Supplier<CompletableFuture<KvAnswer>> ask) {
+    CompletableFuture<KvAnswer> query(Supplier<CompletableFuture<KvAnswer>> send) {
       synchronized (LocalQueues.this) {
         CompletableFuture<KvAnswer> query = queue.query;
         if (query == null || query.isDone() || queue.admitted < ADMITTED_MAX) {
-          query = ask.get();
+          query = send.get();
           queue.query = query;
         }
         return query;

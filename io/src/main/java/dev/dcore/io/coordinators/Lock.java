@@ -16,16 +16,16 @@ public abstract class Lock {
 
   /// Waits until this program holds the lock.
   ///
-  /// @param atMost the maximum time to wait. With zero, the lock is acquired only if it is free.
+  /// @param timeout the maximum time to wait. With zero, the lock is acquired only if it is free.
   ///   Finding that out can still take a few seconds, or up to 20 seconds if many of this program's
   ///   threads are acquiring the lock
   /// @throws NotGranted if the wait times out. [NotGranted#taken] tells whether others hold the
   ///   lock or the store did not respond. The store always gets a few seconds to respond, even if
-  ///   `atMost` is shorter
+  ///   `timeout` is shorter
   /// @throws KvStoreFailed if the store refuses the request
   /// @throws IllegalArgumentException if others hold the semaphore with a different number of
   ///   permits
-  public abstract Grant acquire(Duration atMost) throws KvStoreFailed, InterruptedException;
+  public abstract Grant acquire(Duration timeout) throws KvStoreFailed, InterruptedException;
 
   /// Returns this lock as a `java.util.concurrent.locks.Lock`, which is reentrant and is owned by
   /// the thread that locks it. For a semaphore, each thread holds one permit, however often it

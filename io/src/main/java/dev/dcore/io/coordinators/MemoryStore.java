@@ -97,7 +97,7 @@ public final class MemoryStore implements KvStore {
   public CompletableFuture<Notices> watch(KvWatch watch) {
     return run(
         answer -> {
-          Watching newWatch = new Watching(++memory.lastWatch, memory.keys.position());
+          OpenWatch newWatch = new OpenWatch(++memory.lastWatchId, memory.keys.position());
           String refusal = memory.keys.watch(newWatch.id, watch);
           if (refusal.isEmpty()) {
             memory.watches.put(newWatch.id, newWatch);
@@ -153,8 +153,8 @@ public final class MemoryStore implements KvStore {
     // This field and those below are accessed only on the thread of `loop`.
     final MemoryKeys keys = new MemoryKeys(StoreLimits.DEFAULT, System.nanoTime());
     final Set<MemoryStore> connections = new LinkedHashSet<>();
-    final Map<Long, Watching> watches = new LinkedHashMap<>();
-    long lastWatch;
+    final Map<Long, OpenWatch> watches = new LinkedHashMap<>();
+    long lastWatchId;
     private long nextWakeNanos = Companion.NEVER;
 
     Memory() {
@@ -162,9 +162,9 @@ public final class MemoryStore implements KvStore {
     }
 
     void leave(MemoryStore connection) {
-      for (Watching watching : List.copyOf(watches.values())) {
-        if (watching.store() == connection) {
-          watching.end(closed());
+      for (OpenWatch watch : List.copyOf(watches.values())) {
+        if (watch.store() == connection) {
+          watch.end(closed());
         }
       }
       connections.remove(connection);
@@ -180,9 +180,9 @@ public final class MemoryStore implements KvStore {
         keys.endLeases(now);
       }
       for (long ready : keys.ready()) {
-        Watching watching = watches.get(ready);
-        if (watching != null) {
-          watching.offer();
+        OpenWatch watch = watches.get(ready);
+        if (watch != null) {
+          watch.offer();
         }
       }
       long deadline = keys.deadlineNanos();
@@ -201,12 +201,12 @@ public final class MemoryStore implements KvStore {
   }
 
   /// One open watch of this connection.
-  private final class Watching implements Notices {
+  private final class OpenWatch implements Notices {
     private final long id;
     private final long position;
     private @Nullable CompletableFuture<List<WatchNotice>> pendingNext;
 
-    Watching(long id, long position) {
+    OpenWatch(long id, long position) {
       this.id = id;
       this.position = position;
     }
@@ -251,13 +251,13 @@ public final class MemoryStore implements KvStore {
               });
     }
 
-    void end(IllegalStateException why) {
+    void end(IllegalStateException cause) {
       memory.keys.endWatch(id);
       memory.watches.remove(id);
       CompletableFuture<List<WatchNotice>> next = pendingNext;
       if (next != null) {
         pendingNext = null;
-        next.completeExceptionally(why);
+        next.completeExceptionally(cause);
       }
     }
 

@@ -11,12 +11,12 @@ public final class NotGranted extends KvStoreFailed {
   private final boolean taken;
 
   /// Creates the exception, for example to throw it from a fake in a test.
-  public NotGranted(String sentence) {
-    this(sentence, true);
+  public NotGranted(String message) {
+    this(message, true);
   }
 
-  NotGranted(String sentence, boolean taken) {
-    super(ErrorCode.TIMEOUT, sentence);
+  NotGranted(String message, boolean taken) {
+    super(ErrorCode.TIMEOUT, message);
     this.taken = taken;
   }
 

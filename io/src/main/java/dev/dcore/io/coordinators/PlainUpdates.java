@@ -18,7 +18,7 @@ record PlainUpdates(KvStore.Notices notices) implements KvStore.Batches<KvUpdate
 
   @Override
   public CompletableFuture<List<KvUpdate>> next() {
-    return notices.next().thenApply(all -> all.stream().map(PlainUpdates::update).toList());
+    return notices.next().thenApply(batch -> batch.stream().map(PlainUpdates::update).toList());
   }
 
   @Override
@@ -31,7 +31,7 @@ record PlainUpdates(KvStore.Notices notices) implements KvStore.Batches<KvUpdate
       case WatchNotice.Events(long revision, List<KvEvent> events) ->
           new KvUpdate.Changes(
               revision,
-              events.stream().map(each -> new KvChange(each.item(), Optional.empty())).toList());
+              events.stream().map(event -> new KvChange(event.item(), Optional.empty())).toList());
       case WatchNotice.Resync(long revision) -> new KvUpdate.Resync(revision);
     };
   }

@@ -38,7 +38,7 @@ final class ProtocolRunner {
 
   /// The request ids of all watches that the protocol has asked for and not ended. A watch also
   /// appears in `watches` once the store has opened it.
-  private final Set<Integer> watching = new HashSet<>();
+  private final Set<Integer> requestedWatches = new HashSet<>();
 
   private final Map<Integer, KvStore.Notices> watches = new HashMap<>();
 
@@ -53,7 +53,7 @@ final class ProtocolRunner {
   /// Completes when the store has answered the latest request. Confined to the loop.
   CompletableFuture<?> lastRequest = CompletableFuture.completedFuture(null);
 
-  /// The protocol's timer. Confined to the loop.
+  /// When the protocol's timer fires next, or `NEVER` if it is not set. Confined to the loop.
   long wakeNanos = SessionLoop.NEVER;
 
   /// Completes with the lease id when a session opens, or with the fencing token when a claim is
@@ -72,7 +72,7 @@ final class ProtocolRunner {
 
   /// Completes with the store's error message if a request fails because the lease no longer
   /// exists. This happens before the protocol sees the response.
-  final CompletableFuture<String> leaseMissed = new CompletableFuture<>();
+  final CompletableFuture<String> leaseNotFound = new CompletableFuture<>();
 
   /// The time at which the session expires unless it is renewed. It is 0 until the session is open.
   volatile long endNanos;
@@ -120,7 +120,7 @@ final class ProtocolRunner {
           await(request, loop.store().keepAlive(lease));
       case HolderEffect.Watch(int request, var watch) -> onWatch(request, watch);
       case HolderEffect.EndWatch(int request) -> {
-        watching.remove(request);
+        requestedWatches.remove(request);
         endLocalWait.run();
         KvStore.Notices endedWatch = watches.remove(request);
         if (endedWatch != null) {
@@ -146,20 +146,22 @@ final class ProtocolRunner {
     if (!waits) {
       return;
     }
-    watching.add(request);
+    requestedWatches.add(request);
     Claim claim = protocol instanceof Claim waiter ? waiter : null;
     LocalHandovers.Predecessor local = claim == null ? null : loop.handovers().find(claim);
     if (claim == null || local == null) {
       watchStore(request, watch);
       return;
     }
+    // The predecessor is in this process. When it releases the lock, tell the claim that no keys
+    // are ahead of it, as the store would.
     KvAnswer nothingAhead = new KvAnswer.Found(watch.from(), List.of(), false);
     endLocalWait = local.await(claim, () -> onResult(() -> onAnswer(request, nothingAhead, null)));
     loop.runAfter(LocalHandovers.WATCH_DELAY, () -> watchStore(request, watch));
   }
 
   private void watchStore(int request, KvWatch watch) {
-    if (watching.contains(request)) {
+    if (requestedWatches.contains(request)) {
       var _ =
           (protocol instanceof Claim ? loop.watches().watch(watch) : loop.store().watch(watch))
               .whenComplete(
@@ -183,9 +185,8 @@ final class ProtocolRunner {
   }
 
   /// Calls the store, and allows it to complete the future directly on the thread that receives the
-  /// response. That thread must not be blocked, and it never is, because the result goes only to
-  /// [#onResult]. A claim's step never blocks or runs user code, and the steps of other protocols
-  /// are only queued.
+  /// response. This is safe because the only callback, [#onResult], never blocks that thread: a
+  /// claim's step neither blocks nor runs user code, and the steps of other protocols are queued.
   private <T> T inline(Supplier<T> call) {
     return loop.store() instanceof InlineReplies store ? store.inline(call) : call.get();
   }
@@ -203,7 +204,7 @@ final class ProtocolRunner {
     }
     if (response instanceof KvAnswer.Failed refused
         && refused.failure() == KvFailure.NO_SUCH_LEASE) {
-      leaseMissed.complete(refused.message());
+      leaseNotFound.complete(refused.message());
     }
     step(new HolderInput.Answered(request, response));
   }
@@ -212,7 +213,7 @@ final class ProtocolRunner {
       int request, KvStore.@Nullable Notices opened, @Nullable Throwable failure) {
     if (opened == null) {
       onFailure(request, failure);
-    } else if (watching.contains(request)) {
+    } else if (requestedWatches.contains(request)) {
       watches.put(request, opened);
       take(request, opened);
     } else {
@@ -228,7 +229,7 @@ final class ProtocolRunner {
                 (notices, failure) ->
                     onResult(
                         () -> {
-                          if (!watching.contains(request)) {
+                          if (!requestedWatches.contains(request)) {
                             return;
                           }
                           if (failure != null) {
@@ -236,7 +237,7 @@ final class ProtocolRunner {
                             return;
                           }
                           step(new HolderInput.Noticed(request, notices));
-                          if (watching.contains(request)) {
+                          if (requestedWatches.contains(request)) {
                             take(request, from);
                           }
                         }));
@@ -245,11 +246,11 @@ final class ProtocolRunner {
   /// Passes a failure to the protocol, which retries the request. If access was denied, the waiting
   /// caller also fails at once.
   private void onFailure(int request, @Nullable Throwable failure) {
-    KvStoreFailed why = StoreCalls.failure(failure);
-    if (why.code().isDenial()) {
-      held.completeExceptionally(why);
+    KvStoreFailed error = StoreCalls.failure(failure);
+    if (error.code().isDenial()) {
+      held.completeExceptionally(error);
       grantedAtOnce.complete(false);
     }
-    step(new HolderInput.Failed(request, why.code(), why.sentence()));
+    step(new HolderInput.Failed(request, error.code(), error.sentence()));
   }
 }

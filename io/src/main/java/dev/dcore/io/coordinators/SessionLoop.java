@@ -45,7 +45,7 @@ final class SessionLoop implements AutoCloseable {
   static final long ANSWER_NANOS = 2_000_000_000L;
 
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
-  static final String CLOSED = "the coordination is closed";
+  static final String CLOSED = "the coordination client is closed";
 
   /// Longer waits are capped at this, so that their deadline does not overflow.
   private static final Duration WAIT_MAX = Duration.ofDays(36_500);
@@ -66,7 +66,7 @@ final class SessionLoop implements AutoCloseable {
               && done.state() == Future.State.FAILED
               && !isClosed()) {
             throw new IllegalStateException(
-                "a step of a session has failed: " + done.exceptionNow(), done.exceptionNow());
+                "a task on the session loop failed: " + done.exceptionNow(), done.exceptionNow());
           }
         }
       };
@@ -79,7 +79,7 @@ final class SessionLoop implements AutoCloseable {
 
   // The next three fields are confined to the loop.
   /// The steps that wait for the current one to end.
-  private final EffectQueue<Runnable> steps = new EffectQueue<>(this::runReporting);
+  private final EffectQueue<Runnable> steps = new EffectQueue<>(this::runAndReportFailure);
 
   /// The protocols that are running.
   private final Set<ProtocolRunner> runners = new LinkedHashSet<>();
@@ -90,7 +90,7 @@ final class SessionLoop implements AutoCloseable {
   private volatile long tickNanos = NEVER;
 
   /// The latest session, which may have ended. Written only on the loop.
-  private volatile @Nullable ClientSession open;
+  private volatile @Nullable ClientSession latestSession;
 
   private final AtomicLong contenders = new AtomicLong();
   private final LocalQueues callers = new LocalQueues();
@@ -169,13 +169,13 @@ final class SessionLoop implements AutoCloseable {
     return Long.toHexString(lease) + "-" + contenders.incrementAndGet();
   }
 
-  /// A blocking version of [#open]. If the current session is still valid, returns it without
-  /// involving the loop.
+  /// A blocking version of [#open]. If the current session is still valid, returns it
+  /// without involving the loop.
   ClientSession awaitOpen() throws KvStoreFailed, InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    ClientSession last = open;
+    ClientSession last = latestSession;
     return last != null && last.lasts() && !isClosed() ? last : StoreCalls.await(open());
   }
 
@@ -199,12 +199,12 @@ final class SessionLoop implements AutoCloseable {
   }
 
   private ClientSession openNow() {
-    ClientSession last = open;
+    ClientSession last = latestSession;
     if (last != null && !last.runner.ended.isDone()) {
       return last;
     }
     ClientSession newSession = new ClientSession(new ProtocolRunner(this, new Session(leaseNanos)));
-    open = newSession;
+    latestSession = newSession;
     newSession.runner.onEnd(
         () -> {
           String reason = newSession.runner.ended.join().orElse(CLOSED);
@@ -234,8 +234,8 @@ final class SessionLoop implements AutoCloseable {
               // If the store reports that the lease is gone, end the session. Holders are then
               // notified at once, and waiting contenders retry in a new session.
               var _ =
-                  runner.leaseMissed.thenAccept(
-                      why -> session.runner.step(new HolderInput.Lost(why)));
+                  runner.leaseNotFound.thenAccept(
+                      reason -> session.runner.step(new HolderInput.Lost(reason)));
               begin(runner);
             });
     if (!submitted) {
@@ -284,9 +284,11 @@ final class SessionLoop implements AutoCloseable {
   }
 
   /// Like [#run], but runs the step on the calling thread if the loop is idle, which avoids a
-  /// thread switch. Falls back to [#run] if other steps are pending, or if a timer is due, because
-  /// that timer may end the session. It also falls back if the caller is in another simulated
-  /// process, so that no step runs while this process is paused.
+  /// thread switch. Falls back to [#run] if:
+  ///
+  /// - other steps are pending;
+  /// - a timer is due, because that timer may end the session; or
+  /// - the caller is in another simulated process, because this loop's process may be paused.
   boolean runHere(Runnable step) {
     if (queued.get() > 0
         || isClosed()
@@ -312,9 +314,9 @@ final class SessionLoop implements AutoCloseable {
     }
   }
 
-  /// Runs a step, and rethrows its exception on the loop's thread. The current thread might be
-  /// completing a future, which would swallow the exception.
-  private void runReporting(Runnable step) {
+  /// Runs a step. If the step throws, the exception is rethrown on the loop's thread. Throwing it
+  /// here could lose it, because the current thread may be inside a future's callback.
+  private void runAndReportFailure(Runnable step) {
     try {
       step.run();
     } catch (RuntimeException | Error e) {
@@ -389,19 +391,19 @@ final class SessionLoop implements AutoCloseable {
     return System.nanoTime() + (wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait).toNanos();
   }
 
-  /// Returns the deadline for a store request that is sent now: `end`, but at least [#ANSWER_NANOS]
-  /// from now. Even a caller with a zero timeout needs one response, to learn whether the lock is
-  /// free.
-  static long answerBy(long end) {
-    return Math.max(end, System.nanoTime() + ANSWER_NANOS);
+  /// Returns the deadline for a store request that is sent now: `deadline`, but at least
+  /// [#ANSWER_NANOS] from now. Even a caller with a zero timeout needs one response, to learn
+  /// whether the lock is free.
+  static long answerBy(long deadline) {
+    return Math.max(deadline, System.nanoTime() + ANSWER_NANOS);
   }
 
   /// Waits until a future completes, normally or not.
   ///
   /// @return false if the deadline passed first
   /// @throws IllegalStateException if the loop closes
-  boolean awaitDone(CompletableFuture<?> future, long end) throws InterruptedException {
-    boolean done = isDoneBy(CompletableFuture.anyOf(future, closing), end) || future.isDone();
+  boolean awaitDone(CompletableFuture<?> future, long deadline) throws InterruptedException {
+    boolean done = isDoneBy(CompletableFuture.anyOf(future, closing), deadline) || future.isDone();
     if (isClosed()) {
       throw closed();
     }
@@ -409,9 +411,9 @@ final class SessionLoop implements AutoCloseable {
   }
 
   /// Like [#awaitDone], but ignores whether the loop closes.
-  static boolean isDoneBy(CompletableFuture<?> future, long end) throws InterruptedException {
+  static boolean isDoneBy(CompletableFuture<?> future, long deadline) throws InterruptedException {
     try {
-      var _ = future.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+      var _ = future.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException _) {
       // The caller gets the outcome from the future.
     }
@@ -440,7 +442,7 @@ final class SessionLoop implements AutoCloseable {
   }
 
   private CompletableFuture<?> endNow() {
-    ClientSession last = open;
+    ClientSession last = latestSession;
     if (last == null || last.runner.ended.isDone()) {
       return CompletableFuture.completedFuture(null);
     }

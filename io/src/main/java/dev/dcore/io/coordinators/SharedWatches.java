@@ -29,17 +29,17 @@ import org.jspecify.annotations.Nullable;
 final class SharedWatches {
   /// Maximum number of dedicated (unshared) watches. A shared watch also receives the changes to
   /// all other programs' locks, so sharing pays off only if there are many waiters.
-  static final int OWN_MAX = 16;
+  static final int DEDICATED_MAX = 16;
 
   /// Maximum number of notices buffered for a watcher that is slow or starts at a past revision. A
   /// watcher that needs older notices gets a resync.
   private static final int NOTICES_MAX = 256;
 
   private final KvStore store;
-  private final Map<String, Shared> byKind = new HashMap<>();
+  private final Map<String, SharedWatch> byKind = new HashMap<>();
 
   /// The number of dedicated watches that are open or opening.
-  private int dedicated;
+  private int dedicatedCount;
 
   SharedWatches(KvStore store) {
     this.store = store;
@@ -47,8 +47,8 @@ final class SharedWatches {
 
   /// Like [KvStore#watch], but all keys in the range must be of the same kind ([Names#kind]).
   synchronized CompletableFuture<KvStore.Notices> watch(KvWatch watch) {
-    if (dedicated < OWN_MAX) {
-      dedicated++;
+    if (dedicatedCount < DEDICATED_MAX) {
+      dedicatedCount++;
       return store
           .watchBriefly(watch)
           .whenComplete(
@@ -57,11 +57,11 @@ final class SharedWatches {
                   releaseDedicated();
                 }
               })
-          .thenApply(Dedicated::new);
+          .thenApply(DedicatedWatch::new);
     }
     String kind = Names.kind(watch.range().from());
-    Shared existing = byKind.get(kind);
-    Shared shared = existing == null ? new Shared(kind, watch.from()) : existing;
+    SharedWatch existing = byKind.get(kind);
+    SharedWatch shared = existing == null ? new SharedWatch(kind, watch.from()) : existing;
     Watcher watcher = new Watcher(shared, watch);
     shared.add(watcher);
     if (existing == null) {
@@ -72,15 +72,15 @@ final class SharedWatches {
   }
 
   private synchronized void releaseDedicated() {
-    dedicated--;
+    dedicatedCount--;
   }
 
   /// A dedicated watch, which frees its slot when it ends.
-  private final class Dedicated implements KvStore.Notices {
+  private final class DedicatedWatch implements KvStore.Notices {
     private final KvStore.Notices notices;
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    Dedicated(KvStore.Notices notices) {
+    DedicatedWatch(KvStore.Notices notices) {
       this.notices = notices;
     }
 
@@ -105,7 +105,7 @@ final class SharedWatches {
 
   /// A single watch in the store that covers all keys of one kind. It is closed when its last
   /// watcher leaves.
-  private final class Shared {
+  private final class SharedWatch {
     private final String kind;
     private final long from;
     private final CompletableFuture<KvStore.Notices> opened = new CompletableFuture<>();
@@ -115,7 +115,7 @@ final class SharedWatches {
     /// Changes up to this revision cannot be replayed from [#recent].
     private long evictedThrough;
 
-    Shared(String kind, long from) {
+    SharedWatch(String kind, long from) {
       this.kind = kind;
       this.from = from;
       this.evictedThrough = from - 1;
@@ -142,21 +142,21 @@ final class SharedWatches {
           watchers.forEach(this::catchUp);
         }
         opened.complete(notices);
-        take(notices);
+        requestBatch(notices);
       }
     }
 
     /// Requests the next notices. The callback is asynchronous, because notices that are already
     /// available would otherwise cause unbounded recursion.
-    private void take(KvStore.Notices notices) {
+    private void requestBatch(KvStore.Notices notices) {
       var _ =
           notices
               .next()
               .whenCompleteAsync(
-                  (batch, failure) -> onTaken(notices, batch, failure), Thread::startVirtualThread);
+                  (batch, failure) -> onBatch(notices, batch, failure), Thread::startVirtualThread);
     }
 
-    private void onTaken(
+    private void onBatch(
         KvStore.Notices notices, List<WatchNotice> batch, @Nullable Throwable failure) {
       synchronized (SharedWatches.this) {
         if (failure != null) {
@@ -171,7 +171,7 @@ final class SharedWatches {
           }
           List.copyOf(watchers).forEach(watcher -> watcher.offer(notice));
         }
-        take(notices);
+        requestBatch(notices);
       }
     }
 
@@ -198,13 +198,13 @@ final class SharedWatches {
 
   /// One waiter's filtered view of a shared watch.
   private final class Watcher implements KvStore.Notices {
-    private final Shared shared;
+    private final SharedWatch shared;
     private final KvWatch watch;
     private final List<WatchNotice> pending = new ArrayList<>();
     private @Nullable CompletableFuture<List<WatchNotice>> pendingNext;
     private @Nullable Throwable failure;
 
-    Watcher(Shared shared, KvWatch watch) {
+    Watcher(SharedWatch shared, KvWatch watch) {
       this.shared = shared;
       this.watch = watch;
     }

@@ -19,14 +19,15 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /// A [Barrier] built on a store's keys, like ZooKeeper's recipe. Each party creates a key that is
-/// bound to its session's lease, and a party that counts enough keys opens the barrier.
+/// bound to its session's lease, and then counts the keys. If all parties are present, it opens the
+/// barrier.
 ///
 /// ```text
-/// PREFIX open             missing at first, empty while the barrier is open, "reset" after that
-/// PREFIX at/ROUND/ID      a waiting party: the number of parties, and an id of its call
+/// PREFIX open          the state key: absent at first, empty while open, "reset" after a reset
+/// PREFIX at/ROUND/ID   a waiting party; the value is the expected party count and a call id
 /// ```
 ///
-/// A *round* is one use of the barrier. Its id is the revision that the key `open` has while the
+/// A *round* is one use of the barrier. The round's id is the revision of the state key while the
 /// barrier is closed, so any write to that key ends the round. Keys left over from one round
 /// therefore do not count in the next.
 final class StoreBarrier extends Barrier {
@@ -40,7 +41,7 @@ final class StoreBarrier extends Barrier {
 
   /// Maximum number of consecutive rejections to retry. With the backoff, the retries outlast a
   /// leader failover.
-  private static final int REFUSALS_MAX = 100;
+  private static final int REJECTIONS_MAX = 100;
 
   private final SessionLoop loop;
   private final String prefix;
@@ -55,34 +56,34 @@ final class StoreBarrier extends Barrier {
   }
 
   @Override
-  public void await(Duration atMost) throws KvStoreFailed, InterruptedException {
-    long end = SessionLoop.after(atMost);
+  public void await(Duration timeout) throws KvStoreFailed, InterruptedException {
+    long deadline = SessionLoop.after(timeout);
     // Give this call a unique id, and count parties by id. After a lost session, a party's old key
     // may briefly coexist with its new key, and the party must not be counted twice.
     String callId = parties + " " + UUID.randomUUID();
     // The round is -1 until the barrier's state has been read.
     long round = -1;
-    int refusals = 0;
+    int rejections = 0;
     Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     while (true) {
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       try {
-        Optional<KvItem> found = readState(end);
+        Optional<KvItem> found = readState(deadline);
         boolean open = found.filter(item -> item.value().length == 0).isPresent();
         if (open || (round >= 0 && round != round(found))) {
           return;
         }
         round = round(found);
-        if (joinRound(callId, round, end)) {
+        if (joinRound(callId, round, deadline)) {
           return;
         }
       } catch (KvStoreFailed e) {
         long now = System.nanoTime();
-        refusals = now - began < FAST_FAILURE_NANOS ? refusals + 1 : 0;
+        rejections = now - startNanos < FAST_FAILURE_NANOS ? rejections + 1 : 0;
         if (e instanceof NotGranted
             || e.code().isDenial()
-            || now >= end
-            || refusals > REFUSALS_MAX) {
+            || now >= deadline
+            || rejections > REJECTIONS_MAX) {
           throw e;
         }
         Thread.sleep(backoff.next());
@@ -90,12 +91,12 @@ final class StoreBarrier extends Barrier {
     }
   }
 
-  private Optional<KvItem> readState(long end) throws KvStoreFailed, InterruptedException {
+  private Optional<KvItem> readState(long deadline) throws KvStoreFailed, InterruptedException {
     if (loop.isClosed()) {
       throw SessionLoop.closed();
     }
     var answer = loop.store().ask(new KvQuery.Get(state, 0), ReadLevel.LINEARIZABLE);
-    return StoreCalls.await(StoreCalls.answered(answer, end), KvAnswer.Found.class).items().stream()
+    return StoreCalls.await(StoreCalls.awaitDone(answer, deadline), KvAnswer.Found.class).items().stream()
         .findFirst();
   }
 
@@ -106,19 +107,19 @@ final class StoreBarrier extends Barrier {
   /// Joins a round and waits for its end.
   ///
   /// @return true if the round has ended; false if the session was lost and the caller must rejoin
-  private boolean joinRound(String callId, long round, long end)
+  private boolean joinRound(String callId, long round, long deadline)
       throws KvStoreFailed, InterruptedException {
     String roundPrefix = prefix + "at/" + round + "/";
     // Reuse the lock implementation to create this party's key. The lock waits only for keys under
     // "none/", and there never are any, so it is granted immediately.
     StoreLock.Queue queue = new StoreLock.Queue(roundPrefix, prefix + "none/", roundPrefix, 1);
     StoreLock arrivals = new StoreLock(loop, "the barrier", callId, queue, null);
-    try (SessionGrant arrival = arrivals.acquire(Duration.ofNanos(end - System.nanoTime()))) {
-      if (count(StoreCalls.list(loop.store(), Bytes.utf8(roundPrefix), end)) < parties) {
-        return awaitEnd(round, arrival, end);
+    try (SessionGrant arrival = arrivals.acquire(Duration.ofNanos(deadline - System.nanoTime()))) {
+      if (count(StoreCalls.list(loop.store(), Bytes.utf8(roundPrefix), deadline)) < parties) {
+        return awaitRoundEnd(round, arrival, deadline);
       }
       var opened = change(KvCompare.revisionIs(state, round), OPEN);
-      if (!SessionLoop.isDoneBy(opened, SessionLoop.answerBy(end))) {
+      if (!SessionLoop.isDoneBy(opened, SessionLoop.answerBy(deadline))) {
         throw new KvStoreFailed(
             ErrorCode.INDETERMINATE, "the store did not answer in time; the barrier may be open");
       }
@@ -138,20 +139,20 @@ final class StoreBarrier extends Barrier {
     String partyCountPrefix = parties + " ";
     if (!calls.isEmpty() && !calls.getFirst().startsWith(partyCountPrefix)) {
       throw new IllegalArgumentException(
-          "others wait at the barrier for %s programs, not %d: use the same number everywhere"
+          "the barrier is in use with %s parties, not %d; use the same number everywhere"
               .formatted(calls.getFirst().split(" ", -1)[0], parties));
     }
     return calls.stream().filter(each -> each.startsWith(partyCountPrefix)).count();
   }
 
-  private boolean awaitEnd(long round, SessionGrant arrival, long end)
+  private boolean awaitRoundEnd(long round, SessionGrant arrival, long deadline)
       throws KvStoreFailed, InterruptedException {
     var watch = loop.watches().watch(new KvWatch(KvOp.only(state), 0));
     try {
-      KvStore.Notices notices = StoreCalls.await(StoreCalls.answered(watch, end));
-      while (round(readState(end)) == round) {
+      KvStore.Notices notices = StoreCalls.await(StoreCalls.awaitDone(watch, deadline));
+      while (round(readState(deadline)) == round) {
         var next = notices.next();
-        if (!loop.awaitDone(CompletableFuture.anyOf(next, arrival.ended()), end)) {
+        if (!loop.awaitDone(CompletableFuture.anyOf(next, arrival.ended()), deadline)) {
           throw new NotGranted(
               "fewer than " + parties + " programs reached the barrier in time", false);
         }
@@ -172,9 +173,9 @@ final class StoreBarrier extends Barrier {
         StoreCalls.await(change(KvCompare.valueIs(state, OPEN), RESET), KvAnswer.Decided.class);
   }
 
-  private CompletableFuture<KvAnswer> change(KvCompare from, byte[] to) {
+  private CompletableFuture<KvAnswer> change(KvCompare condition, byte[] newState) {
     KvMutation change =
-        new KvMutation.Txn(List.of(from), List.of(new KvOp.Put(state, to)), List.of());
+        new KvMutation.Txn(List.of(condition), List.of(new KvOp.Put(state, newState)), List.of());
     return loop.store().execute(change);
   }
 }

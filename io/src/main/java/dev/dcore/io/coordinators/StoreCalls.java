@@ -50,9 +50,9 @@ public final class StoreCalls {
     try {
       return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
-      String why = lastError.get();
+      String detail = lastError.get();
       throw new KvStoreFailed(
-          ErrorCode.UNAVAILABLE, "the store does not answer" + (why.isEmpty() ? "" : ": " + why));
+          ErrorCode.UNAVAILABLE, "the store does not answer" + (detail.isEmpty() ? "" : ": " + detail));
     } catch (ExecutionException _) {
       return await(answer);
     }
@@ -69,13 +69,14 @@ public final class StoreCalls {
     }
   }
 
-  /// Waits for a read to complete by the deadline `end`. A deadline that is too near is extended,
-  /// so that a healthy store has time to respond (see [SessionLoop#answerBy]).
+  /// Waits for a read to complete by the deadline. A deadline that is too near is extended, so that
+  /// a healthy store has time to respond (see [SessionLoop#answerBy]).
   ///
-  /// @return `read`, which has completed. If there is no deadline, it is returned without waiting
-  static <T> CompletableFuture<T> answered(CompletableFuture<T> read, long end)
+  /// @return the same future, now complete. If the deadline is `NEVER`, the future is returned at
+  ///   once and may still be pending
+  static <T> CompletableFuture<T> awaitDone(CompletableFuture<T> read, long deadline)
       throws NotGranted, InterruptedException {
-    if (end != SessionLoop.NEVER && !SessionLoop.isDoneBy(read, SessionLoop.answerBy(end))) {
+    if (deadline != SessionLoop.NEVER && !SessionLoop.isDoneBy(read, SessionLoop.answerBy(deadline))) {
       throw new NotGranted("the store did not answer in time", false);
     }
     return read;
@@ -106,18 +107,18 @@ public final class StoreCalls {
 
   /// Returns all keys with this prefix, or fails if the store does not respond in time.
   ///
-  /// @param end the caller's deadline, or `SessionLoop.NEVER` for none
-  static List<KvItem> list(KvStore store, byte[] prefix, long end)
+  /// @param deadline the caller's deadline, or `SessionLoop.NEVER` for none
+  static List<KvItem> list(KvStore store, byte[] prefix, long deadline)
       throws KvStoreFailed, InterruptedException {
-    List<KvItem> all = new ArrayList<>();
+    List<KvItem> items = new ArrayList<>();
     KeyRange remaining = KeyRange.ofPrefix(prefix);
     while (true) {
       KvQuery page = new KvQuery.Scan(remaining, PAGE_SIZE, false, 0);
       var found =
-          await(answered(store.ask(page, ReadLevel.LINEARIZABLE), end), KvAnswer.Found.class);
-      all.addAll(found.items());
+          await(awaitDone(store.ask(page, ReadLevel.LINEARIZABLE), deadline), KvAnswer.Found.class);
+      items.addAll(found.items());
       if (!found.more()) {
-        return all;
+        return items;
       }
       remaining = remaining.after(found.items().getLast().key());
     }

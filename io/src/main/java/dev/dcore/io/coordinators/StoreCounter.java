@@ -7,12 +7,12 @@ import dev.dcore.kernel.store.KvItem;
 /// because each is either a single command or a compare-and-set on the key's revision.
 final class StoreCounter extends Counter {
   private final KvStore store;
-  private final CounterBatcher additions;
+  private final CounterBatcher batcher;
   private final String key;
 
-  StoreCounter(KvStore store, CounterBatcher additions, String key) {
+  StoreCounter(KvStore store, CounterBatcher batcher, String key) {
     this.store = store;
-    this.additions = additions;
+    this.batcher = batcher;
     this.key = key;
   }
 
@@ -22,8 +22,8 @@ final class StoreCounter extends Counter {
   }
 
   @Override
-  public long add(long number) throws KvStoreFailed, InterruptedException {
-    return additions.add(key, number);
+  public long add(long amount) throws KvStoreFailed, InterruptedException {
+    return batcher.add(key, amount);
   }
 
   @Override
@@ -34,7 +34,7 @@ final class StoreCounter extends Counter {
       if (CounterBatcher.number(found) != expected) {
         return false;
       }
-      if (additions.replace(Bytes.utf8(key), found, value)) {
+      if (batcher.replace(Bytes.utf8(key), found, value)) {
         return true;
       }
     }

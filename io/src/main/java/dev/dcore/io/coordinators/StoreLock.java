@@ -43,12 +43,12 @@ final class StoreLock extends Lock {
 
   private static final Duration WAIT_MAX = Duration.ofSeconds(4);
 
-  /// A caller keeps waiting past its timeout while the lock looks free, but gives up if no caller
-  /// ahead of it acquires the lock for this long. A leader failover takes less time.
+  /// A caller keeps waiting past its timeout while the lock looks free. It gives up once the local
+  /// queue has made no progress for this long. The value is longer than a leader failover.
   private static final long STALL_NANOS = 5_000_000_000L;
 
-  /// The upper limit for such a wait, even if the callers ahead keep acquiring the lock, as a long
-  /// queue of readers does.
+  /// The upper limit for such an extended wait. It applies even if the local queue keeps making
+  /// progress, for example because many readers are ahead.
   private static final long OVERRUN_NANOS_MAX = 20_000_000_000L;
 
   /// Initial interval at which a caller that is past its timeout rechecks that the lock is free.
@@ -58,7 +58,7 @@ final class StoreLock extends Lock {
   private static final Duration BACKOFF_MAX = Duration.ofMillis(400);
 
   /// The key of a semaphore's contender contains the number of permits, followed by this separator.
-  static final String OF_PERMITS = "of";
+  static final String PERMITS_SEPARATOR = "of";
 
   private final SessionLoop loop;
   private final String name;
@@ -68,13 +68,13 @@ final class StoreLock extends Lock {
   /// A semaphore's gate; null for a lock.
   private final @Nullable StoreLock gate;
 
-  /// The key prefixes of a queue.
+  /// The key prefixes that define a queue in the store.
   ///
-  /// @param own the prefix under which this contender creates its key
-  /// @param ahead the prefix of the keys that it waits for
-  /// @param all the prefix of all contenders' keys
-  /// @param permits how many may hold at a time
-  record Queue(String own, String ahead, String all, int permits) {
+  /// @param ownPrefix the prefix under which a contender creates its key
+  /// @param blockerPrefix the prefix of the keys that can block the contender
+  /// @param rootPrefix the prefix of all contenders' keys
+  /// @param permits the maximum number of concurrent holders
+  record Queue(String ownPrefix, String blockerPrefix, String rootPrefix, int permits) {
     /// The marker for the keys of vacancy holders (see `ofVacancy`). It sorts before the ids of an
     /// election's candidates, which start with a hexadecimal digit.
     private static final String VACANCY = "#";
@@ -101,14 +101,14 @@ final class StoreLock extends Lock {
     /// The range of keys that this queue's contenders wait for.
     KeyRange awaited() {
       // The range from "0" to "g" contains the candidates' hexadecimal ids, but no vacancy holder.
-      return own.equals(ahead + VACANCY)
-          ? new KeyRange(Bytes.utf8(ahead + "0"), Bytes.utf8(ahead + "g"))
-          : KeyRange.ofPrefix(Bytes.utf8(ahead));
+      return ownPrefix.equals(blockerPrefix + VACANCY)
+          ? new KeyRange(Bytes.utf8(blockerPrefix + "0"), Bytes.utf8(blockerPrefix + "g"))
+          : KeyRange.ofPrefix(Bytes.utf8(blockerPrefix));
     }
 
     /// Whether this queue's contenders exclude each other, as writers do.
-    boolean competes() {
-      return own.startsWith(ahead) && !own.equals(ahead + VACANCY);
+    boolean isExclusive() {
+      return ownPrefix.startsWith(blockerPrefix) && !ownPrefix.equals(blockerPrefix + VACANCY);
     }
   }
 
@@ -121,8 +121,8 @@ final class StoreLock extends Lock {
   }
 
   @Override
-  public SessionGrant acquire(Duration atMost) throws KvStoreFailed, InterruptedException {
-    return acquireBy(SessionLoop.after(atMost));
+  public SessionGrant acquire(Duration timeout) throws KvStoreFailed, InterruptedException {
+    return acquireBy(SessionLoop.after(timeout));
   }
 
   @Override
@@ -136,16 +136,16 @@ final class StoreLock extends Lock {
 
   /// An id that is the same for all handles of one lock, and for its read lock and write lock.
   String id() {
-    return queue.all + queue.permits;
+    return queue.rootPrefix + queue.permits;
   }
 
   /// Whether this is the read lock.
   boolean isShared() {
-    return !queue.competes();
+    return !queue.isExclusive();
   }
 
   SessionGrant acquireBy(long deadline) throws KvStoreFailed, InterruptedException {
-    try (LocalQueues.Turn turn = loop.callers().join(id(), queue.competes())) {
+    try (LocalQueues.Turn turn = loop.callers().join(id(), queue.isExclusive())) {
       awaitAdmission(turn, deadline);
       SessionGrant grant = acquire(turn, deadline);
       turn.granted();
@@ -159,7 +159,7 @@ final class StoreLock extends Lock {
   /// does not respond.
   void downgrade(SessionGrant grant) throws InterruptedException {
     long deadline = System.nanoTime() + SessionLoop.ANSWER_NANOS;
-    Claim.Place place = place(Queue.ofReaders(queue.all, 1), grant.session().runner.held.join());
+    Claim.Place place = place(Queue.ofReaders(queue.rootPrefix, 1), grant.session().runner.held.join());
     ProtocolRunner reader = loop.claim(grant.session(), place, false);
     boolean moved = false;
     try {
@@ -190,11 +190,13 @@ final class StoreLock extends Lock {
   ///
   /// After its timeout, the caller keeps waiting as long as the lock looks free, so that `tryLock`
   /// does not fail spuriously. But a lock also looks free when the store rejects all writes, so the
-  /// caller gives up if the callers ahead make no progress. When the session loop closes, each
-  /// admitted caller fails, which admits the next caller.
+  /// caller gives up if the callers ahead make no progress.
+  ///
+  /// This wait need not watch for the session loop closing. In that case the admitted callers fail
+  /// and free their slots, so every waiting caller is soon admitted and fails too.
   private void awaitAdmission(LocalQueues.Turn turn, long deadline)
       throws KvStoreFailed, InterruptedException {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     long until = deadline;
     Backoff backoff = new Backoff(RECHECK_FIRST, WAIT_MAX);
     while (true) {
@@ -202,22 +204,22 @@ final class StoreLock extends Lock {
         return;
       }
       if (!isFree(turn)) {
-        throw taken();
+        throw heldByOthers();
       }
-      long last =
-          Math.min(Math.max(began, turn.grantedNanos()) + STALL_NANOS, began + OVERRUN_NANOS_MAX);
-      if (System.nanoTime() >= last) {
-        throw storeUnavailable("earlier callers of this program still wait for the store");
+      long giveUpNanos =
+          Math.min(Math.max(startNanos, turn.grantedNanos()) + STALL_NANOS, startNanos + OVERRUN_NANOS_MAX);
+      if (System.nanoTime() >= giveUpNanos) {
+        throw storeUnavailable("earlier callers in this program are still waiting for the store");
       }
-      until = Math.min(System.nanoTime() + backoff.next().toNanos(), last);
+      until = Math.min(System.nanoTime() + backoff.next().toNanos(), giveUpNanos);
     }
   }
 
   private boolean isFree(LocalQueues.Turn turn) throws KvStoreFailed, InterruptedException {
     // Scan in descending order to find writers first: their keys sort after the readers' keys.
-    KvQuery last =
-        new KvQuery.Scan(KeyRange.ofPrefix(Bytes.utf8(queue.all)), queue.permits, true, 0);
-    var answer = turn.query(() -> loop.store().ask(last, ReadLevel.LINEARIZABLE));
+    KvQuery scan =
+        new KvQuery.Scan(KeyRange.ofPrefix(Bytes.utf8(queue.rootPrefix)), queue.permits, true, 0);
+    var answer = turn.query(() -> loop.store().ask(scan, ReadLevel.LINEARIZABLE));
     if (!loop.awaitDone(answer, System.nanoTime() + SessionLoop.ANSWER_NANOS)) {
       throw storeUnavailable(null);
     }
@@ -225,7 +227,7 @@ final class StoreLock extends Lock {
       return StoreCalls.await(answer, KvAnswer.Found.class).items().stream()
                   .filter(item -> queue.awaited().contains(item.key()))
                   .count()
-              + (queue.competes() ? turn.ahead(queue.permits) : 0)
+              + (queue.isExclusive() ? turn.ahead(queue.permits) : 0)
           < queue.permits;
     } catch (KvStoreFailed e) {
       throw e.code().isDenial() ? e : storeUnavailable(String.valueOf(e.getMessage()));
@@ -257,11 +259,11 @@ final class StoreLock extends Lock {
   private SessionGrant enter(
       SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline)
       throws KvStoreFailed, InterruptedException {
-    StoreLock first = gate;
-    if (first == null) {
+    StoreLock gateLock = gate;
+    if (gateLock == null) {
       return enterQueue(session, turn, deadline);
     }
-    try (SessionGrant _ = acquireGate(first, session, turn, deadline)) {
+    try (SessionGrant _ = acquireGate(gateLock, session, turn, deadline)) {
       var _ = requireSamePermits(deadline);
       return enterQueue(session, turn, deadline);
     }
@@ -274,15 +276,15 @@ final class StoreLock extends Lock {
   private SessionGrant acquireGate(
       StoreLock gate, SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline)
       throws KvStoreFailed, InterruptedException {
-    long last = Math.max(deadline, System.nanoTime() + STALL_NANOS);
+    long giveUpNanos = Math.max(deadline, System.nanoTime() + STALL_NANOS);
     Backoff backoff = new Backoff(GATE_WAIT_FIRST, WAIT_MAX);
     while (true) {
       long wait = backoff.next().toNanos();
       try {
-        return gate.enter(session, turn, Math.clamp(System.nanoTime() + wait, deadline, last));
+        return gate.enter(session, turn, Math.clamp(System.nanoTime() + wait, deadline, giveUpNanos));
       } catch (NotGranted e) {
         if (!e.taken()
-            || System.nanoTime() >= last
+            || System.nanoTime() >= giveUpNanos
             || requireSamePermits(deadline).size() >= queue.permits) {
           throw e;
         }
@@ -294,24 +296,24 @@ final class StoreLock extends Lock {
   /// permits. A contender with a higher number would exceed the limit that the holders rely on.
   private List<KvItem> requireSamePermits(long deadline)
       throws KvStoreFailed, InterruptedException {
-    List<KvItem> all = holders(SessionLoop.answerBy(deadline));
-    for (KvItem each : all) {
+    List<KvItem> items = holders(SessionLoop.answerBy(deadline));
+    for (KvItem each : items) {
       String key = Names.text(each.key());
-      int of = key.indexOf(OF_PERMITS, queue.all.length());
-      if (of > 0 && !key.startsWith(queue.own)) {
+      int separator = key.indexOf(PERMITS_SEPARATOR, queue.rootPrefix.length());
+      if (separator > 0 && !key.startsWith(queue.ownPrefix)) {
         throw new IllegalArgumentException(
             "others hold %s with %s permits, not %d: use the same number everywhere"
-                .formatted(name, key.substring(queue.all.length(), of), queue.permits));
+                .formatted(name, key.substring(queue.rootPrefix.length(), separator), queue.permits));
       }
     }
-    return all;
+    return items;
   }
 
   private List<KvItem> holders(long deadline) throws KvStoreFailed, InterruptedException {
     Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     while (true) {
       try {
-        return StoreCalls.list(loop.store(), Bytes.utf8(queue.all), deadline);
+        return StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix), deadline);
       } catch (KvStoreFailed e) {
         if (e.code().isDenial()) {
           throw e;
@@ -326,7 +328,7 @@ final class StoreLock extends Lock {
 
   @Override
   public List<Contender> contenders() throws KvStoreFailed, InterruptedException {
-    List<KvItem> items = new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.all)));
+    List<KvItem> items = new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix)));
     items.sort(Comparator.comparingLong(KvItem::createRevision));
     List<KvItem> base = StoreCalls.get(loop.store(), TokenBase.key()).stream().toList();
     return items.stream().map(item -> contender(item, base)).toList();
@@ -335,9 +337,9 @@ final class StoreLock extends Lock {
   /// A fencing token is the key's create revision plus the [TokenBase], an offset that a data
   /// import sets. A contender that enqueued before the first import has no offset.
   private static Contender contender(KvItem item, List<KvItem> base) {
-    long entered = item.createRevision();
-    boolean hasOffset = !base.isEmpty() && base.getFirst().createRevision() < entered;
-    return new Contender(Names.text(item.value()), (hasOffset ? TokenBase.of(base) : 0) + entered);
+    long revision = item.createRevision();
+    boolean hasOffset = !base.isEmpty() && base.getFirst().createRevision() < revision;
+    return new Contender(Names.text(item.value()), (hasOffset ? TokenBase.of(base) : 0) + revision);
   }
 
   private SessionGrant enterQueue(
@@ -345,20 +347,20 @@ final class StoreLock extends Lock {
       throws KvStoreFailed, InterruptedException {
     long responseDeadline = SessionLoop.answerBy(deadline);
     Claim.Place place = place(queue, awaitLease(session, responseDeadline));
-    ProtocolRunner own = loop.claim(session, place, System.nanoTime() < deadline);
+    ProtocolRunner claim = loop.claim(session, place, System.nanoTime() < deadline);
     turn.entered();
     boolean granted = false;
     try {
       // Wait for the grant. After a timeout, still wait to learn whether the lock was free.
-      if (!loop.awaitDone(own.held, deadline)
-          && !loop.awaitDone(own.grantedAtOnce, responseDeadline)) {
-        throw storeUnavailable(own.lastError);
+      if (!loop.awaitDone(claim.held, deadline)
+          && !loop.awaitDone(claim.grantedAtOnce, responseDeadline)) {
+        throw storeUnavailable(claim.lastError);
       }
-      if (!own.held.isDone()) {
-        throw taken();
+      if (!claim.held.isDone()) {
+        throw heldByOthers();
       }
       SessionGrant grant =
-          new SessionGrant(loop, session, own, place.key(), StoreCalls.await(own.held));
+          new SessionGrant(loop, session, claim, place.key(), StoreCalls.await(claim.held));
       granted = grant.held();
       if (!granted) {
         throw new KvStoreFailed(ErrorCode.UNAVAILABLE, "the session has ended");
@@ -366,7 +368,7 @@ final class StoreLock extends Lock {
       return grant;
     } finally {
       if (!granted) {
-        loop.leave(own);
+        loop.leave(claim);
       }
     }
   }
@@ -384,18 +386,18 @@ final class StoreLock extends Lock {
     return StoreCalls.await(session.runner.held);
   }
 
-  private Claim.Place place(Queue in, long lease) {
+  private Claim.Place place(Queue target, long lease) {
     return new Claim.Place(
-        Bytes.utf8(in.own + loop.contenderId(lease)),
+        Bytes.utf8(target.ownPrefix + loop.contenderId(lease)),
         Bytes.utf8(Names.GUARD + Long.toHexString(lease)),
         Bytes.utf8(holder),
-        in.awaited(),
-        in.permits,
+        target.awaited(),
+        target.permits,
         lease,
         loop.store().guarantees().readsInWrites());
   }
 
-  private NotGranted taken() {
+  private NotGranted heldByOthers() {
     return new NotGranted(name + " was not granted in time: others hold it", true);
   }
 

@@ -43,9 +43,10 @@ final class StoreRegistry implements Registry {
 
   /// Creates a registry for the group with this key prefix.
   ///
-  /// @param announcers a map shared by this program's registries, from a group's prefix to the
-  ///   first registry that announced in that group. The others delegate their announcements to that
-  ///   one, because they would otherwise overwrite each other's tags after a lost session
+  /// @param announcers a map that all of this program's registries share. For each group prefix, it
+  ///   holds the first registry that announced in that group. All announcements for the group go
+  ///   through that registry. Otherwise, after a lost session, each registry would republish its
+  ///   own tags and could overwrite newer ones
   StoreRegistry(
       SessionLoop loop, String prefix, String name, Map<String, StoreRegistry> announcers) {
     this.announcers = announcers;
@@ -67,7 +68,7 @@ final class StoreRegistry implements Registry {
       session = put();
     } catch (KvStoreFailed e) {
       if (!e.indeterminate()) {
-        announcedTags = previousTags; // The next session must not announce what was refused.
+        announcedTags = previousTags; // Do not republish rejected tags in the next session.
       }
       throw e;
     }

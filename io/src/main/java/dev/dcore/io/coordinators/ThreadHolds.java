@@ -16,12 +16,11 @@ final class ThreadHolds {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadHolds.class);
 
   /// Interval between sweeps. It bounds how long a dead thread's lock stays held.
-  private static final Duration SWEEP = Duration.ofSeconds(1);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-  /// After a thread has been told that it lost a lock, the lock's entry is kept for this many
-  /// sweeps. It is then dropped, because the thread may never call `unlock`, and the entry would
-  /// leak. If the thread calls `unlock` after that, the call still throws, but cannot say why the
-  /// lock was lost.
+  /// Number of sweeps for which a lost lock's entry is retained after the loss has been reported to
+  /// the thread. The entry is then dropped, because it would leak if the thread never called
+  /// `unlock`. A later `unlock` still throws, but cannot say why the lock was lost.
   private static final int REPORTED_SWEEPS_MAX = 600;
 
   private record Key(Thread thread, String lock) {}
@@ -60,7 +59,8 @@ final class ThreadHolds {
       return grant;
     }
 
-    /// @param shared true for the read lock, false for the write lock
+    /// Returns the hold count of the read lock if `shared` is true, and otherwise of the write
+    /// lock.
     int count(boolean shared) {
       return shared ? reads : writes;
     }
@@ -114,7 +114,7 @@ final class ThreadHolds {
     holds.put(hold.key, hold);
     if (!sweeping) {
       sweeping = true;
-      loop.runAfter(SWEEP, this::sweep);
+      loop.runAfter(SWEEP_INTERVAL, this::sweep);
     }
     return hold;
   }
@@ -133,7 +133,7 @@ final class ThreadHolds {
       if (!thread.isAlive()) {
         remove(hold);
         if (hold.grant.held()) {
-          LOG.warn("the lock {} is released: {} ended without unlocking it", hold.name, thread);
+          LOG.warn("releasing the lock {} because {} ended without unlocking it", hold.name, thread);
         }
         hold.grant.forfeit("its thread has ended");
       } else if (hold.lossReported && ++hold.reportedSweeps > REPORTED_SWEEPS_MAX) {
@@ -142,7 +142,7 @@ final class ThreadHolds {
     }
     sweeping = !holds.isEmpty();
     if (sweeping) {
-      loop.runAfter(SWEEP, this::sweep);
+      loop.runAfter(SWEEP_INTERVAL, this::sweep);
     }
   }
 }

@@ -53,8 +53,8 @@ final class ThreadLock extends FencedLock {
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     requireNotInterrupted();
-    Duration atMost = Duration.ofNanos(Math.max(0, unit.toNanos(time)));
-    return !isUpgrade() && acquire(SessionLoop.after(atMost));
+    Duration timeout = Duration.ofNanos(Math.max(0, unit.toNanos(time)));
+    return !isUpgrade() && acquire(SessionLoop.after(timeout));
   }
 
   @Override
@@ -70,7 +70,7 @@ final class ThreadLock extends FencedLock {
         if (!lost) {
           hold.grant().close();
         }
-      } else if (!lost && !lock.isShared() && hold.count(false) == 0) {
+      } else if (!lost && !lock.isShared() && hold.count(/* shared= */ false) == 0) {
         // The thread has released the write lock, but still holds the read lock.
         lock.downgrade(hold.grant());
       }
@@ -111,8 +111,8 @@ final class ThreadLock extends FencedLock {
     return "FencedLock[" + lock.name() + (lock.isShared() ? ", read]" : "]");
   }
 
-  private boolean acquireUninterruptibly(Duration atMost) {
-    long deadline = SessionLoop.after(atMost);
+  private boolean acquireUninterruptibly(Duration timeout) {
+    long deadline = SessionLoop.after(timeout);
     boolean interrupted = Thread.interrupted();
     try {
       while (true) {
@@ -174,14 +174,13 @@ final class ThreadLock extends FencedLock {
   /// if the read lock was lost; [#reenter] handles that case.
   private boolean isUpgrade() {
     Hold hold = lock.isShared() ? null : holds.find(lock.id());
-    // `count(false)` is the hold count of the write lock.
-    return hold != null && hold.count(false) == 0 && !hold.isLost();
+    return hold != null && hold.count(/* shared= */ false) == 0 && !hold.isLost();
   }
 
   private void requireNoUpgrade() {
     if (isUpgrade()) {
       throw new IllegalMonitorStateException(
-          "this thread holds the read lock %s and would wait for itself: unlock it before writing"
+          "this thread holds the read lock %s and would deadlock; release the read lock first"
               .formatted(lock.name()));
     }
   }

@@ -75,8 +75,8 @@ public final class DnsPort implements AutoCloseable {
   private final LoopThread thread = LoopThread.start("dns");
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final Semaphore queryPermits = new Semaphore(QUERIES_MAX);
-  private final Channel datagrams;
-  private final Channel streams;
+  private final Channel udpChannel;
+  private final Channel tcpListener;
 
   /// One UDP socket per local address; see [#bindEach].
   private final List<Channel> perAddress = new ArrayList<>();
@@ -85,6 +85,7 @@ public final class DnsPort implements AutoCloseable {
 
   // The open TCP connections, oldest first. Confined to the event loop.
   private final Set<Channel> connections = new LinkedHashSet<>();
+  /// The UDP sockets that `send` has bound on demand, by local address.
   private final Map<InetSocketAddress, ChannelFuture> sources = new HashMap<>();
 
   /// Binds the UDP and TCP sockets.
@@ -98,9 +99,9 @@ public final class DnsPort implements AutoCloseable {
               bind,
               thread.server(ALLOCATOR, this::prepareStream),
               datagramSocket(bind, bind.getAddress().isAnyLocalAddress()));
-      datagrams = Objects.requireNonNull(bound.datagrams());
-      streams = bound.streams();
-      if (!(datagrams.config() instanceof EpollDatagramChannelConfig)) {
+      udpChannel = Objects.requireNonNull(bound.datagrams());
+      tcpListener = bound.streams();
+      if (!(udpChannel.config() instanceof EpollDatagramChannelConfig)) {
         bindEach(local);
       }
     } catch (IOException e) {
@@ -123,15 +124,15 @@ public final class DnsPort implements AutoCloseable {
 
   /// Returns the bound address, with the actual port.
   public InetSocketAddress address() {
-    return (InetSocketAddress) datagrams.localAddress();
+    return (InetSocketAddress) udpChannel.localAddress();
   }
 
   /// Starts answering queries. Call it once.
   public void serve(DnsZone zone) {
     responder = new DnsResponder(zone);
-    datagrams.config().setAutoRead(true);
+    udpChannel.config().setAutoRead(true);
     perAddress.forEach(each -> each.config().setAutoRead(true));
-    streams.config().setAutoRead(true);
+    tcpListener.config().setAutoRead(true);
   }
 
   /// Releases the port. Must not be called on the event loop.
@@ -177,7 +178,7 @@ public final class DnsPort implements AutoCloseable {
     }
     channel
         .pipeline()
-        .addLast(new DatagramDnsResponseEncoder(), new Datagrams(), new DatagramQueries());
+        .addLast(new DatagramDnsResponseEncoder(), new UdpDecoder(), new UdpQueryHandler());
   }
 
   /// Sends a response from the address that its query was sent to, since clients accept no other
@@ -214,7 +215,7 @@ public final class DnsPort implements AutoCloseable {
     boolean _ = channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel
         .pipeline()
-        .addLast(new TcpDnsQueryDecoder(), new TcpDnsResponseEncoder(), new StreamQueries());
+        .addLast(new TcpDnsQueryDecoder(), new TcpDnsResponseEncoder(), new TcpQueryHandler());
   }
 
   /// Builds the response on a separate thread, since a zone lookup may block.
@@ -244,7 +245,7 @@ public final class DnsPort implements AutoCloseable {
 
   /// Decodes datagrams. It answers a malformed query with `FORMERR`, and drops other malformed
   /// input.
-  private final class Datagrams extends DatagramDnsQueryDecoder {
+  private final class UdpDecoder extends DatagramDnsQueryDecoder {
     @Override
     protected void decode(ChannelHandlerContext context, DatagramPacket packet, List<Object> out) {
       ByteBuf content = packet.content();
@@ -270,7 +271,7 @@ public final class DnsPort implements AutoCloseable {
     }
   }
 
-  private final class DatagramQueries extends SimpleChannelInboundHandler<DatagramDnsQuery> {
+  private final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramDnsQuery> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramDnsQuery query) {
       DatagramDnsResponse empty =
@@ -286,7 +287,7 @@ public final class DnsPort implements AutoCloseable {
     }
   }
 
-  private final class StreamQueries extends SimpleChannelInboundHandler<DnsQuery> {
+  private final class TcpQueryHandler extends SimpleChannelInboundHandler<DnsQuery> {
     private int unanswered;
     private boolean inputEnded;
 

@@ -67,23 +67,23 @@ final class DnsResponder {
     response.setOpCode(query.opCode()).setRecursionDesired(query.isRecursionDesired());
     List<DnsRecord> options = options(query);
     int flags = options.isEmpty() ? 0 : (int) options.getFirst().timeToLive() & DNSSEC_OK;
-    Space space = new Space(response, datagram ? PLAIN_DATAGRAM_MAX : STREAM_MAX);
+    ResponseBuilder builder = new ResponseBuilder(response, datagram ? PLAIN_DATAGRAM_MAX : STREAM_MAX);
     DnsQuestion question = question(query);
     if (question != null) {
       response.addRecord(DnsSection.QUESTION, question);
       // A question takes its name, one extra length byte, and two bytes each for type and class.
-      space.left -= question.name().length() + 5;
+      builder.remainingBytes -= question.name().length() + 5;
     }
     if (!options.isEmpty()) {
       int version = (int) (options.getFirst().timeToLive() >> 16) & 0xFF;
       if (datagram) {
         // An OPT record stores the client's maximum datagram size in its class field.
         int wanted = options.getFirst().dnsClass();
-        space.left += Math.clamp(wanted, PLAIN_DATAGRAM_MAX, DATAGRAM_MAX) - PLAIN_DATAGRAM_MAX;
+        builder.remainingBytes += Math.clamp(wanted, PLAIN_DATAGRAM_MAX, DATAGRAM_MAX) - PLAIN_DATAGRAM_MAX;
       }
-      space.left -= OPT_BYTES;
+      builder.remainingBytes -= OPT_BYTES;
       if (version > 0) {
-        response.addRecord(DnsSection.ADDITIONAL, new Options(BAD_VERSION >> 4, flags));
+        response.addRecord(DnsSection.ADDITIONAL, new OptRecord(BAD_VERSION >> 4, flags));
         return response;
       }
     }
@@ -92,10 +92,10 @@ final class DnsResponder {
     } else if (question == null || options.size() > 1) {
       response.setCode(DnsResponseCode.FORMERR);
     } else {
-      answer(question, space);
+      answer(question, builder);
     }
     if (!options.isEmpty()) {
-      response.addRecord(DnsSection.ADDITIONAL, new Options(0, flags));
+      response.addRecord(DnsSection.ADDITIONAL, new OptRecord(0, flags));
     }
     return response;
   }
@@ -106,18 +106,18 @@ final class DnsResponder {
   }
 
   private static List<DnsRecord> options(DnsQuery query) {
-    List<DnsRecord> all = new ArrayList<>();
+    List<DnsRecord> records = new ArrayList<>();
     for (int i = 0; i < query.count(DnsSection.ADDITIONAL); i++) {
       DnsRecord each = query.recordAt(DnsSection.ADDITIONAL, i);
       if (each.type().equals(DnsRecordType.OPT)) {
-        all.add(each);
+        records.add(each);
       }
     }
-    return all;
+    return records;
   }
 
-  private void answer(DnsQuestion question, Space space) {
-    DnsResponse response = space.response;
+  private void answer(DnsQuestion question, ResponseBuilder builder) {
+    DnsResponse response = builder.response;
     String queriedName = "." + question.name().toLowerCase(Locale.ROOT);
     boolean isTransfer =
         question.type().equals(DnsRecordType.AXFR) || question.type().equals(DnsRecordType.IXFR);
@@ -145,34 +145,34 @@ final class DnsResponder {
     for (Entry each : entries) {
       DnsRecord record = record(question, each);
       if (record != null && !full) {
-        full = !space.add(DnsSection.ANSWER, record);
+        full = !builder.add(DnsSection.ANSWER, record);
         answered = true;
       }
     }
     if (name.isEmpty() && asksFor(question, DnsRecordType.SOA)) {
-      answered = space.add(DnsSection.ANSWER, authority());
+      answered = builder.add(DnsSection.ANSWER, soaRecord());
     }
     if (name.isEmpty() && asksFor(question, DnsRecordType.NS)) {
-      ByteBuf server = name(Unpooled.buffer(), SERVER + suffix);
-      answered = space.add(DnsSection.ANSWER, raw(question.name(), DnsRecordType.NS, server));
+      ByteBuf server = writeName(Unpooled.buffer(), SERVER + suffix);
+      answered = builder.add(DnsSection.ANSWER, raw(question.name(), DnsRecordType.NS, server));
     }
     if (full) {
       response.setTruncated(true);
     } else if (!answered) {
-      boolean _ = space.add(DnsSection.AUTHORITY, authority());
+      boolean _ = builder.add(DnsSection.AUTHORITY, soaRecord());
     } else if (question.type().equals(DnsRecordType.SRV)) {
-      addHosts(entries, space);
+      addHosts(entries, builder);
     }
   }
 
   /// Adds as many of the `SRV` targets' addresses as fit. Clients look up the rest.
-  private void addHosts(List<Entry> entries, Space space) {
+  private void addHosts(List<Entry> entries, ResponseBuilder builder) {
     List<InetAddress> added = new ArrayList<>();
     for (Entry each : entries) {
       if (each instanceof Entry.Server(int _, String host, InetAddress address)
           && !added.contains(address)) {
         added.add(address);
-        if (!space.add(DnsSection.ADDITIONAL, host(host + suffix, address))) {
+        if (!builder.add(DnsSection.ADDITIONAL, host(host + suffix, address))) {
           return;
         }
       }
@@ -193,8 +193,7 @@ final class DnsResponder {
                   question.name(),
                   DnsRecordType.SRV,
                   // Priority 0 and weight 1, so all instances rank equally.
-                  name(
-                      Unpooled.buffer().writeShort(0).writeShort(1).writeShort(port),
+                  writeName(Unpooled.buffer().writeShort(0).writeShort(1).writeShort(port),
                       host + suffix));
           case Entry.Text(String text) -> {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -215,9 +214,9 @@ final class DnsResponder {
   }
 
   /// Returns the zone's `SOA` record, which says how long a client may cache a negative answer.
-  private DnsRecord authority() {
+  private DnsRecord soaRecord() {
     String domain = suffix.substring(1);
-    ByteBuf content = name(name(Unpooled.buffer(), SERVER + suffix), "hostmaster" + suffix);
+    ByteBuf content = writeName(writeName(Unpooled.buffer(), SERVER + suffix), "hostmaster" + suffix);
     for (int each : new int[] {1, 3_600, 600, 86_400, TTL_SECONDS}) {
       content.writeInt(each); // Serial, refresh, retry, expire, and the negative-caching TTL.
     }
@@ -229,7 +228,7 @@ final class DnsResponder {
   }
 
   /// Writes a name as length-prefixed labels.
-  private static ByteBuf name(ByteBuf to, String name) {
+  private static ByteBuf writeName(ByteBuf to, String name) {
     for (String label : name.split("\\.", 0)) {
       to.writeByte(label.length()).writeBytes(label.getBytes(StandardCharsets.US_ASCII));
     }
@@ -237,13 +236,13 @@ final class DnsResponder {
   }
 
   /// Tracks how many bytes a response has left for records.
-  private static final class Space {
+  private static final class ResponseBuilder {
     private final DnsResponse response;
-    private int left;
+    private int remainingBytes;
 
-    private Space(DnsResponse response, int bytes) {
+    private ResponseBuilder(DnsResponse response, int bytes) {
       this.response = response;
-      this.left = bytes - HEADER_BYTES;
+      this.remainingBytes = bytes - HEADER_BYTES;
     }
 
     /// Adds a record to the response, or returns false if it does not fit.
@@ -253,20 +252,20 @@ final class DnsResponder {
               + 1
               + RECORD_BYTES
               + ((DefaultDnsRawRecord) record).content().readableBytes();
-      if (bytes > left) {
+      if (bytes > remainingBytes) {
         return false;
       }
-      left -= bytes;
+      remainingBytes -= bytes;
       response.addRecord(section, record);
       return true;
     }
   }
 
   /// This server's EDNS `OPT` record.
-  private static final class Options extends AbstractDnsOptPseudoRrRecord {
+  private static final class OptRecord extends AbstractDnsOptPseudoRrRecord {
     private final int flags;
 
-    private Options(int extendedCode, int flags) {
+    private OptRecord(int extendedCode, int flags) {
       super(DATAGRAM_MAX, extendedCode, 0);
       this.flags = flags;
     }

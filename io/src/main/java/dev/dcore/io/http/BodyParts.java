@@ -21,14 +21,14 @@ public final class BodyParts {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Connection connection;
-  private ByteArrayOutputStream waiting = new ByteArrayOutputStream();
+  private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
   private boolean complete;
-  private boolean broken;
+  private boolean aborted;
   private volatile boolean full;
 
   /// Consumes incoming bytes directly on the event loop. Non-null only while a thread waits in
   /// [#take(ToIntFunction)].
-  private @Nullable ToIntFunction<byte[]> shortcut;
+  private @Nullable ToIntFunction<byte[]> inlineConsumer;
 
   BodyParts(Connection connection) {
     this.connection = connection;
@@ -37,11 +37,11 @@ public final class BodyParts {
   void add(byte[] bytes, boolean last) {
     lock.lock();
     try {
-      int taken = shortcut == null || waiting.size() > 0 ? 0 : shortcut.applyAsInt(bytes);
-      waiting.write(bytes, taken, bytes.length - taken);
-      full = waiting.size() > BUFFERED_BYTES_MAX;
+      int consumed = inlineConsumer == null || buffer.size() > 0 ? 0 : inlineConsumer.applyAsInt(bytes);
+      buffer.write(bytes, consumed, bytes.length - consumed);
+      full = buffer.size() > BUFFERED_BYTES_MAX;
       complete |= last;
-      if (complete || waiting.size() > 0) {
+      if (complete || buffer.size() > 0) {
         changed.signal();
       }
     } finally {
@@ -50,10 +50,10 @@ public final class BodyParts {
   }
 
   /// Reports that the body was cut short, so that the rest of it will never arrive.
-  void breakOff() {
+  void abort() {
     lock.lock();
     try {
-      broken = true;
+      aborted = true;
       changed.signal();
     } finally {
       lock.unlock();
@@ -82,22 +82,22 @@ public final class BodyParts {
   public byte[] take(ToIntFunction<byte[]> onLoop) throws IOException, InterruptedException {
     lock.lock();
     try {
-      shortcut = onLoop;
-      while (waiting.size() == 0 && !complete) {
-        if (broken) {
+      inlineConsumer = onLoop;
+      while (buffer.size() == 0 && !complete) {
+        if (aborted) {
           throw new IOException("the rest of the body did not arrive");
         }
         changed.await();
       }
-      byte[] part = waiting.toByteArray();
-      waiting = new ByteArrayOutputStream();
+      byte[] part = buffer.toByteArray();
+      buffer = new ByteArrayOutputStream();
       if (full) {
         full = false;
         boolean _ = later(connection::advance);
       }
       return part;
     } finally {
-      shortcut = null;
+      inlineConsumer = null;
       lock.unlock();
     }
   }

@@ -59,22 +59,23 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /// A body that is being read.
   private record PendingBody(
-      int bytesMax, ByteArrayOutputStream bytes, CompletableFuture<byte[]> whole) {}
+      int bytesMax, ByteArrayOutputStream bytes, CompletableFuture<byte[]> result) {}
 
   private final HttpPort port;
   private final Channel channel;
   private final ConnectionMemory memory;
-  private final Deque<HttpObject> unread = new ArrayDeque<>();
+  private final Deque<HttpObject> pendingInput = new ArrayDeque<>();
   private final ProbingEncoder encoder = new ProbingEncoder();
   private final long openedNanos = System.nanoTime();
   private State state = State.WAITING;
+  /// The number of bytes received of the next request's head (request line and headers).
   private long headBytes;
   private boolean receivedRequest;
   // Whether the current request's body has been consumed completely.
   private boolean bodyEnded = true;
   private @Nullable PendingBody pendingBody;
   private @Nullable BodyParts parts;
-  private @Nullable Thread streamer;
+  private @Nullable Thread streamWriter;
   private @Nullable Runnable onDisconnect;
   private boolean halfCloseCancels;
   private boolean inputClosed;
@@ -98,7 +99,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return channel;
   }
 
-  /// May be called on any thread.
+  /// Returns the time since the connection was opened. May be called on any thread.
   long ageNanos() {
     return System.nanoTime() - openedNanos;
   }
@@ -133,14 +134,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
       closeAfter(port.limits().requestWait());
     } else {
       state = State.ENDING;
-      Answer refusal = port.handler().refusal(503, port.allInUse());
+      Answer refusal = port.handler().refusal(503, port.connectionLimitMessage());
       DefaultFullHttpResponse response =
           new DefaultFullHttpResponse(
               Exchange.VERSION,
               Exchange.status(refusal),
-              Unpooled.wrappedBuffer(Exchange.whole(refusal)));
-      Exchange.describe(response, refusal, false);
-      channel.writeAndFlush(response).addListener(_ -> end());
+              Unpooled.wrappedBuffer(Exchange.errorBody(refusal)));
+      Exchange.setCommonHeaders(response, refusal, false);
+      channel.writeAndFlush(response).addListener(_ -> beginLingeringClose());
     }
   }
 
@@ -156,7 +157,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /// Whether a graceful shutdown should wait for this connection: a request is being served or is
   /// arriving, or the connection is new and about to send its first request.
-  boolean isOwedAnswer() {
+  boolean awaitsResponse() {
     return state == State.SERVING
         || (state == State.WAITING && (!receivedRequest || hasPartialHead()));
   }
@@ -169,7 +170,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     close();
   }
 
-  /// May be called on any thread.
+  /// Closes the connection. May be called on any thread.
   void close() {
     var _ = channel.close();
   }
@@ -179,13 +180,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return port.later(task);
   }
 
-  /// Reads the entire body of the current request, and completes `whole` with it.
-  void read(int bytesMax, CompletableFuture<byte[]> whole) {
+  /// Reads the entire body of the current request, and completes `result` with it.
+  void read(int bytesMax, CompletableFuture<byte[]> result) {
     if (state != State.SERVING) {
-      whole.completeExceptionally(new IOException("the client closed the connection"));
+      result.completeExceptionally(new IOException("the client closed the connection"));
       return;
     }
-    pendingBody = new PendingBody(bytesMax, new ByteArrayOutputStream(), whole);
+    pendingBody = new PendingBody(bytesMax, new ByteArrayOutputStream(), result);
     closeAfter(port.limits().stallWait());
     advance();
   }
@@ -197,13 +198,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
       closeAfter(port.limits().stallWait());
       advance();
     } else {
-      bodyStream.breakOff();
+      bodyStream.abort();
     }
   }
 
   private void endParts() {
     if (parts != null) {
-      parts.breakOff();
+      parts.abort();
       parts = null;
       cancelTimeout();
     }
@@ -254,7 +255,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void stream(Thread writer) {
     if (state == State.SERVING && !inputClosed) {
       state = State.STREAMING;
-      streamer = writer;
+      streamWriter = writer;
       advance();
     } else {
       writer.interrupt();
@@ -269,11 +270,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void watch(boolean halfCloseCancels, Runnable onEnd) {
     if (state != State.SERVING) {
       onEnd.run();
-    } else if (inputClosed || unread.size() <= 1) {
+    } else if (inputClosed || pendingInput.size() <= 1) {
       this.halfCloseCancels = halfCloseCancels;
       onDisconnect = onEnd;
       if (inputClosed) {
-        checkOnClient();
+        onInputClosed();
       } else {
         advance();
       }
@@ -281,7 +282,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /// Handles the end of the input, which may be a half-close or a disconnect.
-  private void checkOnClient() {
+  private void onInputClosed() {
     if (halfCloseCancels) {
       notifyDisconnect();
     } else if (onDisconnect != null) {
@@ -301,12 +302,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /// Finishes the current request after its response.
   ///
   /// @param keepAlive whether to keep the connection alive for another request
-  void answered(boolean keepAlive) {
-    streamer = null;
+  void finishRequest(boolean keepAlive) {
+    streamWriter = null;
     onDisconnect = null;
     endParts();
-    while (!bodyEnded && !unread.isEmpty()) {
-      release(unread.remove());
+    while (!bodyEnded && !pendingInput.isEmpty()) {
+      release(pendingInput.remove());
     }
     if (state == State.SERVING && keepAlive && bodyEnded && !inputClosed) {
       state = State.WAITING;
@@ -314,12 +315,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
       closeAfter(port.limits().idleWait());
       advance();
     } else if (channel.isActive()) {
-      end();
+      beginLingeringClose();
     }
-    port.noteAnswered();
+    port.checkDrained();
   }
 
-  private void end() {
+  private void beginLingeringClose() {
     state = State.ENDING;
     port.onIdle(this);
     closeAfter(port.limits().requestWait());
@@ -345,7 +346,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void onBytes(int count) {
     if (state == State.WAITING) {
       headBytes += count;
-      port.hold(this, count);
+      port.addHeadBytes(this, count);
     } else if (onDisconnect != null) {
       onDisconnect = null;
       advance();
@@ -355,24 +356,24 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void releaseHead() {
     long dropped = headBytes;
     headBytes = 0;
-    port.hold(this, -dropped);
+    port.addHeadBytes(this, -dropped);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (message instanceof HttpObject object) {
-      unread.add(object);
+      pendingInput.add(object);
       advance();
     } else {
       ReferenceCountUtil.release(message);
     }
   }
 
-  /// Consumes as much of the decoded input as is needed now, and reads the socket only if more is
-  /// needed.
+  /// Processes the decoded input that the current state can use, and then enables or disables
+  /// reading from the socket, depending on whether more input is needed.
   void advance() {
-    while (!unread.isEmpty() && (state != State.SERVING || pendingBody != null || parts != null)) {
-      HttpObject next = unread.remove();
+    while (!pendingInput.isEmpty() && (state != State.SERVING || pendingBody != null || parts != null)) {
+      HttpObject next = pendingInput.remove();
       PendingBody body = pendingBody;
       if (state == State.WAITING && next instanceof HttpRequest head) {
         onRequest(head);
@@ -390,12 +391,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void onPart(BodyParts bodyStream, HttpContent content) {
     boolean last = content instanceof LastHttpContent;
-    boolean whole = content.decoderResult().isSuccess();
-    if (whole) {
+    boolean valid = content.decoderResult().isSuccess();
+    if (valid) {
       bodyStream.add(ByteBufUtil.getBytes(content.content()), last);
       progressNanos = System.nanoTime();
     }
-    if (last || !whole) {
+    if (last || !valid) {
       endParts();
     }
     release(content);
@@ -409,7 +410,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     bodyEnded = head instanceof LastHttpContent;
     port.onBusy(this);
     cancelTimeout();
-    if (!port.run(new Exchange(port, this, head, port.isCrowded()))) {
+    if (!port.run(new Exchange(port, this, head, port.isUsingProbeReserve()))) {
       close();
     }
   }
@@ -418,7 +419,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     ByteBuf bytes = content.content();
     int count = bytes.readableBytes();
     if (content.decoderResult().isFailure()) {
-      refuse(body, new RequestRefused(400, "the chunks of the request's body are malformed"));
+      refuse(body, new RequestRefused(400, "the request body has malformed chunks"));
     } else if (body.bytes().size() + count > body.bytesMax()) {
       refuse(body, tooLarge(body.bytesMax()));
     } else {
@@ -429,7 +430,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (content instanceof LastHttpContent) {
         pendingBody = null;
         cancelTimeout();
-        body.whole().complete(body.bytes().toByteArray());
+        body.result().complete(body.bytes().toByteArray());
       }
     }
     release(content);
@@ -442,7 +443,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void refuse(PendingBody body, RequestRefused refused) {
     pendingBody = null;
     cancelTimeout();
-    body.whole().completeExceptionally(refused);
+    body.result().completeExceptionally(refused);
   }
 
   private void release(HttpObject object) {
@@ -454,7 +455,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
       inputClosed = true;
-      checkOnClient();
+      onInputClosed();
       if (state != State.SERVING || pendingBody != null) {
         close();
       }
@@ -468,16 +469,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
     cancelTimeout();
     releaseHead();
     state = State.ENDING;
-    unread.forEach(ReferenceCountUtil::release);
-    unread.clear();
+    pendingInput.forEach(ReferenceCountUtil::release);
+    pendingInput.clear();
     endParts();
     notifyDisconnect();
     PendingBody body = pendingBody;
     if (body != null) {
       pendingBody = null;
-      body.whole().completeExceptionally(new IOException("the client closed the connection"));
+      body.result().completeExceptionally(new IOException("the client closed the connection"));
     }
-    Thread thread = streamer;
+    Thread thread = streamWriter;
     if (thread != null) {
       thread.interrupt();
     }
@@ -515,7 +516,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       long seconds = port.limits().stallWait().toSeconds();
       refuse(
           body,
-          new RequestRefused(408, "no data of the request's body arrived for " + seconds + " s"));
+          new RequestRefused(408, "the request body stalled for " + seconds + " s"));
     }
   }
 }

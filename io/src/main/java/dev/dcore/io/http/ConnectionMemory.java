@@ -47,9 +47,9 @@ final class ConnectionMemory implements AutoCloseable {
     return open;
   }
 
-  synchronized boolean tryAdd(long more) {
-    boolean fits = claim.tryAdd(more);
-    bytes += fits ? more : 0;
+  synchronized boolean tryAdd(long extraBytes) {
+    boolean fits = claim.tryAdd(extraBytes);
+    bytes += fits ? extraBytes : 0;
     return fits;
   }
 

@@ -49,18 +49,18 @@ final class Exchange implements Runnable {
 
   /// Initial size of a stream's buffer. It is small, because thousands of streams may be open and
   /// idle.
-  private static final int CHUNK_BYTES_FIRST = 512;
+  private static final int BUFFER_BYTES_INITIAL = 512;
 
   /// A stream's buffer may grow to this size freely. Any further growth must fit in the memory
   /// budget.
-  private static final int CHUNK_BYTES_FREE = 2 << 10;
+  private static final int BUFFER_BYTES_UNCHARGED = 2 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
   private final HttpPort port;
   private final Connection connection;
   private final HttpRequest head;
-  private final boolean onlyProbe;
+  private final boolean probesOnly;
   private final Room.Share requestMemory;
   private final ResponseBudget.Holder responseMemory;
   private boolean bodyRead;
@@ -69,23 +69,25 @@ final class Exchange implements Runnable {
   private volatile long ageNanosMax = Long.MAX_VALUE;
 
   /// The `Allow` header of an error response, or null.
-  private @Nullable String allowed;
+  private @Nullable String allowHeader;
 
   /// Set when the handler returns or the client disconnects. Only the first of these events takes
   /// effect.
-  private final AtomicBoolean decided = new AtomicBoolean();
+  private final AtomicBoolean outcomeDecided = new AtomicBoolean();
 
   /// The handler's cleanup action, which runs if the response is not delivered. It is cleared once
   /// it has run or the response has been sent.
   private final AtomicReference<@Nullable Runnable> abandonAction = new AtomicReference<>();
 
-  /// @param onlyProbe whether the request uses a connection that is reserved for health probes
-  Exchange(HttpPort port, Connection connection, HttpRequest head, boolean onlyProbe) {
-    this.onlyProbe = onlyProbe;
+  /// Creates the exchange for a request whose head has arrived.
+  ///
+  /// @param probesOnly whether the request uses a connection that is reserved for health probes
+  Exchange(HttpPort port, Connection connection, HttpRequest head, boolean probesOnly) {
+    this.probesOnly = probesOnly;
     this.port = port;
     this.connection = connection;
     this.head = head;
-    this.requestMemory = port.work().new Share();
+    this.requestMemory = port.requestBudget().new Share();
     this.responseMemory = port.responseBudget().new Holder(connection::close);
   }
 
@@ -96,13 +98,13 @@ final class Exchange implements Runnable {
     try {
       Answer answer = answer();
       afterwards = answer.afterwards();
-      if (!decided.compareAndSet(false, true)) {
+      if (!outcomeDecided.compareAndSet(false, true)) {
         throw new IOException("the client closed the connection");
       }
       keepAlive = send(answer);
       abandonAction.set(null);
     } catch (IOException e) {
-      LOG.debug("a client did not wait for its answer: {}", e.getMessage());
+      LOG.debug("a response could not be delivered: {}", e.getMessage());
       connection.close();
     } catch (InterruptedException _) {
       connection.close(); // The client or the port is gone.
@@ -114,7 +116,7 @@ final class Exchange implements Runnable {
       requestMemory.close();
       responseMemory.close();
       boolean reuseConnection = keepAlive;
-      port.later(() -> connection.answered(reuseConnection));
+      port.later(() -> connection.finishRequest(reuseConnection));
       afterwards.run();
     }
   }
@@ -124,15 +126,15 @@ final class Exchange implements Runnable {
     try {
       check();
       Request request = new Request(head, this);
-      if (onlyProbe && !handler.isProbe(request.path())) {
-        throw new RequestRefused(503, port.allInUse());
+      if (probesOnly && !handler.isProbe(request.path())) {
+        throw new RequestRefused(503, port.connectionLimitMessage());
       }
       if (!connection.memory().tryOpen() && !handler.isProbe(request.path())) {
         throw new RequestRefused(503, ErrorCode.OVERLOADED, noMemoryMessage("another connection"));
       }
       return handler.answer(request);
     } catch (RequestRefused e) {
-      allowed = e.allowed();
+      allowHeader = e.allowed();
       return handler.refusal(e.status(), e.code(), e.sentence());
     } catch (RuntimeException e) {
       LOG.warn("a request failed", e);
@@ -200,7 +202,7 @@ final class Exchange implements Runnable {
   }
 
   private static @Nullable InetAddress host(@Nullable SocketAddress address) {
-    return address instanceof InetSocketAddress known ? known.getAddress() : null;
+    return address instanceof InetSocketAddress socketAddress ? socketAddress.getAddress() : null;
   }
 
   byte[] body(int bytesMax) throws RequestRefused, IOException, InterruptedException {
@@ -212,17 +214,17 @@ final class Exchange implements Runnable {
     if (length > bytesMax) {
       throw Connection.tooLarge(bytesMax);
     }
-    work(chunked ? bytesMax : length);
+    reserveMemory(chunked ? bytesMax : length);
     if (HttpUtil.is100ContinueExpected(head)) {
       var _ =
           connection
               .channel()
               .writeAndFlush(new DefaultFullHttpResponse(VERSION, HttpResponseStatus.CONTINUE));
     }
-    CompletableFuture<byte[]> whole = new CompletableFuture<>();
-    port.later(() -> connection.read(bytesMax, whole));
+    CompletableFuture<byte[]> received = new CompletableFuture<>();
+    port.later(() -> connection.read(bytesMax, received));
     try {
-      byte[] body = whole.get(); // The connection enforces the timeout.
+      byte[] body = received.get(); // The connection enforces the timeout.
       bodyRead = true;
       return body;
     } catch (ExecutionException e) {
@@ -239,18 +241,18 @@ final class Exchange implements Runnable {
     return parts;
   }
 
-  /// Registers the cleanup action for an undelivered response. If `waits` is true, also watches for
-  /// a disconnect while the handler runs.
-  void onAbandoned(boolean waits, Runnable action) {
+  /// Registers the cleanup action for an undelivered response. If `watchDisconnect` is true, also
+  /// watches for a disconnect while the handler runs.
+  void onAbandoned(boolean watchDisconnect, Runnable action) {
     abandonAction.set(action);
-    if (waits) {
+    if (watchDisconnect) {
       boolean cancelOnHalfClose = head.headers().contains("Dcore-Withdraw", "on-close", true);
-      port.later(() -> connection.watch(cancelOnHalfClose, this::onClientEnded));
+      port.later(() -> connection.watch(cancelOnHalfClose, this::onDisconnect));
     }
   }
 
-  private void onClientEnded() {
-    if (decided.compareAndSet(false, true)) {
+  private void onDisconnect() {
+    if (outcomeDecided.compareAndSet(false, true)) {
       abandon();
     }
   }
@@ -264,7 +266,7 @@ final class Exchange implements Runnable {
 
   /// Reserves this many bytes of memory for processing the request, and waits for them if
   /// necessary.
-  void work(long bytes) throws RequestRefused, InterruptedException {
+  void reserveMemory(long bytes) throws RequestRefused, InterruptedException {
     if (!requestMemory.resize(bytes, port.limits().stallWait())) {
       throw new RequestRefused(
           503, "too many large requests are in progress: try again, with fewer at a time");
@@ -285,7 +287,7 @@ final class Exchange implements Runnable {
           yield send(answer, bytes);
         }
         Answer refusal = noMemoryResponse();
-        yield send(refusal, whole(refusal));
+        yield send(refusal, errorBody(refusal));
       }
       case Answer.Written written -> {
         requestMemory.close();
@@ -308,13 +310,13 @@ final class Exchange implements Runnable {
   /// output that always fails, so that the writer releases its resources.
   private boolean refuse(Answer.Written stream) throws IOException, InterruptedException {
     try {
-      stream.writer().write(new Refused());
+      stream.writer().write(new FailingOutput());
     } catch (IOException _) {
       // Expected: the output always fails.
     }
-    String sentence = noMemoryMessage(isGet() ? "another watch" : "another client");
-    Answer refusal = port.handler().refusal(503, ErrorCode.OVERLOADED, sentence);
-    return send(refusal, whole(refusal));
+    String message = noMemoryMessage(isGet() ? "another watch" : "another client");
+    Answer refusal = port.handler().refusal(503, ErrorCode.OVERLOADED, message);
+    return send(refusal, errorBody(refusal));
   }
 
   private static String noMemoryMessage(String what) {
@@ -342,7 +344,7 @@ final class Exchange implements Runnable {
         firstChunkBytes == bytes.length
             ? new DefaultFullHttpResponse(VERSION, status(answer), Unpooled.wrappedBuffer(bytes))
             : new DefaultHttpResponse(VERSION, status(answer));
-    describe(response, answer, keepAlive);
+    setCommonHeaders(response, answer, keepAlive);
     addErrorHeaders(response);
     write(response);
     if (firstChunkBytes < bytes.length) {
@@ -360,7 +362,7 @@ final class Exchange implements Runnable {
     boolean chunked = head.protocolVersion().isKeepAliveDefault();
     boolean keepAlive = chunked && keepsAlive() && !written.endless();
     HttpResponse response = new DefaultHttpResponse(VERSION, status(answer));
-    describe(response, answer, keepAlive);
+    setCommonHeaders(response, answer, keepAlive);
     addErrorHeaders(response);
     HttpUtil.setTransferEncodingChunked(response, chunked);
     if (written.endless()) {
@@ -395,12 +397,12 @@ final class Exchange implements Runnable {
   }
 
   /// Returns the body of an error response.
-  static byte[] whole(Answer refusal) {
+  static byte[] errorBody(Answer refusal) {
     return refusal.content() instanceof Answer.Whole(byte[] bytes) ? bytes : new byte[0];
   }
 
   /// Sets the headers that every response has.
-  static void describe(HttpResponse response, Answer answer, boolean keepAlive) {
+  static void setCommonHeaders(HttpResponse response, Answer answer, boolean keepAlive) {
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type());
     response.headers().set(HttpHeaderNames.DATE, DateFormatter.format(Date.from(Instant.now())));
     // Prevents MIME sniffing and clickjacking.
@@ -422,8 +424,8 @@ final class Exchange implements Runnable {
     if (response.status().equals(HttpResponseStatus.UNAUTHORIZED) && !challenge.isEmpty()) {
       response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, challenge);
     }
-    if (allowed != null) {
-      response.headers().set(HttpHeaderNames.ALLOW, allowed);
+    if (allowHeader != null) {
+      response.headers().set(HttpHeaderNames.ALLOW, allowHeader);
     }
   }
 
@@ -439,13 +441,13 @@ final class Exchange implements Runnable {
         throw new IOException("the client read nothing for " + seconds + " s");
       }
     } catch (ExecutionException e) {
-      throw new IOException("the client went away", e);
+      throw new IOException("the client disconnected", e);
     }
     responseMemory.progressed();
   }
 
   /// The output of a rejected stream. Every write fails.
-  private static final class Refused extends OutputStream {
+  private static final class FailingOutput extends OutputStream {
     @Override
     public void write(int oneByte) throws IOException {
       flush();
@@ -453,7 +455,7 @@ final class Exchange implements Runnable {
 
     @Override
     public void flush() throws IOException {
-      throw new IOException("the stream is refused");
+      throw new IOException("the stream was rejected");
     }
   }
 
@@ -461,7 +463,7 @@ final class Exchange implements Runnable {
   private final class Output extends OutputStream {
     private final HttpResponse response;
     private final boolean endless;
-    private byte[] buffer = new byte[CHUNK_BYTES_FIRST];
+    private byte[] buffer = new byte[BUFFER_BYTES_INITIAL];
     private int count;
     private boolean headSent;
 
@@ -517,16 +519,16 @@ final class Exchange implements Runnable {
       }
     }
 
-    /// Whether the buffer may double in size. An endless stream must first reserve twice the added
-    /// bytes: once for the buffer, which it keeps, and once for the copy that the socket holds
-    /// while the client is slow.
+    /// Returns whether the buffer may double in size. An endless stream keeps its buffer
+    /// indefinitely, so it must reserve the added bytes first. It reserves them twice, because the
+    /// socket also holds a copy while the client is slow.
     private boolean mayDouble() {
-      return !endless || count < CHUNK_BYTES_FREE || connection.memory().tryAdd(2L * count);
+      return !endless || count < BUFFER_BYTES_UNCHARGED || connection.memory().tryAdd(2L * count);
     }
 
     private static IOException clientGoneError(InterruptedException e) {
       Thread.currentThread().interrupt();
-      return (IOException) new InterruptedIOException("the client went away").initCause(e);
+      return (IOException) new InterruptedIOException("the client disconnected").initCause(e);
     }
 
     @Override

@@ -4,17 +4,18 @@ import dev.dcore.io.platform.OpenFiles;
 import dev.dcore.kernel.annotations.Internal;
 import java.time.Duration;
 
-/// The limits of an [HttpPort]. The process's memory budget for clients may impose lower ones.
+/// The limits of an [HttpPort]. The process's memory budget for clients may impose lower limits.
 ///
-/// @param connectionsMax the most open connections; beyond that, idle ones are closed, oldest first
+/// @param connectionsMax the maximum number of open connections. At the limit, the oldest idle
+///   connections are closed
 /// @param requestWait how long a new connection may take to send its first request
 /// @param idleWait how long an idle connection is kept alive. It must exceed the clients' idle
 ///   timeout, or a connection could be closed while its next request is in flight
-/// @param stallWait how long a client may stall while it sends a body or reads a response, and how
-///   long a request waits for memory
-/// @param workBytesMax the total memory of requests in progress: large bodies, and the data that is
-///   read for large responses
-/// @param answerBytesMax the total memory of large responses that clients have not read yet
+/// @param stallWait how long a client may stall while it sends a body or reads a response. This is
+///   also how long a request may wait for memory
+/// @param workBytesMax the memory budget for all requests in progress. It covers large request
+///   bodies and the data that is loaded to build large responses
+/// @param answerBytesMax the memory budget for large responses that clients have not read yet
 @Internal
 public record HttpLimits(
     int connectionsMax,

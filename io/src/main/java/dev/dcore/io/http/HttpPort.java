@@ -37,11 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class HttpPort implements AutoCloseable {
   /// The total memory for incomplete request heads (request line and headers): enough for ten of
   /// the maximum size.
-  private static final long HEADS_BYTES_MAX = 4L << 20;
+  private static final long PARTIAL_HEAD_BYTES_MAX = 4L << 20;
 
-  /// One in this many connections is reserved for health probes, such as 64 of 2,048. In that
-  /// example, a probe's idle connection is evicted only after at least 64 newer connections have
-  /// arrived.
+  /// One in this many connections is reserved for health probes, for example 64 of 2,048. Ordinary
+  /// requests cannot occupy these slots, so in this example a probe's new connection survives at
+  /// least 64 later arrivals before it is evicted.
   private static final int RESERVE_DIVISOR = 32;
 
   /// Number of new connections that may wait for their first request even when memory is exhausted.
@@ -58,7 +58,7 @@ public final class HttpPort implements AutoCloseable {
 
   private final ClientMemory memory;
   private final HttpLimits limits;
-  private final Room work;
+  private final Room requestBudget;
   private final ResponseBudget responseBudget;
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final Tcp.Listener server;
@@ -71,7 +71,7 @@ public final class HttpPort implements AutoCloseable {
   /// The connections that have no request in progress, oldest first.
   private final Set<Connection> idle = new LinkedHashSet<>();
 
-  private long headsBytes;
+  private long partialHeadBytes;
 
   /// The latch that [#close(Duration)] waits on, or null before that call. It opens once no client
   /// is waiting for a response.
@@ -81,7 +81,7 @@ public final class HttpPort implements AutoCloseable {
       throws IOException {
     this.memory = memory;
     this.limits = limits;
-    this.work =
+    this.requestBudget =
         new Room(limits.workBytesMax(), memory.claim(ClientMemory.Use.REQUESTS), REQUEST_COPIES);
     this.responseBudget = new ResponseBudget(limits, memory);
     this.server = Platform.current().tcp().listen(name, bind, ALLOCATOR, this::onAccepted);
@@ -137,7 +137,7 @@ public final class HttpPort implements AutoCloseable {
       later(
           () -> {
             drained = latch;
-            noteAnswered();
+            checkDrained();
           });
       boolean _ = Uninterruptibly.await(() -> latch.await(grace.toNanos(), TimeUnit.NANOSECONDS));
     }
@@ -145,9 +145,9 @@ public final class HttpPort implements AutoCloseable {
   }
 
   /// Lets a graceful close proceed if no connection is owed a response any more.
-  void noteAnswered() {
+  void checkDrained() {
     CountDownLatch latch = drained;
-    if (latch != null && connections.stream().noneMatch(Connection::isOwedAnswer)) {
+    if (latch != null && connections.stream().noneMatch(Connection::awaitsResponse)) {
       latch.countDown();
     }
   }
@@ -161,8 +161,8 @@ public final class HttpPort implements AutoCloseable {
   }
 
   /// Returns the memory budget for requests in progress.
-  Room work() {
-    return work;
+  Room requestBudget() {
+    return requestBudget;
   }
 
   ResponseBudget responseBudget() {
@@ -170,7 +170,7 @@ public final class HttpPort implements AutoCloseable {
   }
 
   RequestHandler handler() {
-    return Objects.requireNonNull(handler, "nothing is accepted before there is a handler");
+    return Objects.requireNonNull(handler, "serve() has not been called");
   }
 
   @Nullable Supplier<SSLEngine> engines() {
@@ -205,7 +205,7 @@ public final class HttpPort implements AutoCloseable {
     }
     boolean withinLimit = !isFull();
     connections.add(connection);
-    connection.begin(withinLimit); // Even without memory, since it may be a health probe.
+    connection.begin(withinLimit); // Accept it even without memory: it may be a health probe.
   }
 
   private boolean isFull() {
@@ -222,28 +222,28 @@ public final class HttpPort implements AutoCloseable {
   }
 
   /// Whether so many requests are in flight that they use connections reserved for probes.
-  boolean isCrowded() {
+  boolean isUsingProbeReserve() {
     int limit = limits.connectionsMax();
     return connections.size() - idle.size() > limit - limit / RESERVE_DIVISOR;
   }
 
   /// The error message when the connection limit is reached.
-  String allInUse() {
+  String connectionLimitMessage() {
     return "all " + limits.connectionsMax() + " connections are in use: close some of them";
   }
 
   void onClosed(Connection connection) {
     connections.remove(connection);
     idle.remove(connection);
-    noteAnswered();
+    checkDrained();
   }
 
   /// Accounts for the buffered bytes of incomplete request heads, and evicts other connections if
   /// the total exceeds the limit.
-  void hold(Connection reader, long moreBytes) {
-    headsBytes += moreBytes;
+  void addHeadBytes(Connection reader, long moreBytes) {
+    partialHeadBytes += moreBytes;
     while (moreBytes > 0
-        && headsBytes > HEADS_BYTES_MAX
+        && partialHeadBytes > PARTIAL_HEAD_BYTES_MAX
         && closeOldest(each -> each != reader && each.hasPartialHead())) {
       // Each iteration evicts one connection.
     }

@@ -26,11 +26,11 @@ final class ProbingEncoder extends HttpResponseEncoder {
   private static final long FIRST_PAUSE_MILLIS = 2;
 
   private int prefixBytesSent;
-  private boolean answering;
+  private boolean responseStarted;
 
   /// Called when a request has arrived.
   void expectAnswer() {
-    answering = false;
+    responseStarted = false;
   }
 
   /// Probes the client until the response starts, and closes the channel if the client has
@@ -42,7 +42,7 @@ final class ProbingEncoder extends HttpResponseEncoder {
   }
 
   private void probe(ChannelHandlerContext ctx, long pauseMillis) {
-    if (answering || prefixBytesSent == RESPONSE_PREFIX.length || !ctx.channel().isActive()) {
+    if (responseStarted || prefixBytesSent == RESPONSE_PREFIX.length || !ctx.channel().isActive()) {
       return;
     }
     ctx.writeAndFlush(Unpooled.wrappedBuffer(RESPONSE_PREFIX, prefixBytesSent++, 1))
@@ -57,6 +57,6 @@ final class ProbingEncoder extends HttpResponseEncoder {
     super.encodeInitialLine(buffer, response);
     buffer.skipBytes(prefixBytesSent);
     prefixBytesSent = 0;
-    answering = true;
+    responseStarted = true;
   }
 }

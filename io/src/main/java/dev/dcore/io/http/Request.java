@@ -81,35 +81,36 @@ public final class Request {
     return exchange.bodyParts();
   }
 
-  /// Reserves memory for building the response, and waits until that memory is available. This is
-  /// meant for requests without a body. The writer of a streaming response may call this method
-  /// again before each write.
+  /// Reserves memory for building the response, and waits until that memory is available. Use it
+  /// for requests without a body; [#body] makes its own reservation. The writer of a streaming
+  /// response may call this method again before each write.
   ///
   /// @throws RequestRefused if other requests do not release enough memory in time
   /// @hidden
   @Internal
   public void expectAnswer(int bytesMax) throws RequestRefused, InterruptedException {
-    exchange.work(bytesMax);
+    exchange.reserveMemory(bytesMax);
   }
 
   /// Registers an action that runs once if the response cannot be delivered. The action might
   /// cancel a wait, or release a resource that was acquired for the client. Once it has run, the
   /// response is never sent.
   ///
-  /// @param waits whether to watch for a disconnect while the handler runs. A client that closes
-  ///   only its sending side still gets the response, unless it has sent `Dcore-Withdraw: on-close`
+  /// @param watchDisconnect whether to watch for a disconnect while the handler runs. A client that
+  ///   closes only its sending side still gets the response, unless it has sent
+  ///   `Dcore-Withdraw: on-close`
   /// @param action the cleanup action. It must not block, and may run on any thread
-  public void onAbandoned(boolean waits, Runnable action) {
-    exchange.onAbandoned(waits, action);
+  public void onAbandoned(boolean watchDisconnect, Runnable action) {
+    exchange.onAbandoned(watchDisconnect, action);
   }
 
   /// Rejects the request with status 400 if it has a query parameter that is not in `known`.
   public void requireParameters(List<String> known) throws RequestRefused {
     for (Target.Parameter each : target.parameters()) {
       if (!known.contains(each.name())) {
-        String all = known.isEmpty() ? "no parameters" : String.join(", ", known);
+        String accepted = known.isEmpty() ? "no parameters" : String.join(", ", known);
         throw new RequestRefused(
-            400, "unknown parameter \"" + each.name() + "\": " + path() + " takes " + all);
+            400, "unknown parameter \"" + each.name() + "\": " + path() + " takes " + accepted);
       }
     }
   }
@@ -133,32 +134,30 @@ public final class Request {
     return bytes == null ? null : text(name, bytes);
   }
 
-  /// Returns a query parameter, or a default if it is missing.
-  ///
-  /// @param missing the default
-  public String textOr(String name, String missing) throws RequestRefused {
-    return Objects.requireNonNullElse(textOrNull(name), missing);
+  /// Returns a query parameter, or `defaultValue` if it is missing.
+  public String textOr(String name, String defaultValue) throws RequestRefused {
+    return Objects.requireNonNullElse(textOrNull(name), defaultValue);
   }
 
-  /// Returns a required query parameter that is an integer from `least` to `most`, inclusive.
+  /// Returns a required query parameter that is an integer from `min` to `max`, inclusive.
   ///
-  /// @param refusal the error message for any other value
-  public long number(String name, long least, long most, String refusal) throws RequestRefused {
+  /// @param errorMessage the error message for any other value
+  public long number(String name, long min, long max, String errorMessage) throws RequestRefused {
     try {
       long number = Long.parseLong(text(name));
-      if (number >= least && number <= most) {
+      if (number >= min && number <= max) {
         return number;
       }
     } catch (NumberFormatException _) {
       // Fall through to the same error as for a number that is out of range.
     }
-    throw new RequestRefused(400, refusal);
+    throw new RequestRefused(400, errorMessage);
   }
 
-  /// Like [#number], but returns `missing` if the parameter is absent.
-  public long numberOr(String name, long missing, long least, long most, String refusal)
+  /// Like [#number], but returns `defaultValue` if the parameter is absent.
+  public long numberOr(String name, long defaultValue, long min, long max, String errorMessage)
       throws RequestRefused {
-    return bytesOrNull(name) == null ? missing : number(name, least, most, refusal);
+    return bytesOrNull(name) == null ? defaultValue : number(name, min, max, errorMessage);
   }
 
   /// Returns all values of a repeated query parameter.

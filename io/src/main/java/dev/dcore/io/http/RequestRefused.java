@@ -21,19 +21,19 @@ public class RequestRefused extends Exception implements Coded {
   /// Creates a refusal with the error code that the status implies.
   ///
   /// @param status the HTTP status code, 400 or above
-  public RequestRefused(int status, String sentence) {
-    this(status, codeOf(status), sentence);
+  public RequestRefused(int status, String message) {
+    this(status, codeOf(status), message);
   }
 
   /// Creates a refusal with an explicit error code.
   ///
   /// @param status the HTTP status code, 400 or above
-  public RequestRefused(int status, ErrorCode code, String sentence) {
-    this(status, code, sentence, null);
+  public RequestRefused(int status, ErrorCode code, String message) {
+    this(status, code, message, null);
   }
 
-  private RequestRefused(int status, ErrorCode code, String sentence, @Nullable String allowed) {
-    super(sentence);
+  private RequestRefused(int status, ErrorCode code, String message, @Nullable String allowed) {
+    super(message);
     this.status = status;
     this.code = code;
     this.allowed = allowed;
@@ -44,8 +44,8 @@ public class RequestRefused extends Exception implements Coded {
   /// @param methods the methods that the path supports
   public static RequestRefused methodNotAllowed(String path, Collection<String> methods) {
     String allowed = String.join(", ", methods);
-    String sentence = path + " takes " + allowed.replaceFirst(", (\\w+)$", " and $1") + " only";
-    return new RequestRefused(405, codeOf(405), sentence, allowed);
+    String message = path + " takes " + allowed.replaceFirst(", (\\w+)$", " and $1") + " only";
+    return new RequestRefused(405, codeOf(405), message, allowed);
   }
 
   /// Converts a failed call to the cluster into a refusal with the same code. The status is 500 if
@@ -57,7 +57,7 @@ public class RequestRefused extends Exception implements Coded {
   }
 
   /// Derives an error code from an HTTP status. This is for errors that carry no code of their own,
-  /// such as the responses of an agent of release 0.2.
+  /// such as those from a server that runs release 0.2.
   ///
   /// @hidden
   @Internal

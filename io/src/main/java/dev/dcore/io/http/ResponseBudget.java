@@ -51,7 +51,7 @@ final class ResponseBudget {
     private final Room.Share mainShare = room.new Share();
     private final Room.Share reserveShare = reserve.new Share();
     private final Runnable disconnect;
-    private volatile long readNanos;
+    private volatile long lastReadNanos;
     private volatile boolean evicted;
 
     Holder(Runnable disconnect) {
@@ -66,15 +66,17 @@ final class ResponseBudget {
       if (bytes <= Room.SMALL_BYTES) {
         return true;
       }
-      long end = System.nanoTime() + 2 * stallNanos;
-      boolean exhausted = false;
+      long deadline = System.nanoTime() + 2 * stallNanos;
+      boolean lastAttempt = false;
       while (!(bytes <= MEDIUM_BYTES && reserveShare.resize(bytes, Duration.ZERO))
           && !mainShare.resize(bytes, POLL_INTERVAL)) {
-        if (exhausted) {
+        if (lastAttempt) {
           return false;
         }
         long now = System.nanoTime();
-        exhausted = !evictStalledBefore(Math.min(now, end) - stallNanos) && now - end > 0;
+        // After the deadline, keep waiting only while an eviction is about to free memory.
+        // Otherwise make one last attempt.
+        lastAttempt = !evictStalledBefore(Math.min(now, deadline) - stallNanos) && now - deadline > 0;
       }
       progressed();
       holders.add(this);
@@ -83,7 +85,7 @@ final class ResponseBudget {
 
     /// Records that the client has read more of the response, and so is not stalled.
     void progressed() {
-      readNanos = System.nanoTime();
+      lastReadNanos = System.nanoTime();
     }
 
     @Override
@@ -94,15 +96,15 @@ final class ResponseBudget {
     }
   }
 
-  /// Finds the clients that have read nothing since the time `nanos`, and disconnects the one that
-  /// has stalled longest, skipping those already disconnected.
+  /// Disconnects the client that has stalled longest, among those that are still connected. A
+  /// client counts as stalled if it has read nothing since the time `nanos`.
   ///
   /// @return whether any client has stalled, which means that memory will soon be freed
   private synchronized boolean evictStalledBefore(long nanos) {
-    List<Holder> stalled = holders.stream().filter(each -> each.readNanos - nanos < 0).toList();
+    List<Holder> stalled = holders.stream().filter(each -> each.lastReadNanos - nanos < 0).toList();
     stalled.stream()
         .filter(each -> !each.evicted)
-        .min(Comparator.comparingLong(each -> each.readNanos))
+        .min(Comparator.comparingLong(each -> each.lastReadNanos))
         .ifPresent(
             oldest -> {
               oldest.evicted = true;

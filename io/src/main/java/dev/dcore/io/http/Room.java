@@ -19,10 +19,12 @@ final class Room {
   private final ClientMemory.Claim memory;
   private final long unitCost;
 
+  /// Creates a budget.
+  ///
   /// @param bytes the size of this budget
   /// @param memory an account in the process-wide memory budget. Every reservation is also charged
   ///   to this account, and succeeds only if both budgets have space
-  /// @param copies how many copies of a body exist in memory; multiplies the charge to `memory`
+  /// @param copies how many copies of a body exist in memory. `memory` is charged for each copy
   Room(long bytes, ClientMemory.Claim memory, int copies) {
     this.units = Math.toIntExact(bytes / UNIT_BYTES);
     this.free = new Semaphore(units, true);
@@ -48,7 +50,7 @@ final class Room {
     }
 
     private boolean grow(int wantedUnits, Duration wait) throws InterruptedException {
-      long end = System.nanoTime() + wait.toNanos();
+      long deadline = System.nanoTime() + wait.toNanos();
       if (!free.tryAcquire(wantedUnits - heldUnits, wait.toNanos(), TimeUnit.NANOSECONDS)) {
         return false;
       }
@@ -57,7 +59,7 @@ final class Room {
       memory.add(-heldUnits * unitCost);
       boolean fits = false;
       try {
-        fits = memory.tryAdd(wantedUnits * unitCost, Duration.ofNanos(end - System.nanoTime()));
+        fits = memory.tryAdd(wantedUnits * unitCost, Duration.ofNanos(deadline - System.nanoTime()));
       } finally {
         if (fits) {
           heldUnits = wantedUnits;

@@ -53,8 +53,8 @@ record Target(String path, List<Parameter> parameters) {
 
   private static byte[] decoded(String text) throws RequestRefused {
     try {
-      Charset bytes = StandardCharsets.ISO_8859_1;
-      return URLDecoder.decode(text, bytes).getBytes(bytes);
+      Charset latin1 = StandardCharsets.ISO_8859_1;
+      return URLDecoder.decode(text, latin1).getBytes(latin1);
     } catch (IllegalArgumentException _) {
       throw new RequestRefused(
           400, "a % in the URL of a request must be followed by two hexadecimal digits, as in %25");

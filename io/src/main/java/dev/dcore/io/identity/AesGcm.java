@@ -27,7 +27,7 @@ public final class AesGcm implements Crypto {
       this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
       this.derivation = KDF.getInstance("HKDF-SHA256");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java lacks AES-GCM or HKDF", e);
+      throw new IllegalStateException("this JVM does not support AES-GCM or HKDF", e);
     }
   }
 

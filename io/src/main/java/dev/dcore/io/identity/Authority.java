@@ -57,12 +57,12 @@ public final class Authority {
     if (isIn(directory)) {
       throw new IOException(directory + " already has an authority");
     }
-    Authority made = generate(cluster);
+    Authority authority = generate(cluster);
     PrivateFiles.createDirectories(directory);
     // Write the key last, because its presence marks the authority as complete.
-    PrivateFiles.replace(directory.resolve(CERTIFICATE), Pem.of(List.of(made.certificate)));
-    PrivateFiles.replace(directory.resolve(KEY), Pem.of(made.key));
-    return made;
+    PrivateFiles.replace(directory.resolve(CERTIFICATE), Pem.of(List.of(authority.certificate)));
+    PrivateFiles.replace(directory.resolve(KEY), Pem.of(authority.key));
+    return authority;
   }
 
   /// Creates an authority in memory.
@@ -110,13 +110,13 @@ public final class Authority {
   /// a key identifier, which strict verifiers reject. Such a root is re-signed with the same name,
   /// key and expiry.
   List<X509Certificate> trusted(Path directory) throws IOException {
-    List<X509Certificate> all = new ArrayList<>();
+    List<X509Certificate> roots = new ArrayList<>();
     for (X509Certificate each : Pem.certificates(directory.resolve(CERTIFICATE))) {
       boolean outdated =
           each.getPublicKey().equals(certificate.getPublicKey()) && lacksKeyIdentifier(each);
-      all.add(outdated ? new Signer(each, key).rootAgain() : each);
+      roots.add(outdated ? new Signer(each, key).reissueRoot() : each);
     }
-    return all;
+    return roots;
   }
 
   /// Whether this is a root that [#create] made without a key identifier.
@@ -164,7 +164,7 @@ public final class Authority {
         return new Authority(each, key);
       }
     }
-    throw new IOException("no certificate belongs to the key");
+    throw new IOException("no certificate matches the private key");
   }
 
   /// Returns the name of the [Secrets] entry that revokes a replaced authority.
@@ -194,13 +194,13 @@ public final class Authority {
   /// Issues a node's certificate for the given public key.
   ///
   /// @param hosts additional host names and addresses of the node's admin API
-  public X509Certificate issue(Peer node, PublicKey of, List<String> hosts, Duration lifetime)
+  public X509Certificate issue(Peer node, PublicKey publicKey, List<String> hosts, Duration lifetime)
       throws IOException {
-    return new Signer(certificate, key).issue(node, of, hosts, lifetime);
+    return new Signer(certificate, key).issue(node, publicKey, hosts, lifetime);
   }
 
-  X509Certificate issue(Client client, PublicKey of, Duration lifetime) throws IOException {
-    return new Signer(certificate, key).issue(client, of, lifetime);
+  X509Certificate issue(Client client, PublicKey publicKey, Duration lifetime) throws IOException {
+    return new Signer(certificate, key).issue(client, publicKey, lifetime);
   }
 
   /// Returns when a built-in authority signed a certificate, by undoing the backdating.
@@ -215,7 +215,7 @@ public final class Authority {
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java lacks the curve P-256", e);
+      throw new IllegalStateException("this JVM does not support the curve P-256", e);
     }
   }
 

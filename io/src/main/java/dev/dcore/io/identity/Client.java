@@ -42,6 +42,8 @@ public record Client(String cluster, String name) {
   /// id.
   static final int URI_PARTS = 2;
 
+  /// Validates the name.
+  ///
   /// @throws IllegalArgumentException if the name breaks the rules for member names
   public Client {
     MemberName.require("a client's name", name);
@@ -60,17 +62,17 @@ public record Client(String cluster, String name) {
 
   /// Issues a certificate and writes the client's files, replacing any existing ones.
   ///
-  /// @param authority the directory with the authority's key
-  /// @param to the client's directory, which is created if necessary
+  /// @param authorityDirectory the directory with the authority's key
+  /// @param directory the client's directory, which is created if necessary
   /// @throws IOException if the authority cannot sign, or a file cannot be written
-  public X509Certificate issue(Path authority, Duration validity, Path to) throws IOException {
+  public X509Certificate issue(Path authorityDirectory, Duration validity, Path directory) throws IOException {
     KeyPair keys = Authority.newKeys();
-    Authority issuer = Authority.load(authority);
+    Authority issuer = Authority.load(authorityDirectory);
     X509Certificate certificate = issuer.issue(this, keys.getPublic(), validity);
-    PrivateFiles.createDirectories(to);
-    PrivateFiles.replace(to.resolve(AUTHORITY), Pem.of(issuer.trusted(authority)));
-    PrivateFiles.replace(to.resolve(KEY), Pem.of(keys.getPrivate()));
-    PrivateFiles.replace(to.resolve(CERTIFICATE), Pem.of(List.of(certificate)));
+    PrivateFiles.createDirectories(directory);
+    PrivateFiles.replace(directory.resolve(AUTHORITY), Pem.of(issuer.trusted(authorityDirectory)));
+    PrivateFiles.replace(directory.resolve(KEY), Pem.of(keys.getPrivate()));
+    PrivateFiles.replace(directory.resolve(CERTIFICATE), Pem.of(List.of(certificate)));
     return certificate;
   }
 
@@ -78,12 +80,12 @@ public record Client(String cluster, String name) {
   /// signed by the given authority and valid at the given time.
   public static boolean isIn(Path directory, Authority issuer, Instant at) {
     try {
-      X509Certificate own =
+      X509Certificate certificate =
           ClientCertificate.read(directory.resolve(CERTIFICATE), directory.resolve(KEY))
               .chain()
               .getFirst();
-      own.verify(issuer.certificate().getPublicKey());
-      own.checkValidity(Date.from(at));
+      certificate.verify(issuer.certificate().getPublicKey());
+      certificate.checkValidity(Date.from(at));
       return true;
     } catch (IOException | GeneralSecurityException _) {
       return false;

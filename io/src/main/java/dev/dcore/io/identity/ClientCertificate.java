@@ -8,9 +8,9 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/// A certificate and its key, which an adapter presents to external servers such as etcd's.
+/// A TLS client certificate and its private key, for connecting to external servers such as etcd.
 ///
-/// @param chain the certificate, followed by those of its issuers
+/// @param chain the certificate, followed by the certificates of its issuers
 @Internal
 public record ClientCertificate(List<X509Certificate> chain, PrivateKey key) {
   public ClientCertificate {

@@ -128,7 +128,7 @@ public record Credentials(
       return Secrets.decode(Base64.getMimeDecoder().decode(Files.readAllBytes(file)));
     } catch (IllegalArgumentException | MalformedFrame e) {
       throw new IOException(
-          file + " is damaged: delete it, and the node gets it from the other members", e);
+          file + " is damaged: delete it, and the node will fetch it from the other members", e);
     }
   }
 
@@ -170,15 +170,15 @@ public record Credentials(
   ///
   /// @param authority the authority's directory, whose secrets are copied too
   /// @param hosts as in [Authority#issue]
-  /// @param to the node's credentials directory, which is created if necessary
-  public static void issue(Path authority, Peer node, List<String> hosts, Path to)
+  /// @param directory the node's credentials directory, which is created if necessary
+  public static void issue(Path authority, Peer node, List<String> hosts, Path directory)
       throws IOException {
     KeyPair keys = Authority.newKeys();
     Authority issuer = Authority.load(authority);
     X509Certificate certificate = issuer.issue(node, keys.getPublic(), hosts, Authority.VALID);
     List<X509Certificate> trusted = issuer.trusted(authority);
     write(
-        to,
+        directory,
         List.of(certificate, issuer.certificate()),
         keys.getPrivate(),
         trusted,
@@ -189,9 +189,9 @@ public record Credentials(
   ///
   /// @param authority the authority's certificate as PEM
   public static void trustAlso(Path directory, String authority) throws IOException {
-    List<X509Certificate> all = new ArrayList<>(load(directory).trusted());
-    Pem.certificates(authority).stream().filter(each -> !all.contains(each)).forEach(all::add);
-    PrivateFiles.replace(directory.resolve(Authority.CERTIFICATE), Pem.of(all));
+    List<X509Certificate> roots = new ArrayList<>(load(directory).trusted());
+    Pem.certificates(authority).stream().filter(each -> !roots.contains(each)).forEach(roots::add);
+    PrivateFiles.replace(directory.resolve(Authority.CERTIFICATE), Pem.of(roots));
   }
 
   /// Replaces all trusted authorities in a credentials directory with the given one.
@@ -217,8 +217,8 @@ public record Credentials(
     }
     PrivateFiles.replace(directory.resolve(Authority.CERTIFICATE), Pem.of(trusted));
     Path keys = directory.resolve(KEY);
-    String before = Files.exists(keys) ? Files.readString(keys) : "";
-    PrivateFiles.replace(keys, Pem.of(key) + before);
+    String previousKeys = Files.exists(keys) ? Files.readString(keys) : "";
+    PrivateFiles.replace(keys, Pem.of(key) + previousKeys);
     PrivateFiles.replace(directory.resolve(CERTIFICATE), Pem.of(chain));
     PrivateFiles.replace(keys, Pem.of(key));
   }

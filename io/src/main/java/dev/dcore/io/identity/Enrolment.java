@@ -97,11 +97,11 @@ public final class Enrolment {
 
   /// Gets credentials from a member.
   ///
-  /// @param to the directory to write them to
+  /// @param destination the directory to write them to
   /// @throws IOException if the member is unreachable or refuses, or a file cannot be written
-  public static void enrol(Address member, JoinToken token, Peer node, List<String> hosts, Path to)
+  public static void enrol(Address member, JoinToken token, Peer node, List<String> hosts, Path destination)
       throws IOException {
-    enrol(member, token, node, hosts, to, Instant.MIN);
+    enrol(member, token, node, hosts, destination, Instant.MIN);
   }
 
   /// Enrols again if the cluster's certificate authority was replaced while the node was offline.
@@ -138,7 +138,7 @@ public final class Enrolment {
   /// Gets credentials from a member, but rejects a certificate authority whose validity began
   /// before `earliest`.
   private static void enrol(
-      Address member, JoinToken token, Peer node, List<String> hosts, Path to, Instant earliest)
+      Address member, JoinToken token, Peer node, List<String> hosts, Path destination, Instant earliest)
       throws IOException {
     KeyPair keys = Authority.newKeys();
     Request request =
@@ -152,20 +152,20 @@ public final class Enrolment {
     Reply reply = ask(member, new PinnedAuthority(token.authority(), earliest), request);
     if (reply.refusal().isEmpty()) {
       // If this node holds the key of an authority that is no longer trusted, stop signing with it.
-      Authority.retireUnless(Pem.certificates(reply.trusted()), to);
+      Authority.retireUnless(Pem.certificates(reply.trusted()), destination);
     }
-    accept(reply, keys, to);
+    accept(reply, keys, destination);
   }
 
-  /// Writes the credentials from a reply to the directory `to`. Throws if the member refused the
-  /// request.
-  public static void accept(Reply reply, KeyPair keys, Path to) throws IOException {
+  /// Writes the credentials from a reply to the directory `destination`. Throws if the member
+  /// refused the request.
+  public static void accept(Reply reply, KeyPair keys, Path destination) throws IOException {
     if (!reply.refusal().isEmpty()) {
       throw new IOException(reply.refusal());
     }
     try {
       Credentials.write(
-          to,
+          destination,
           Pem.certificates(reply.chain()),
           keys.getPrivate(),
           Pem.certificates(reply.trusted()),
@@ -193,7 +193,7 @@ public final class Enrolment {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         int length = in.readInt() - Integer.BYTES;
         if (length < 0 || length > BYTES_MAX) {
-          throw new IOException("it is not a member with credentials");
+          throw new IOException("its reply is invalid; it may not be a member with credentials");
         }
         return Reply.CODEC.decode(in.readNBytes(length));
       }
@@ -211,7 +211,7 @@ public final class Enrolment {
     }
     return switch (failure) {
       case UnknownHostException _ -> "its host name is not known";
-      case EOFException _ -> "it ended the connection";
+      case EOFException _ -> "it closed the connection";
       default -> String.valueOf(failure.getMessage());
     };
   }
@@ -231,7 +231,7 @@ public final class Enrolment {
       try {
         Tls.authorities(List.of(authority)).checkServerTrusted(chain, type);
       } catch (GeneralSecurityException | IOException e) {
-        throw new CertificateException("its own certificate is not valid", e);
+        throw new CertificateException("the member's own certificate is not valid", e);
       }
     }
 
@@ -252,8 +252,8 @@ public final class Enrolment {
 
   /// Returns a copy of the request with a proof of membership in place of the join token. The proof
   /// is an HMAC keyed with the cluster's datagram encryption key, which only members know. Checking
-  /// the sender's identity would not be enough, because a client of an agent's admin API can send
-  /// messages in the agent's name.
+  /// the sender's identity would not be enough, because a non-member can use a member's admin API
+  /// to send messages that appear to come from that member.
   public static Request proved(Request request, Secrets secrets) {
     return new Request(
         proof(secrets, request.key()),
@@ -292,7 +292,7 @@ public final class Enrolment {
       mac.init(new SecretKeySpec(sharedKey, HMAC_ALGORITHM));
       return HexFormat.of().formatHex(mac.doFinal(payload));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has " + HMAC_ALGORITHM, e);
+      throw new IllegalStateException("this JVM does not support " + HMAC_ALGORITHM, e);
     }
   }
 
@@ -351,9 +351,9 @@ public final class Enrolment {
       } catch (InvalidKeySpecException _) {
         // Try the next algorithm.
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("this Java lacks " + algorithm, e);
+        throw new IllegalStateException("this JVM does not support " + algorithm, e);
       }
     }
-    throw new IOException("the request has no public key that can be used");
+    throw new IOException("the request has no usable public key");
   }
 }

@@ -16,8 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A secret that lets a node without a certificate join a cluster (see [Enrolment]). It also pins
-/// the cluster's certificate authority, so that no other cluster can impersonate it.
+/// A secret that lets a node without a certificate join a cluster (see [Enrolment]). The token also
+/// pins the cluster's certificate authority, so the node cannot be tricked into joining another
+/// cluster.
 ///
 /// ```text
 ///   join-ID-SECRET-AUTHORITY      in hexadecimal digits: 4, 16 and 32 bytes
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param authority the SHA-256 hash of the authority's certificate
 @Internal
 public record JoinToken(String id, String secret, String authority) {
-  /// A token is stored in the cluster's secrets under this prefix followed by the token's id.
+  /// The key prefix of join tokens in the cluster's secrets. The token's id follows the prefix.
   public static final String ABOUT = "join/";
 
   private static final Pattern TEXT =
@@ -40,10 +41,12 @@ public record JoinToken(String id, String secret, String authority) {
     return new JoinToken(random(ID_BYTES), random(SECRET_BYTES), fingerprint(authority));
   }
 
+  /// Parses a token that a user has entered.
+  ///
   /// @throws IllegalArgumentException if the text is not a join token; the message is meant for
   ///   users
-  public static JoinToken parse(String typed) {
-    Matcher text = TEXT.matcher(TypedText.word(typed).toLowerCase(Locale.ROOT));
+  public static JoinToken parse(String input) {
+    Matcher text = TEXT.matcher(TypedText.word(input).toLowerCase(Locale.ROOT));
     if (!text.matches()) {
       throw new IllegalArgumentException(
           "that is not a join token: create one on a member with `dcore join-token create`");
@@ -66,13 +69,13 @@ public record JoinToken(String id, String secret, String authority) {
     }
   }
 
-  /// Returns the SHA-256 hash in hexadecimal. A cluster stores such a hash in place of each token,
-  /// whatever its kind.
+  /// Returns the SHA-256 hash in hexadecimal. The cluster stores only the hashes of join tokens and
+  /// other tokens, never the tokens themselves.
   public static String hash(byte[] bytes) {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("this JVM does not support SHA-256", e);
     }
   }
 
@@ -82,19 +85,18 @@ public record JoinToken(String id, String secret, String authority) {
     return hash(HexFormat.of().parseHex(secret)) + " " + expiry;
   }
 
-  /// Whether a token has expired.
-  ///
-  /// @param kept the stored entry from [#kept]
-  public static boolean hasEnded(String kept) {
-    return Instant.parse(kept.substring(kept.indexOf(' ') + 1)).isBefore(Instant.now());
+  /// Returns whether a token has expired, given the entry that the cluster stores for it.
+  public static boolean hasEnded(String storedEntry) {
+    return Instant.parse(storedEntry.substring(storedEntry.indexOf(' ') + 1)).isBefore(Instant.now());
   }
 
   /// Checks a token's secret and expiry.
   ///
-  /// @param kept the stored entry from [#kept], or null if the cluster has no token with this id
+  /// @param storedEntry the entry that the cluster stores for the token, or null if the id is
+  ///   unknown
   /// @throws IOException if the token is unknown or has expired
-  static void check(String secret, @Nullable String kept) throws IOException {
-    String[] parts = kept == null ? new String[0] : kept.split(" ", -1);
+  static void check(String secret, @Nullable String storedEntry) throws IOException {
+    String[] parts = storedEntry == null ? new String[0] : storedEntry.split(" ", -1);
     boolean secretMatches =
         parts.length == 2
             && MessageDigest.isEqual(

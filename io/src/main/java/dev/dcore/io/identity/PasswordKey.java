@@ -36,6 +36,8 @@ public final class PasswordKey {
   private final byte[] seed;
   private final byte[] hash;
 
+  /// Derives the key pair from a password.
+  ///
   /// @param costAndSalt an array that begins with the cost and the salt, in the layout of a stored
   ///   hash
   private PasswordKey(String password, byte[] costAndSalt) {

@@ -45,7 +45,7 @@ public record Peer(String cluster, String name, NodeId id) {
     String common = commonName(certificate);
     List<String> hosts = names(certificate, DNS_NAME);
     if (common.isEmpty() && hosts.isEmpty()) {
-      throw new CertificateParsingException("the certificate names no node");
+      throw new CertificateParsingException("the certificate does not name a node");
     }
     return new Peer("", common.isEmpty() ? hosts.getFirst() : common, NodeId.NONE);
   }
@@ -112,8 +112,8 @@ public record Peer(String cluster, String name, NodeId id) {
   }
 
   /// Whether the certificate is valid for this id.
-  public boolean isFor(@Nullable NodeId of) {
-    return id.equals(NodeId.NONE) || id.equals(of);
+  public boolean isFor(@Nullable NodeId nodeId) {
+    return id.equals(NodeId.NONE) || id.equals(nodeId);
   }
 
   /// The URI in the certificate's subject alternative name.

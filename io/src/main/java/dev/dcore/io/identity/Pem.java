@@ -106,10 +106,10 @@ final class Pem {
       } catch (InvalidKeySpecException _) {
         // Try the next algorithm.
       } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("every Java has " + algorithm, e);
+        throw new IllegalStateException("this JVM does not support " + algorithm, e);
       }
     }
-    throw new IOException("it is damaged, or not an EC, RSA or Ed25519 key");
+    throw new IOException("the key is damaged, or not an EC, RSA or Ed25519 key");
   }
 
   /// Decodes PKCS #8 keys. The JDK reads these itself, which avoids loading Bouncy Castle.
@@ -120,12 +120,12 @@ final class Pem {
       int begin = at + BEGIN_KEY.length();
       int end = text.indexOf(END_KEY, begin);
       if (end < 0) {
-        throw new IOException("it is truncated");
+        throw new IOException("the key is truncated");
       }
       try {
         keys.add(Base64.getMimeDecoder().decode(text.substring(begin, end)));
       } catch (IllegalArgumentException e) {
-        throw new IOException("it is damaged", e);
+        throw new IOException("the key is damaged", e);
       }
       at = text.indexOf(BEGIN_KEY, end);
     }
@@ -135,7 +135,7 @@ final class Pem {
   /// Converts a key from an algorithm-specific format (PKCS #1 or SEC 1) to PKCS #8.
   private static byte[] convertToPkcs8(String text) throws IOException {
     if (text.contains("ENCRYPTED")) {
-      throw new IOException("it has a password: write the key without one");
+      throw new IOException("the key has a password; save it without one");
     }
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
@@ -145,7 +145,7 @@ final class Pem {
         }
       }
     } catch (IOException e) {
-      throw new IOException("it is damaged", e);
+      throw new IOException("the key is damaged", e);
     }
     throw new IOException("no block begins with " + BEGIN_KEY);
   }

@@ -36,10 +36,10 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /// Builds and signs the certificates that a certificate [Authority] issues.
 ///
-/// Only this class may refer to Bouncy Castle's signing types. When the JVM verifies a class that
-/// refers to those types, it loads some of them and checks the signatures of their jars, which
-/// takes a second and 4 MiB. Keeping the references here spares that cost to nodes that only check
-/// whether they have an authority.
+/// Only this class may refer to Bouncy Castle's signing types. Merely loading a class that refers
+/// to them makes the JVM verify Bouncy Castle's signed jars, which takes a second and 4 MiB.
+/// Because the references are isolated here, a node that never signs a certificate does not pay
+/// that cost.
 final class Signer {
   private static final int SERIAL_BITS = 120;
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -57,10 +57,10 @@ final class Signer {
     return root(name(commonName), pair.getPublic(), pair.getPrivate(), expiry);
   }
 
-  private static X509Certificate root(X500Name name, PublicKey of, PrivateKey key, Instant expiry)
+  private static X509Certificate root(X500Name name, PublicKey publicKey, PrivateKey key, Instant expiry)
       throws IOException {
     return sign(
-        certificateBuilder(name, name, of, expiry)
+        certificateBuilder(name, name, publicKey, expiry)
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
             .addExtension(
                 Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)),
@@ -68,12 +68,12 @@ final class Signer {
   }
 
   /// Re-signs the authority's own certificate with the same name, key and expiry.
-  X509Certificate rootAgain() throws IOException {
+  X509Certificate reissueRoot() throws IOException {
     Instant expiry = certificate.getNotAfter().toInstant();
     return root(subject(certificate), certificate.getPublicKey(), key, expiry);
   }
 
-  X509Certificate issue(Peer node, PublicKey of, List<String> hosts, Duration validity)
+  X509Certificate issue(Peer node, PublicKey publicKey, List<String> hosts, Duration validity)
       throws IOException {
     List<GeneralName> names = new ArrayList<>();
     names.add(new GeneralName(GeneralName.uniformResourceIdentifier, node.uri()));
@@ -86,27 +86,27 @@ final class Signer {
     return issue(
         name(node.name()),
         names,
-        of,
+        publicKey,
         validity,
         KeyPurposeId.id_kp_serverAuth,
         KeyPurposeId.id_kp_clientAuth);
   }
 
-  X509Certificate issue(Client client, PublicKey of, Duration validity) throws IOException {
+  X509Certificate issue(Client client, PublicKey publicKey, Duration validity) throws IOException {
     GeneralName uri = new GeneralName(GeneralName.uniformResourceIdentifier, client.uri());
-    return issue(name(client.name()), List.of(uri), of, validity, KeyPurposeId.id_kp_clientAuth);
+    return issue(name(client.name()), List.of(uri), publicKey, validity, KeyPurposeId.id_kp_clientAuth);
   }
 
   private X509Certificate issue(
       X500Name subject,
       List<GeneralName> names,
-      PublicKey of,
+      PublicKey publicKey,
       Duration validity,
       KeyPurposeId... purposes)
       throws IOException {
     GeneralNames alternatives = new GeneralNames(names.toArray(new GeneralName[0]));
     return sign(
-        certificateBuilder(subject(certificate), subject, of, Instant.now().plus(validity))
+        certificateBuilder(subject(certificate), subject, publicKey, Instant.now().plus(validity))
             .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier())
             .addExtension(Extension.subjectAlternativeName, false, alternatives)
             .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
@@ -125,13 +125,13 @@ final class Signer {
     return new AuthorityKeyIdentifier(authorityKeyId.getKeyIdentifier());
   }
 
-  private static SubjectKeyIdentifier keyIdentifier(PublicKey of) {
+  private static SubjectKeyIdentifier keyIdentifier(PublicKey publicKey) {
     return new BcX509ExtensionUtils()
-        .createSubjectKeyIdentifier(SubjectPublicKeyInfo.getInstance(of.getEncoded()));
+        .createSubjectKeyIdentifier(SubjectPublicKeyInfo.getInstance(publicKey.getEncoded()));
   }
 
-  private static X500Name subject(X509Certificate of) {
-    return X500Name.getInstance(of.getSubjectX500Principal().getEncoded());
+  private static X500Name subject(X509Certificate source) {
+    return X500Name.getInstance(source.getSubjectX500Principal().getEncoded());
   }
 
   private static GeneralName name(Peer node, String host) throws IOException {
@@ -152,15 +152,15 @@ final class Signer {
   }
 
   private static X509v3CertificateBuilder certificateBuilder(
-      X500Name issuer, X500Name subject, PublicKey of, Instant expiry) throws IOException {
+      X500Name issuer, X500Name subject, PublicKey publicKey, Instant expiry) throws IOException {
     return new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
             Date.from(Instant.now().minus(Authority.BACKDATING)),
             Date.from(expiry),
             subject,
-            of)
-        .addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(of));
+            publicKey)
+        .addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(publicKey));
   }
 
   private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey signingKey)

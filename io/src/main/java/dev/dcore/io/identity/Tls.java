@@ -50,21 +50,23 @@ public final class Tls {
 
   private final SSLContext context;
   private final String cluster;
-  private final MemberTrust members;
-  private final OwnKey keys;
+  private final MemberTrust memberTrust;
+  private final NodeKeyManager keys;
 
   /// The context for clients with certificates. Created lazily, since most nodes have none. Guarded
   /// by this.
-  private @Nullable SSLContext clients;
+  private @Nullable SSLContext clientAuthContext;
 
+  /// Creates the TLS configuration of a node.
+  ///
   /// @param cluster the label of the node's cluster; certificates of other clusters are rejected
   public Tls(Credentials credentials, Secrets secrets, String cluster) {
     this.cluster = cluster;
-    this.keys = new OwnKey(credentials);
+    this.keys = new NodeKeyManager(credentials);
     try {
-      this.members =
+      this.memberTrust =
           new MemberTrust(authorities(trusted(credentials, secrets)), new Revocations(secrets));
-      this.context = context(members);
+      this.context = context(memberTrust);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
           "the certificate or its key cannot be used: " + e.getMessage(), e);
@@ -73,12 +75,12 @@ public final class Tls {
 
   /// Returns the trusted authorities, without the revoked ones. The trust file can still list a
   /// revoked authority if this node was down when that authority was replaced.
-  private static List<X509Certificate> trusted(Credentials own, Secrets secrets) {
+  private static List<X509Certificate> trusted(Credentials credentials, Secrets secrets) {
     List<X509Certificate> current =
-        own.trusted().stream()
+        credentials.trusted().stream()
             .filter(each -> secrets.get(Authority.revocation(each)) == null)
             .toList();
-    return current.isEmpty() ? own.trusted() : current;
+    return current.isEmpty() ? credentials.trusted() : current;
   }
 
   /// Returns the credentials from which this instance was created.
@@ -104,7 +106,7 @@ public final class Tls {
     try {
       return client(authorities(Pem.certificates(authorities)));
     } catch (GeneralSecurityException e) {
-      throw new IOException("this Java cannot encrypt: " + e.getMessage(), e);
+      throw new IOException("this JVM cannot set up TLS: " + e.getMessage(), e);
     }
   }
 
@@ -158,16 +160,16 @@ public final class Tls {
   /// authority. The handshake checks nothing else, so call [#admit] afterwards.
   public synchronized SSLEngine serverOfClients() {
     try {
-      if (clients == null) {
-        clients = context(members.authorities);
+      if (clientAuthContext == null) {
+        clientAuthContext = context(memberTrust.authorities);
         // Minimise the session cache, which TLS 1.2 clients would fill with thousands of sessions.
         // The size is 1, because 0 means unlimited.
-        clients.getServerSessionContext().setSessionCacheSize(1);
+        clientAuthContext.getServerSessionContext().setSessionCacheSize(1);
       }
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the certificate served members, but fails for clients", e);
+      throw new IllegalStateException("cannot create the TLS context for client connections", e);
     }
-    SSLEngine engine = clients.createSSLEngine();
+    SSLEngine engine = clientAuthContext.createSSLEngine();
     engine.setUseClientMode(false);
     engine.setEnabledProtocols(PROTOCOLS);
     engine.setNeedClientAuth(true);
@@ -183,11 +185,11 @@ public final class Tls {
     try {
       chain = (X509Certificate[]) session.getPeerCertificates();
     } catch (SSLPeerUnverifiedException e) {
-      throw new CertificateException("the client has shown no certificate", e);
+      throw new CertificateException("the client presented no certificate", e);
     }
     Peer holder = Client.holder(chain[0]);
-    members.checkCertificate(chain, holder, List.of(CLIENT_PURPOSE));
-    members.checkName(chain[0], holder);
+    memberTrust.checkCertificate(chain, holder, List.of(CLIENT_PURPOSE));
+    memberTrust.checkName(chain[0], holder);
     return chain[0].getNotAfter().toInstant();
   }
 
@@ -231,19 +233,22 @@ public final class Tls {
   /// @param chain the certificate chain, starting with the node's own certificate
   public String distrust(X509Certificate... chain) {
     try {
-      members.check(chain);
+      memberTrust.check(chain);
       return "";
     } catch (CertificateException e) {
       return String.valueOf(e.getMessage());
     }
   }
 
-  /// Like [#distrust(X509Certificate...)], but does not check whether the node's name is revoked. A
-  /// node uses this to check its own certificate. Its copy of the revocations may be stale: a
-  /// revoked node receives no updates, so it would not know that its name has been readmitted.
+  /// Returns what is wrong with a certificate chain, or an empty string if it is valid. A node uses
+  /// this to check its own certificate.
+  ///
+  /// Unlike [#distrust(X509Certificate...)], this ignores whether the node's name is revoked. A
+  /// revoked node receives no updates, so its copy of the revocations would still list its name
+  /// after the cluster has readmitted it.
   public String defect(X509Certificate... chain) {
     try {
-      members.checkCertificate(chain);
+      memberTrust.checkCertificate(chain);
       return ""; // The certificate is valid.
     } catch (CertificateException e) {
       return String.valueOf(e.getMessage());
@@ -252,8 +257,8 @@ public final class Tls {
 
   /// Returns why a cluster's members would reject a node with these credentials, or an empty string
   /// if they would accept it.
-  public static String distrust(Credentials of, String cluster) {
-    return new Tls(of, of.secrets(), cluster).distrust(of.chain().toArray(new X509Certificate[0]));
+  public static String distrust(Credentials credentials, String cluster) {
+    return new Tls(credentials, credentials.secrets(), cluster).distrust(credentials.chain().toArray(new X509Certificate[0]));
   }
 
   /// Returns a certificate's serial number in hexadecimal.
@@ -263,12 +268,12 @@ public final class Tls {
 
   /// Presents the node's only certificate. It avoids a `KeyStore`, which would encrypt the key with
   /// a slow password hash.
-  private static final class OwnKey extends X509ExtendedKeyManager {
+  private static final class NodeKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "node";
 
     private final Credentials credentials;
 
-    OwnKey(Credentials credentials) {
+    NodeKeyManager(Credentials credentials) {
       this.credentials = credentials;
     }
 
@@ -332,10 +337,10 @@ public final class Tls {
       checkName(chain[0], Peer.of(chain[0]));
     }
 
-    void checkName(X509Certificate own, Peer peer) throws CertificateException {
-      String why = revocations.refusal(peer.name(), serial(own), issuedAt(own, peer));
-      if (!why.isEmpty()) {
-        throw refused(REVOKED, peer, "with serial number " + serial(own) + ", " + why);
+    void checkName(X509Certificate leaf, Peer peer) throws CertificateException {
+      String reason = revocations.refusal(peer.name(), serial(leaf), issuedAt(leaf, peer));
+      if (!reason.isEmpty()) {
+        throw refused(REVOKED, peer, "with serial number " + serial(leaf) + ", " + reason);
       }
     }
 
@@ -345,28 +350,28 @@ public final class Tls {
 
     void checkCertificate(X509Certificate[] chain, Peer peer, List<String> needed)
         throws CertificateException {
-      X509Certificate own = chain[0];
+      X509Certificate leaf = chain[0];
       Instant now = Instant.now();
-      Instant begins = own.getNotBefore().toInstant();
-      Instant ends = own.getNotAfter().toInstant();
-      if (now.isAfter(ends)) {
-        throw refused("the certificate has expired", peer, "at " + ends);
+      Instant notBefore = leaf.getNotBefore().toInstant();
+      Instant notAfter = leaf.getNotAfter().toInstant();
+      if (now.isAfter(notAfter)) {
+        throw refused("the certificate has expired", peer, "at " + notAfter);
       }
-      if (now.isBefore(begins)) {
+      if (now.isBefore(notBefore)) {
         throw refused(
-            "the certificate is not valid yet, or a clock is wrong", peer, "begins at " + begins);
+            "the certificate is not valid yet, or a clock is wrong", peer, "begins at " + notBefore);
       }
       // Check for a permanent revocation, which readmitting the node's name cannot undo.
-      if (revocations.isFinal(serial(own), peer.id(), issuedAt(own, peer))) {
-        throw refused(REVOKED, peer, "with serial number " + serial(own));
+      if (revocations.isFinal(serial(leaf), peer.id(), issuedAt(leaf, peer))) {
+        throw refused(REVOKED, peer, "with serial number " + serial(leaf));
       }
       if (!peer.cluster().isEmpty() && !peer.cluster().equals(cluster)) {
         throw refused("the certificate is for another cluster", peer, "for " + peer.cluster());
       }
-      List<String> purposes = own.getExtendedKeyUsage();
+      List<String> purposes = leaf.getExtendedKeyUsage();
       if (purposes != null && !purposes.contains(ANY_PURPOSE) && !purposes.containsAll(needed)) {
-        String whom = needed.equals(PURPOSES) ? "both servers and clients" : "clients";
-        throw refused("the certificate is not for " + whom, peer, "");
+        String roles = needed.equals(PURPOSES) ? "both servers and clients" : "clients";
+        throw refused("the certificate is not for " + roles, peer, "");
       }
       try {
         authorities.checkClientTrusted(chain, "UNKNOWN");
@@ -374,16 +379,16 @@ public final class Tls {
         throw refused(
             "the certificate is not from a trusted authority",
             peer,
-            "by " + own.getIssuerX500Principal().getName() + " (" + rootMessage(e) + ")");
+            "by " + leaf.getIssuerX500Principal().getName() + " (" + rootMessage(e) + ")");
       }
     }
 
     /// Returns when a certificate was issued. Authorities backdate the start of a certificate's
     /// validity. The built-in authority does so by a known amount, which can be undone. For an
     /// external authority the amount is unknown, so this returns the start of validity.
-    private static String issuedAt(X509Certificate own, Peer peer) {
+    private static String issuedAt(X509Certificate leaf, Peer peer) {
       boolean builtInAuthority = !peer.cluster().isEmpty();
-      return (builtInAuthority ? Authority.issuedAt(own) : own.getNotBefore().toInstant())
+      return (builtInAuthority ? Authority.issuedAt(leaf) : leaf.getNotBefore().toInstant())
           .toString();
     }
 

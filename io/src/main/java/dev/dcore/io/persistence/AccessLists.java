@@ -32,7 +32,7 @@ final class AccessLists implements Privacy {
 
   /// The most recently created instance. It is cached because looking up a user may query a domain
   /// controller.
-  private static volatile @Nullable AccessLists last;
+  private static volatile @Nullable AccessLists cached;
 
   private final FileSystem system;
   private final UserPrincipal currentUser;
@@ -45,23 +45,23 @@ final class AccessLists implements Privacy {
   }
 
   static AccessLists of(FileSystem system) throws IOException {
-    AccessLists instance = last;
+    AccessLists instance = cached;
     if (instance == null || !instance.system.equals(system)) {
       instance = new AccessLists(system);
-      last = instance;
+      cached = instance;
     }
     return instance;
   }
 
   /// Returns the attribute with which to create a private file or directory.
   @Override
-  public FileAttribute<?> initial(boolean directory) {
+  public FileAttribute<?> creationAttribute(boolean directory) {
     return new InitialAcl("acl:acl", acl(directory));
   }
 
   /// Returns whether this process's user owns the file and other users have access to it.
   @Override
-  public boolean isOpen(Path path) throws IOException {
+  public boolean isExposed(Path path) throws IOException {
     AclFileAttributeView view = view(path);
     return view.getOwner().equals(currentUser)
         && view.getAcl().stream().anyMatch(this::admitsOthers);

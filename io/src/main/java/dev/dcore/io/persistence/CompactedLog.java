@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 /// that has started waits until it is done.
 @Api
 public final class CompactedLog implements AutoCloseable {
-  private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
   private static final String CLOSED = "the log is closed";
 
   /// The identity distinguishes logs that share a disk. This log has its own directory, so a
@@ -42,14 +42,14 @@ public final class CompactedLog implements AutoCloseable {
   private static final LogIdentity IDENTITY = new LogIdentity(1, 1);
 
   /// Serializes the calls of one kind. A caller holds its monitor for the whole call.
-  private static final class Calls {
+  private static final class CallSlot {
     private volatile CompletableFuture<KeyedLogEffect> answer = new CompletableFuture<>();
     private CountDownLatch ended = new CountDownLatch(0);
   }
 
-  private final Calls adding = new Calls();
-  private final Calls compacting = new Calls();
-  private final Calls scanning = new Calls();
+  private final CallSlot adding = new CallSlot();
+  private final CallSlot compacting = new CallSlot();
+  private final CallSlot scanning = new CallSlot();
   private final DirectoryLock lock;
   private final FileDisk disk;
   private final KeyedLogFiles files;
@@ -71,7 +71,7 @@ public final class CompactedLog implements AutoCloseable {
     this.files = new KeyedLogFiles(disk, 1, name, new KeyedLog(config), this::onEffect);
     try {
       KeyedLogEffect found = call(adding, new KeyedLogInput.Open(IDENTITY));
-      this.through = found instanceof KeyedLogEffect.Opened known ? known.through() : 0;
+      this.through = found instanceof KeyedLogEffect.Opened opened ? opened.through() : 0;
     } catch (Throwable e) {
       close();
       throw e;
@@ -122,14 +122,14 @@ public final class CompactedLog implements AutoCloseable {
   /// Reads a snapshot of the newest state of all keys, in key order.
   ///
   /// @throws IOException if the log cannot be read
-  public void scan(Consumer<KeyedRecord> each) throws IOException, InterruptedException {
+  public void scan(Consumer<KeyedRecord> consumer) throws IOException, InterruptedException {
     if (Thread.holdsLock(scanning)) {
       throw new IllegalStateException("scans cannot be nested");
     }
     KeyedLogInput next = new KeyedLogInput.Scan();
     synchronized (scanning) {
       while (call(scanning, next) instanceof KeyedLogEffect.Scanned(var records, boolean last)) {
-        records.forEach(each);
+        records.forEach(consumer);
         if (last) {
           return;
         }
@@ -142,18 +142,18 @@ public final class CompactedLog implements AutoCloseable {
   @Override
   public void close() {
     disk.close(lock::release);
-    boolean _ = Uninterruptibly.await(() -> disk.awaitClosed(CLOSE_MAX));
+    boolean _ = Uninterruptibly.await(() -> disk.awaitClosed(CLOSE_TIMEOUT));
     closed = true;
     failAll(CLOSED);
   }
 
-  private KeyedLogEffect call(Calls calls, KeyedLogInput input)
+  private KeyedLogEffect call(CallSlot slot, KeyedLogInput input)
       throws IOException, InterruptedException {
-    synchronized (calls) {
+    synchronized (slot) {
       // Wait for the previous request, which is still running if its caller was interrupted.
-      calls.ended.await();
+      slot.ended.await();
       CompletableFuture<KeyedLogEffect> answer = new CompletableFuture<>();
-      calls.answer = answer;
+      slot.answer = answer;
       // Check `closed` only after storing the future. If `close()` runs concurrently, either this
       // check sees it, or `close()` sees the future and fails it.
       if (closed) {
@@ -161,11 +161,11 @@ public final class CompactedLog implements AutoCloseable {
       }
       step(() -> files.step(System.nanoTime(), input));
       CountDownLatch ended = new CountDownLatch(1);
-      calls.ended = ended;
+      slot.ended = ended;
       var _ = answer.whenComplete((_, _) -> ended.countDown());
       try {
         // An addition is awaited uninterruptibly, because its caller must know the outcome.
-        return calls.equals(adding) ? answer.join() : answer.get();
+        return slot.equals(adding) ? answer.join() : answer.get();
       } catch (ExecutionException | CompletionException e) {
         throw new IOException(String.valueOf(answer.exceptionNow().getMessage()), e);
       }
@@ -217,10 +217,10 @@ public final class CompactedLog implements AutoCloseable {
   }
 
   private void failAll(String reason) {
-    List.of(adding, compacting, scanning).forEach(calls -> fail(calls, reason));
+    List.of(adding, compacting, scanning).forEach(slot -> fail(slot, reason));
   }
 
-  private static void fail(Calls calls, String reason) {
-    calls.answer.completeExceptionally(new IOException(reason));
+  private static void fail(CallSlot slot, String reason) {
+    slot.answer.completeExceptionally(new IOException(reason));
   }
 }

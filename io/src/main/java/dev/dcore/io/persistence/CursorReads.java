@@ -14,10 +14,12 @@ final class CursorReads {
   private final Condition changed;
 
   /// Maps the ticket (request id) of each completed read to its result, until a cursor collects it.
-  private final Map<Long, DiskEvent> ended = new HashMap<>();
+  private final Map<Long, DiskEvent> completed = new HashMap<>();
 
   private boolean closed;
 
+  /// Creates an instance that shares the log's lock.
+  ///
   /// @param changed the condition that is signalled whenever a disk operation completes
   CursorReads(ReentrantLock lock, Condition changed) {
     this.lock = lock;
@@ -29,8 +31,8 @@ final class CursorReads {
   }
 
   /// Stores the result of a completed read until its cursor collects it.
-  void ended(DiskEvent event) {
-    ended.put(event.ticket(), event);
+  void onCompleted(DiskEvent event) {
+    completed.put(event.ticket(), event);
   }
 
   void close() {
@@ -50,11 +52,11 @@ final class CursorReads {
 
   /// Waits for the read with this ticket to complete, and returns its result.
   DiskEvent await(long ticket) throws IOException {
-    DiskEvent event = ended.remove(ticket);
+    DiskEvent event = completed.remove(ticket);
     while (event == null) {
       checkOpen();
       changed.awaitUninterruptibly();
-      event = ended.remove(ticket);
+      event = completed.remove(ticket);
     }
     return event;
   }

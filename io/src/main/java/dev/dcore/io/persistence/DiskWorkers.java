@@ -68,7 +68,7 @@ final class DiskWorkers {
   private final int operationsMax;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition workerExited = lock.newCondition();
-  // Guarded by the lock.
+  // The operations that have not started, oldest first. Guarded by the lock.
   private final ArrayDeque<Operation> waiting = new ArrayDeque<>();
   private int workers;
 
@@ -115,7 +115,7 @@ final class DiskWorkers {
 
   /// Returns whether the current thread belongs to this pool.
   boolean ownsThread() {
-    return Thread.currentThread() instanceof Worker current && current.disk == this;
+    return Thread.currentThread() instanceof Worker current && current.pool == this;
   }
 
   /// Returns whether a sync is queued behind the current thread's read or write.
@@ -140,7 +140,7 @@ final class DiskWorkers {
     }
   }
 
-  /// @return whether all threads ended in time
+  /// Waits for all threads to exit, and returns false if the wait times out.
   boolean awaitClosed(Duration timeout) throws InterruptedException {
     long nanos = timeout.toNanos();
     lock.lock();
@@ -204,7 +204,7 @@ final class DiskWorkers {
     }
   }
 
-  /// @return false if the system cannot create another thread
+  /// Starts a worker. Returns false if the system cannot create another thread.
   private boolean start() {
     Worker worker = new Worker();
     worker.setName("dcore-disk-" + name);
@@ -227,7 +227,7 @@ final class DiskWorkers {
   }
 
   private final class Worker extends Thread {
-    private final DiskWorkers disk = DiskWorkers.this;
+    private final DiskWorkers pool = DiskWorkers.this;
     private final Condition woken = lock.newCondition();
     private boolean syncFollows;
 
@@ -281,8 +281,8 @@ final class DiskWorkers {
         try {
           nanos = woken.awaitNanos(nanos);
         } catch (InterruptedException e) {
-          // Ignore the interrupt: with the flag set, Java would close the next file that this
-          // thread writes.
+          // Do not restore the interrupt flag: a FileChannel closes itself if an interrupted thread
+          // uses it.
         } finally {
           idle.remove(woken);
         }

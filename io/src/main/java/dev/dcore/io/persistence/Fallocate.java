@@ -21,9 +21,9 @@ import java.util.NoSuchElementException;
 /// writing them. The new blocks read as zeros, even after a power loss. Java itself can only create
 /// a sparse file, which reserves no space.
 ///
-/// The native functions are linked anew on each call, and only the JVM caches their stubs. The
-/// simulator blocks native calls by providing no linker, so a method handle cached in this class
-/// would let a simulated process reach the real file system.
+/// The method handles are deliberately not cached. The simulator blocks native calls by providing
+/// no linker, and a cached handle would bypass that and reach the real file system. Linking on each
+/// call is affordable, because the JVM caches the native stubs.
 final class Fallocate {
   private static final int O_WRONLY = 1;
 

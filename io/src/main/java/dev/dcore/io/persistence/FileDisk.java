@@ -58,8 +58,8 @@ public final class FileDisk implements Disk {
   private final Path directory;
   private final Consumer<DiskEvent> sink;
   private final DiskWorkers workers;
-  private final OpenFiles open;
-  private @Nullable OrderedBytes state;
+  private final OpenFiles openFiles;
+  private @Nullable OrderedBytes stateBackend;
 
   private interface Operation {
     DiskEvent run() throws IOException;
@@ -77,14 +77,14 @@ public final class FileDisk implements Disk {
     this.directory = directory;
     this.sink = sink;
     this.workers = new DiskWorkers(name, OPERATIONS_MAX);
-    this.open = new OpenFiles(directory);
+    this.openFiles = new OpenFiles(directory);
   }
 
   /// Attaches a storage backend that keeps its files in the subdirectory [OrderedBytes#DIRECTORY].
   /// Syncing that subdirectory then flushes the backend, and closing the disk closes it. Call this
   /// method before any operation.
   public void keep(OrderedBytes backend) {
-    state = backend;
+    stateBackend = backend;
   }
 
   @Override
@@ -112,25 +112,25 @@ public final class FileDisk implements Disk {
         Kind.TRANSFER,
         ticket,
         file,
-        () -> open.use(file, c -> writeAll(c, offset, bytes.duplicate())));
+        () -> openFiles.use(file, c -> writeAll(c, offset, bytes.duplicate())));
   }
 
   @Override
   public void reserve(long ticket, String file, long bytes) {
     submitMutation(
-        Kind.TRANSFER, ticket, file, () -> open.use(file, channel -> extend(channel, bytes)));
+        Kind.TRANSFER, ticket, file, () -> openFiles.use(file, channel -> extend(channel, bytes)));
   }
 
   /// Tries `fallocate` first, and writes zeros to any part that is still unallocated. Those writes
   /// also detect a full disk.
   @Override
   public void allocate(long ticket, String file, long bytes) {
-    OpenFiles.Use allocation =
+    OpenFiles.FileAction allocation =
         channel -> {
           Fallocate.attempt(path(file), channel.size(), bytes);
           extend(channel, bytes);
         };
-    submitMutation(Kind.TRANSFER, ticket, file, () -> open.use(file, allocation));
+    submitMutation(Kind.TRANSFER, ticket, file, () -> openFiles.use(file, allocation));
   }
 
   @Override
@@ -141,7 +141,7 @@ public final class FileDisk implements Disk {
         file,
         () -> {
           try {
-            open.useExisting(file, channel -> channel.truncate(bytes));
+            openFiles.useExisting(file, channel -> channel.truncate(bytes));
           } catch (NoSuchFileException e) {
             // A missing file needs no truncation.
           }
@@ -155,8 +155,8 @@ public final class FileDisk implements Disk {
         ticket,
         List.of(from, to),
         () -> {
-          open.drop(from);
-          open.drop(to);
+          openFiles.drop(from);
+          openFiles.drop(to);
           PrivateFiles.move(path(from), path(to));
         });
   }
@@ -168,7 +168,7 @@ public final class FileDisk implements Disk {
         ticket,
         file,
         () -> {
-          open.drop(file);
+          openFiles.drop(file);
           PrivateFiles.delete(path(file));
         });
   }
@@ -185,12 +185,12 @@ public final class FileDisk implements Disk {
   @Override
   public void sync(long ticket, String file) {
     submitMutation(
-        Kind.SYNC, ticket, file, () -> open.useExisting(file, channel -> channel.force(false)));
+        Kind.SYNC, ticket, file, () -> openFiles.useExisting(file, channel -> channel.force(false)));
   }
 
   @Override
   public void syncDirectory(long ticket, String subdirectory) {
-    OrderedBytes attachedBackend = subdirectory.equals(OrderedBytes.DIRECTORY) ? state : null;
+    OrderedBytes attachedBackend = subdirectory.equals(OrderedBytes.DIRECTORY) ? stateBackend : null;
     submitMutation(
         Kind.SYNC,
         ticket,
@@ -225,8 +225,8 @@ public final class FileDisk implements Disk {
   public void close(Runnable onClosed) {
     workers.close(
         () -> {
-          open.close();
-          OrderedBytes attachedBackend = state;
+          openFiles.close();
+          OrderedBytes attachedBackend = stateBackend;
           if (attachedBackend != null) {
             attachedBackend.close();
           }
@@ -362,7 +362,7 @@ public final class FileDisk implements Disk {
       ByteBuffer buffer = ByteBuffer.allocate((int) size);
       while (buffer.hasRemaining() && channel.read(buffer) >= 0) {}
       if (buffer.hasRemaining()) {
-        throw new IOException("it shrank while it was being read");
+        throw new IOException("the file shrank while it was being read");
       }
       return buffer.array();
     } catch (NoSuchFileException e) {
@@ -409,7 +409,7 @@ public final class FileDisk implements Disk {
     try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory)) {
       for (Path path : paths) {
         // Windows denies access to a file while it is being deleted.
-        WindowsFiles.whenFree(path, () -> size(path))
+        WindowsFiles.retryWhileInUse(path, () -> size(path))
             .ifPresent(bytes -> files.add(new DiskFile(path.getFileName().toString(), bytes)));
       }
     } catch (DirectoryIteratorException e) {

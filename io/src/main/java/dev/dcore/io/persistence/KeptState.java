@@ -22,13 +22,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// state/KIND.1        the current state
-/// state/KIND.2        its replacement, until that is complete and flushed
+/// state/KIND.2        a replacement that is still being written
 /// ```
 ///
-/// [#clear] starts an empty state in the next numbered directory. The caller fills that state, and
-/// writes the store's progress record last, so the record marks the state as complete. The first
-/// flush that includes the record deletes the previous directory. A crash while the state is being
-/// replaced therefore leaves the old state intact.
+/// The state is replaced in three steps, so that a crash leaves the old state intact:
+///
+/// 1. [#clear] starts an empty state in the next numbered directory.
+/// 2. The caller fills it, and writes the key `StateStore.progressKey` last, to mark it complete.
+/// 3. The first flush after that write deletes the old directory.
 ///
 /// Like every backend, this class is confined to one thread. The exception is [#flush], which the
 /// node's disk layer calls concurrently with writes, but never during a [#clear].
@@ -45,21 +46,21 @@ public final class KeptState implements OrderedBytes {
   private final Path dataDirectory;
 
   /// The number in the directory name of `current`.
-  private long number;
+  private long generation;
 
   private OrderedBytes current;
 
   /// The old state that `current` is replacing. It is kept until the replacement is durable, and is
   /// null at all other times.
-  private @Nullable OrderedBytes former;
+  private @Nullable OrderedBytes previous;
 
   private KeptState(
-      StateBackend backend, Path dataDirectory, long number, @Nullable OrderedBytes current)
+      StateBackend backend, Path dataDirectory, long generation, @Nullable OrderedBytes current)
       throws IOException {
     this.backend = backend;
     this.dataDirectory = dataDirectory;
-    this.number = number;
-    this.current = current == null ? backend.open(path(number)) : current;
+    this.generation = generation;
+    this.current = current == null ? backend.open(path(generation)) : current;
   }
 
   /// Opens the state in a node's directory, creating it if necessary.
@@ -73,10 +74,10 @@ public final class KeptState implements OrderedBytes {
     for (Path unfinished : found.subList(Math.min(1, found.size()), found.size())) {
       PrivateFiles.deleteTree(unfinished);
     }
-    long number = found.isEmpty() ? 1 : number(found.getFirst());
+    long generation = found.isEmpty() ? 1 : number(found.getFirst());
     KeptState state;
     try {
-      state = new KeptState(backend, dataDirectory, number, null);
+      state = new KeptState(backend, dataDirectory, generation, null);
     } catch (IOException e) {
       if (found.isEmpty()) {
         // Delete the partly created directory, or the next start would mistake it for the node's
@@ -143,7 +144,7 @@ public final class KeptState implements OrderedBytes {
     }
   }
 
-  /// @return false if the link cannot be created, for example across file systems
+  /// Creates a hard link. Returns false if that is impossible, for example across file systems.
   private static boolean link(Path file, Path link) {
     try {
       Files.createLink(link, file);
@@ -215,39 +216,39 @@ public final class KeptState implements OrderedBytes {
 
   @Override
   public void flush() {
-    OrderedBytes obsolete = former;
+    OrderedBytes obsolete = previous;
     boolean complete = obsolete != null && current.get(StateStore.progressKey()) != null;
     current.flush();
     if (obsolete != null && complete) {
       obsolete.close();
       try {
-        deleteAllBut(path(number), dataDirectory);
+        deleteAllBut(path(generation), dataDirectory);
       } catch (IOException e) {
         throw new StateFailed("a replaced state cannot be deleted: " + e.getMessage(), e);
       }
       // Clear this only after the deletion has succeeded, so that the next flush retries a failed
       // deletion. As long as the old state exists, a restart would open it.
-      former = null;
+      previous = null;
     }
   }
 
   @Override
   public void clear() {
     try {
-      OrderedBytes replaced = former;
-      long next = number;
+      OrderedBytes replaced = previous;
+      long next = generation;
       if (replaced == null) {
         replaced = current;
         next++;
       } else {
         current.close();
-        PrivateFiles.deleteTree(path(number));
+        PrivateFiles.deleteTree(path(generation));
       }
       OrderedBytes empty = backend.open(path(next));
       FileDisk.syncDirectory(dataDirectory.resolve(DIRECTORY));
-      former = replaced;
+      previous = replaced;
       current = empty;
-      number = next;
+      generation = next;
     } catch (IOException e) {
       throw new StateFailed("the state cannot be replaced: " + e.getMessage(), e);
     }
@@ -256,7 +257,7 @@ public final class KeptState implements OrderedBytes {
   @Override
   public void close() {
     current.close();
-    OrderedBytes unreplaced = former;
+    OrderedBytes unreplaced = previous;
     if (unreplaced != null) {
       unreplaced.close();
     }

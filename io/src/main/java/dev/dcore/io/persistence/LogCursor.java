@@ -23,7 +23,7 @@ public final class LogCursor {
   private final long ticket;
 
   private final LogReader reader;
-  private List<LogRecord> found = List.of();
+  private List<LogRecord> batch = List.of();
   private boolean atEnd;
   private boolean readSubmitted;
   private LogEffect.@Nullable Corrupt damage;
@@ -79,11 +79,11 @@ public final class LogCursor {
   }
 
   private List<LogRecord> advance() throws IOException {
-    found = List.of();
+    batch = List.of();
     atEnd = false;
     damage = null;
     ReaderInput input = new ReaderInput.Next();
-    while (found.isEmpty() && !atEnd) {
+    while (batch.isEmpty() && !atEnd) {
       reads.checkOpen();
       reader.step(System.nanoTime(), input, this::onEffect);
       LogEffect.Corrupt damaged = damage;
@@ -93,7 +93,7 @@ public final class LogCursor {
       input = readSubmitted ? new ReaderInput.Disk(reads.await(ticket)) : new ReaderInput.Next();
       readSubmitted = false;
     }
-    return found;
+    return batch;
   }
 
   private void onEffect(ReaderEffect effect) {
@@ -102,7 +102,7 @@ public final class LogCursor {
         readSubmitted = true;
         operation.carryOut(disk, ticket);
       }
-      case ReaderEffect.Records(List<LogRecord> records) -> found = records;
+      case ReaderEffect.Records(List<LogRecord> records) -> batch = records;
       case ReaderEffect.AtEnd _ -> atEnd = true;
       case ReaderEffect.Dropped _ -> {
         // The log has dropped records that were not read yet. The reader skips them by itself, and

@@ -34,7 +34,7 @@ final class OpenFiles {
   }
 
   /// An operation on an open file.
-  interface Use {
+  interface FileAction {
     void apply(FileChannel channel) throws IOException;
   }
 
@@ -46,19 +46,19 @@ final class OpenFiles {
   }
 
   /// Runs an operation on a file, creating the file and its directory if necessary.
-  void use(String file, Use use) throws IOException {
-    use(file, use, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  void use(String file, FileAction action) throws IOException {
+    use(file, action, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }
 
-  void useExisting(String file, Use use) throws IOException {
-    use(file, use, StandardOpenOption.WRITE);
+  void useExisting(String file, FileAction action) throws IOException {
+    use(file, action, StandardOpenOption.WRITE);
   }
 
-  private void use(String file, Use use, OpenOption... options) throws IOException {
+  private void use(String file, FileAction action, OpenOption... options) throws IOException {
     Entry entry = acquire(file, options);
     boolean done = false;
     try {
-      use.apply(entry.channel);
+      action.apply(entry.channel);
       done = true;
     } finally {
       release(file, entry, !done);

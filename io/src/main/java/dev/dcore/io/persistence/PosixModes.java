@@ -21,13 +21,13 @@ final class PosixModes implements Privacy {
   private static final int ROOT_UID = 0;
 
   @Override
-  public FileAttribute<?> initial(boolean directory) {
+  public FileAttribute<?> creationAttribute(boolean directory) {
     return PosixFilePermissions.asFileAttribute(directory ? DIRECTORY : FILE);
   }
 
   /// Returns whether the file belongs to this user and other users can access it.
   @Override
-  public boolean isOpen(Path path) throws IOException {
+  public boolean isExposed(Path path) throws IOException {
     return ((int) Files.getAttribute(path, "unix:mode") & GROUP_AND_OTHER_BITS) != 0
         && isOwnedByThisUser(path);
   }

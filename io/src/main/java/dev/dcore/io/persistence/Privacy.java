@@ -19,10 +19,10 @@ sealed interface Privacy permits PosixModes, AccessLists {
   }
 
   /// Returns the attribute that makes a file private from the moment it is created.
-  FileAttribute<?> initial(boolean directory);
+  FileAttribute<?> creationAttribute(boolean directory);
 
   /// Returns whether the file belongs to this user, and others can access it.
-  boolean isOpen(Path path) throws IOException;
+  boolean isExposed(Path path) throws IOException;
 
   /// Makes an existing file private.
   void restrict(Path path) throws IOException;

@@ -39,7 +39,7 @@ public final class PrivateFiles {
 
   /// Durably creates a directory and any missing parents.
   public static void createDirectories(Path directory) throws IOException {
-    WindowsFiles.requireName(directory);
+    WindowsFiles.requireValidName(directory);
     List<Path> parents = new ArrayList<>();
     Path each = directory.toAbsolutePath();
     while (each.getParent() != null && Files.notExists(each)) {
@@ -56,7 +56,7 @@ public final class PrivateFiles {
 
   /// Opens a file. If the call creates the file, only its owner can access it.
   public static FileChannel open(Path file, OpenOption... options) throws IOException {
-    WindowsFiles.requireName(file);
+    WindowsFiles.requireValidName(file);
     return FileChannel.open(file, Set.of(options), attributes(file, false));
   }
 
@@ -73,8 +73,8 @@ public final class PrivateFiles {
   /// Atomically renames a file or directory, and replaces a file that has the new name. On Windows
   /// it waits a few seconds for readers to close the files.
   public static void move(Path from, Path to) throws IOException {
-    WindowsFiles.requireName(to);
-    WindowsFiles.whenFree(
+    WindowsFiles.requireValidName(to);
+    WindowsFiles.retryWhileInUse(
         to,
         () ->
             Files.move(
@@ -82,7 +82,7 @@ public final class PrivateFiles {
   }
 
   static boolean delete(Path file) throws IOException {
-    return WindowsFiles.whenFree(file, () -> Files.deleteIfExists(file));
+    return WindowsFiles.retryWhileInUse(file, () -> Files.deleteIfExists(file));
   }
 
   /// Atomically replaces a file: readers see either the old or the new content, and the new content
@@ -142,12 +142,13 @@ public final class PrivateFiles {
         || (!Files.isReadable(directory) && !DCORE_FILE_NAMES.matcher(name).matches());
   }
 
-  /// Makes the nodes' files in a directory private. An earlier release or the user may have left
-  /// them accessible to others.
+  /// Restricts the permissions of the files that nodes have created in a directory, so that only
+  /// their owner can access them. An earlier release or the user may have left them accessible to
+  /// others.
   public static void tighten(Path directory) throws IOException {
-    for (Path open : openToOthers(directory)) {
+    for (Path exposed : openToOthers(directory)) {
       try {
-        Objects.requireNonNull(Privacy.of(open)).restrict(open);
+        Objects.requireNonNull(Privacy.of(exposed)).restrict(exposed);
       } catch (FileSystemException _) {
         // Ignore the failure. `dcore doctor` reports the files that stay accessible.
       }
@@ -158,12 +159,12 @@ public final class PrivateFiles {
   /// files created by this user's nodes or clusters count. An accessible directory is listed too,
   /// unless it also contains unrelated files.
   public static List<Path> openToOthers(Path directory) throws IOException {
-    List<Path> open = new ArrayList<>();
+    List<Path> exposed = new ArrayList<>();
     Privacy privacy = Privacy.of(directory);
     if (privacy != null && Files.isDirectory(directory)) {
-      collectExposed(directory, privacy, open);
+      collectExposed(directory, privacy, exposed);
     }
-    return open;
+    return exposed;
   }
 
   /// Rejects a directory or symbolic link that another user owns. That user could plant files that
@@ -188,24 +189,24 @@ public final class PrivateFiles {
     }
   }
 
-  private static void collectExposed(Path directory, Privacy privacy, List<Path> open)
+  private static void collectExposed(Path directory, Privacy privacy, List<Path> exposed)
       throws IOException {
     boolean onlyOwnFiles = true;
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
         boolean isDirectory = Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS);
         if (DCORE_FILE_NAMES.matcher(entry.getFileName().toString()).matches()) {
-          addIfExposed(entry, privacy, open);
+          addIfExposed(entry, privacy, exposed);
           if (isDirectory) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(entry)) {
               for (Path file : files) {
-                addIfExposed(file, privacy, open);
+                addIfExposed(file, privacy, exposed);
               }
             }
           }
         } else if (isDirectory && Files.exists(entry.resolve("identity.0"))) {
           // The identity file shows that this subdirectory is a node's data directory.
-          collectExposed(entry, privacy, open);
+          collectExposed(entry, privacy, exposed);
         } else {
           onlyOwnFiles = false;
         }
@@ -214,14 +215,14 @@ public final class PrivateFiles {
       throw e.getCause();
     }
     if (onlyOwnFiles) {
-      addIfExposed(directory, privacy, open);
+      addIfExposed(directory, privacy, exposed);
     }
   }
 
-  private static void addIfExposed(Path path, Privacy privacy, List<Path> open) throws IOException {
+  private static void addIfExposed(Path path, Privacy privacy, List<Path> exposed) throws IOException {
     try {
-      if (!Files.isSymbolicLink(path) && privacy.isOpen(path)) {
-        open.add(path);
+      if (!Files.isSymbolicLink(path) && privacy.isExposed(path)) {
+        exposed.add(path);
       }
     } catch (NoSuchFileException _) {
       // The file was deleted concurrently.
@@ -232,6 +233,6 @@ public final class PrivateFiles {
     Privacy privacy = Privacy.of(path);
     return privacy == null
         ? new FileAttribute<?>[0]
-        : new FileAttribute<?>[] {privacy.initial(directory)};
+        : new FileAttribute<?>[] {privacy.creationAttribute(directory)};
   }
 }

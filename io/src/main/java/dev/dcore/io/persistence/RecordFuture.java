@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All threads that are blocked on records of the same [Batch] are woken together. Dependent
 /// actions never run on the log's threads, because an action may block, throw or set the interrupt
-/// flag. With that flag set, Java would close the next file that the thread writes.
+/// flag. That flag would break the log, since a `FileChannel` closes itself when an interrupted
+/// thread uses it.
 final class RecordFuture extends CompletableFuture<Void> {
   private static final String READ_ONLY = "only the log can complete this future";
 
@@ -53,9 +54,9 @@ final class RecordFuture extends CompletableFuture<Void> {
       batchResult.complete(null);
     }
 
-    void fail(Throwable why) {
-      batchResult.completeExceptionally(why);
-      callbacks.execute(() -> records.forEach(record -> record.fail(why)));
+    void fail(Throwable cause) {
+      batchResult.completeExceptionally(cause);
+      callbacks.execute(() -> records.forEach(record -> record.fail(cause)));
     }
   }
 
@@ -69,8 +70,8 @@ final class RecordFuture extends CompletableFuture<Void> {
     super.complete(null);
   }
 
-  private void fail(Throwable why) {
-    super.completeExceptionally(why);
+  private void fail(Throwable cause) {
+    super.completeExceptionally(cause);
   }
 
   @Override
@@ -125,7 +126,7 @@ final class RecordFuture extends CompletableFuture<Void> {
   }
 
   @Override
-  public boolean completeExceptionally(Throwable why) {
+  public boolean completeExceptionally(Throwable cause) {
     throw new UnsupportedOperationException(READ_ONLY);
   }
 
@@ -155,7 +156,7 @@ final class RecordFuture extends CompletableFuture<Void> {
   }
 
   @Override
-  public void obtrudeException(Throwable why) {
+  public void obtrudeException(Throwable cause) {
     throw new UnsupportedOperationException(READ_ONLY);
   }
 

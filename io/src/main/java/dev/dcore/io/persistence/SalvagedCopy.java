@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 /// The repair works in rounds. Each round inspects the copy and removes the damage that the
 /// inspection reports. This avoids duplicating the log's recovery rules here.
 final class SalvagedCopy {
-  /// The size of a segment header. This many zeros after a batch also mark the end of the log.
+  /// The size of a disk sector. A segment's header takes one sector, and a sector of zeros after a
+  /// batch of records marks the end of the log.
   private static final int SECTOR_BYTES = 512;
 
   private final Path directory;
@@ -79,8 +80,8 @@ final class SalvagedCopy {
       throw new IOException("no record before the damage is intact");
     }
     for (Path file : segments(directory)) {
-      try (FileChannel open = open(file)) {
-        open.force(true);
+      try (FileChannel channel = open(file)) {
+        channel.force(true);
       }
     }
     FileDisk.syncDirectory(directory);
@@ -107,8 +108,9 @@ final class SalvagedCopy {
     List<Path> files = segments(directory);
     boolean precedesLog = !log.isEmpty() && file.compareTo(path(log.getFirst())) < 0;
     if (precedesLog && (file.compareTo(files.getFirst()) < 0 || !cuts.isEmpty())) {
-      // Make the log start after the missing segment. Either that segment was the oldest, or it was
-      // deleted normally and an earlier round removed the record of its deletion.
+      // Make the log start after the missing segment. There are two ways to get here: the oldest
+      // segment was lost, or the log had deleted the segment on purpose and an earlier repair round
+      // cut off the record that says so.
       beginWith(path(log.getFirst()));
     } else if (file.compareTo(files.getLast()) < 0) {
       deleteAfter(file);

@@ -42,6 +42,6 @@ public interface StateBackend {
     throw new IOException(
         names.isEmpty()
             ? "the state store " + name + " is not available: add dev.dcore:dcore-adapters"
-            : "there is no state store called " + name + "; there are: " + names);
+            : "there is no state store called " + name + "; available stores: " + names);
   }
 }

@@ -37,7 +37,7 @@ final class WindowsFiles {
   }
 
   /// Rejects a name that Windows would treat as a device or silently change.
-  static void requireName(Path path) throws FileSystemException {
+  static void requireValidName(Path path) throws FileSystemException {
     if (isWindows(path) && RESERVED.matcher(String.valueOf(path.getFileName())).matches()) {
       throw new FileSystemException(
           path.toString(), null, "Windows does not allow the name " + path.getFileName());
@@ -46,7 +46,7 @@ final class WindowsFiles {
 
   /// Retries an operation while the file is in use. Windows does not replace a file that anyone has
   /// open, or rename a directory with such a file. Other programs can also block a deletion.
-  static <T> T whenFree(Path path, Attempt<T> attempt) throws IOException {
+  static <T> T retryWhileInUse(Path path, Attempt<T> attempt) throws IOException {
     for (int attempts = 1; ; attempts++) {
       try {
         return attempt.run();

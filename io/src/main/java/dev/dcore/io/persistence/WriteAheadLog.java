@@ -100,7 +100,7 @@ public final class WriteAheadLog implements AutoCloseable {
           new LinkedBlockingQueue<>(),
           Thread.ofVirtual().name("dcore-log-callback").factory());
 
-  // Guarded by the lock.
+  // The following fields are guarded by the lock.
   /// The groups that are not yet acknowledged, oldest first.
   private final ArrayDeque<Group> groups = new ArrayDeque<>();
 
@@ -170,14 +170,14 @@ public final class WriteAheadLog implements AutoCloseable {
     step(new LogInput.Open(identity, adopt));
     lock.lock();
     try {
-      onDeferred();
+      processDeferred();
       while (opening()) {
         changed.await();
-        onDeferred();
+        processDeferred();
       }
-      IOException why = failure;
-      if (why != null) {
-        throw why;
+      IOException cause = failure;
+      if (cause != null) {
+        throw cause;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -193,7 +193,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
   /// Returns what recovery found when the log was opened.
   public Recovered recovered() {
-    return Invariant.present(recovered, "the log is open");
+    return Invariant.present(recovered, "the log must be open");
   }
 
   /// Appends a record to stream 0.
@@ -292,9 +292,9 @@ public final class WriteAheadLog implements AutoCloseable {
       return;
     }
     closeDisk();
-    LogUnavailable why = unavailable;
-    if (why != null && why.fate() == LogUnavailable.Fate.UNKNOWN) {
-      throw why;
+    LogUnavailable cause = unavailable;
+    if (cause != null && cause.fate() == LogUnavailable.Fate.UNKNOWN) {
+      throw cause;
     }
   }
 
@@ -341,11 +341,11 @@ public final class WriteAheadLog implements AutoCloseable {
   private Appended refused() {
     RecordFuture.Batch failed = new RecordFuture.Batch(callbacks);
     Appended appended = new Appended(0, failed.add());
-    LogUnavailable why = unavailable;
+    LogUnavailable cause = unavailable;
     failed.fail(
         new LogUnavailable(
             LogUnavailable.Fate.NOT_WRITTEN,
-            why == null ? "the log is closed" : String.valueOf(why.getMessage())));
+            cause == null ? "the log is closed" : String.valueOf(cause.getMessage())));
     return appended;
   }
 
@@ -358,7 +358,7 @@ public final class WriteAheadLog implements AutoCloseable {
     }
   }
 
-  private void onTime() {
+  private void onTimer() {
     step(new LogInput.Wake());
   }
 
@@ -366,7 +366,7 @@ public final class WriteAheadLog implements AutoCloseable {
     lock();
     try {
       if (!files.owns(event)) {
-        reads.ended(event);
+        reads.onCompleted(event);
       } else if (lock.getHoldCount() > 1 || opening()) {
         // Defer the event in two cases. First, if the disk rejected an operation immediately, we
         // are still inside the step that submitted it, and steps must not nest. Second, while the
@@ -375,8 +375,8 @@ public final class WriteAheadLog implements AutoCloseable {
         deferred.add(event);
         changed.signalAll();
       } else {
-        guarded(() -> files.onDisk(System.nanoTime(), event));
-        onDeferred();
+        runGuarded(() -> files.onDisk(System.nanoTime(), event));
+        processDeferred();
       }
       if (!opening()) {
         changed.signalAll();
@@ -387,13 +387,13 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   private void run(LogInput input) {
-    guarded(() -> files.step(System.nanoTime(), input));
-    onDeferred();
+    runGuarded(() -> files.step(System.nanoTime(), input));
+    processDeferred();
   }
 
   /// Runs a step. If it throws, because of a bug or a lack of memory, the log stops and fails all
   /// waiters.
-  private void guarded(Runnable step) {
+  private void runGuarded(Runnable step) {
     if (broken) {
       return;
     }
@@ -408,10 +408,10 @@ public final class WriteAheadLog implements AutoCloseable {
     }
   }
 
-  private void onDeferred() {
+  private void processDeferred() {
     for (DiskEvent event = deferred.poll(); event != null; event = deferred.poll()) {
       DiskEvent next = event;
-      guarded(() -> files.onDisk(System.nanoTime(), next));
+      runGuarded(() -> files.onDisk(System.nanoTime(), next));
     }
   }
 
@@ -449,7 +449,7 @@ public final class WriteAheadLog implements AutoCloseable {
         }
       }
       case LogEffect.WakeAt(long nanos) -> {
-        var _ = TIMER.schedule(this::onTime, nanos - nowNanos, TimeUnit.NANOSECONDS);
+        var _ = TIMER.schedule(this::onTimer, nanos - nowNanos, TimeUnit.NANOSECONDS);
       }
       case LogEffect.Opened(Recovered found) -> recovered = found;
       case LogEffect.Inspected _ -> Invariant.check(false, "an inspection was not requested");
@@ -460,7 +460,7 @@ public final class WriteAheadLog implements AutoCloseable {
       case LogEffect.Poisoned(long _, String reason) ->
           fail(LogUnavailable.Fate.UNKNOWN, reason + "; open the log again");
       case LogEffect.Closed _ -> onClosed();
-      case LogEffect.Operation _ -> Invariant.check(false, "LogFiles runs the disk operations");
+      case LogEffect.Operation _ -> Invariant.check(false, "LogFiles must handle disk operations");
     }
   }
 
@@ -470,9 +470,9 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   private void fail(LogUnavailable.Fate fate, String reason) {
-    LogUnavailable why = new LogUnavailable(fate, reason);
-    unavailable = why;
-    groups.forEach(group -> group.durable.fail(why));
+    LogUnavailable cause = new LogUnavailable(fate, reason);
+    unavailable = cause;
+    groups.forEach(group -> group.durable.fail(cause));
     groups.clear();
   }
 
@@ -480,7 +480,7 @@ public final class WriteAheadLog implements AutoCloseable {
     // The directory is unlocked after the disk's last operation, even if the wait below times out.
     disk.close(directoryLock::release);
     if (!Uninterruptibly.await(() -> disk.awaitClosed(CLOSE_TIMEOUT))) {
-      throw new IOException("the disk does not respond; the log's files stay locked until it does");
+      throw new IOException("the disk does not respond; the log's files stay locked until it recovers");
     }
   }
 }

@@ -18,17 +18,18 @@ import org.slf4j.LoggerFactory;
 /// Tracks the memory that a process holds on behalf of its clients, and keeps it within the
 /// [MemoryBudget].
 ///
-/// The budget sets aside some memory for clients and some for the replicated state. Each [Use] is
-/// guaranteed a fraction of the memory for clients, so no use can starve another. A use can also
-/// borrow *spare* memory, which is set aside for the state but currently unused. The state has
-/// priority: when it grows, the newest watches and connections that hold borrowed memory are
-/// evicted. Thread-safe.
+/// The budget sets aside some memory for clients and some for the replicated state. Client memory
+/// is divided into categories ([Use]). Each category has a guaranteed share, so none can starve
+/// another. A category can also borrow *spare* memory, which is set aside for the state but
+/// currently unused. The state has priority: when it grows, the newest watches and connections that
+/// hold borrowed memory are evicted. Thread-safe.
 public final class ClientMemory {
-  /// What clients hold memory for.
+  /// A category of client memory.
   public enum Use {
     /// Streams of events over HTTP, and etcd's watches.
     WATCHES(5),
-    /// Connections of etcd's clients with their open calls, and those of the Java client.
+    /// Connections from etcd clients, including their open calls, and connections from the Java
+    /// client.
     SESSIONS(2),
     /// Other HTTP connections. Idle ones are evicted to make room for health checks and commands.
     CONNECTIONS(2),
@@ -44,7 +45,7 @@ public final class ClientMemory {
     /// Requests and responses of etcd's API.
     ETCD(2);
 
-    /// This use's guaranteed memory, in sixteenths of the total for clients.
+    /// This category's guaranteed memory, in sixteenths of the total for clients.
     private final int sixteenths;
 
     Use(int sixteenths) {
@@ -56,7 +57,7 @@ public final class ClientMemory {
   public static final String ADVICE =
       "close other watches or connections, delete data, or give the agent more --memory";
 
-  /// The long-lived uses, whose claims can be evicted, in order of eviction.
+  /// The categories whose claims are long-lived and can be evicted, in order of eviction.
   private static final List<Use> EVICTABLE = List.of(Use.WATCHES, Use.SESSIONS, Use.CONNECTIONS);
 
   private static final Use[] USES = Use.values();
@@ -121,8 +122,8 @@ public final class ClientMemory {
     }
   }
 
-  /// Returns the current limit for a use: its guaranteed memory, plus the spare memory that other
-  /// uses have not borrowed.
+  /// Returns the current limit for a category: its guaranteed memory, plus the spare memory that
+  /// other categories have not borrowed.
   public long bytesMax(Use use) {
     lock.lock();
     try {

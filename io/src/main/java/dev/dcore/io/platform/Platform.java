@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
 public class Platform {
   public static final Platform REAL = new Platform();
 
-  /// Memory limits are derived from the heap size, and this system property caps the size that they
-  /// assume. An operator can thus enlarge the heap to load an oversized state, without also raising
-  /// the limits.
+  /// The system property that caps the heap size from which memory limits are derived. It lets an
+  /// operator enlarge the heap to load an oversized state, without also raising the limits.
   public static final String BUDGETED_HEAP = "dcore.heap";
 
   private static final long ORIGIN_NANOS = System.nanoTime();
@@ -79,7 +78,7 @@ public class Platform {
   ///
   /// @param real the value to return on a real machine. The simulator uses this object's identity
   ///   to look up the simulated program's own instance.
-  protected <T> T shared(T real, Supplier<T> maker) {
+  protected <T> T shared(T real, Supplier<T> factory) {
     return real;
   }
 
@@ -128,9 +127,9 @@ public class Platform {
   ///
   /// @param real the binder to use on a real machine
   /// @param loop a loop that this platform has created
-  public NodeTransport bind(NodeTransport.Binder real, Loop loop, InetSocketAddress where)
+  public NodeTransport bind(NodeTransport.Binder real, Loop loop, InetSocketAddress address)
       throws IOException {
-    return real.bind((LoopThread) loop, where);
+    return real.bind((LoopThread) loop, address);
   }
 
   /// Opens a node's data directory as a disk.
@@ -180,8 +179,8 @@ public class Platform {
 
   /// Reports that an application on this process's node has thrown, and will be restarted.
   ///
-  /// @param what a description, such as `the application shop failed`
-  public void applicationFailed(String what, Throwable why) {}
+  /// @param description a description, such as `the application shop failed`
+  public void applicationFailed(String description, Throwable cause) {}
 
   /// Starts injecting faults into the nodes that have been started.
   public void beginFaults() {}
@@ -205,8 +204,8 @@ public class Platform {
     }
 
     @Override
-    public void close(Runnable last) {
-      files.close(last);
+    public void close(Runnable onClosed) {
+      files.close(onClosed);
     }
 
     @Override

@@ -21,7 +21,8 @@ final class SystemTcp implements Tcp {
     return new Socket();
   }
 
-  /// Uses a channel, because only a channel can detect a closed peer without blocking.
+  /// Returns a socket that is backed by a `SocketChannel`. Only a channel can detect, without
+  /// blocking, that the peer has closed the connection.
   @Override
   public Socket reusableSocket() throws IOException {
     return SocketChannel.open().socket();
@@ -44,10 +45,10 @@ final class SystemTcp implements Tcp {
 
   @Override
   public InetAddress sourceFor(InetSocketAddress peer) throws IOException {
-    try (DatagramSocket unsent = new DatagramSocket()) {
+    try (DatagramSocket probe = new DatagramSocket()) {
       // Connecting a UDP socket sends nothing, but makes the OS choose a source address.
-      unsent.connect(peer);
-      return unsent.getLocalAddress();
+      probe.connect(peer);
+      return probe.getLocalAddress();
     }
   }
 

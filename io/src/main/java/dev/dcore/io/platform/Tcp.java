@@ -27,6 +27,8 @@ public interface Tcp {
   /// Returns the local address from which this machine reaches a peer. Sends nothing.
   InetAddress sourceFor(InetSocketAddress peer) throws IOException;
 
+  /// Checks that the address is free.
+  ///
   /// @throws IOException if the address cannot be bound now
   void requireFree(InetSocketAddress address) throws IOException;
 

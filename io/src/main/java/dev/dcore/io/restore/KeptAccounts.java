@@ -41,10 +41,10 @@ import java.util.zip.CRC32C;
 /// @param known the latest accounts that were known before the restore
 /// @param position a log position that separates the old state from the new. The replaced state is
 ///   at or below it, and the restored store is above it
-/// @param rank the priority that decides between the accounts from different data directories and
-///   from the backup. For the backup, the rank is the version of its accounts
-/// @param wanted the accounts to install in the restored store, unless other accounts have a higher
+/// @param rank the priority of `wanted`. Each data directory may propose different accounts, and
+///   the highest rank wins. The accounts in the backup compete too, with their version as their
 ///   rank
+/// @param wanted the accounts that this directory proposes for the restored store
 public record KeptAccounts(Source known, long position, long rank, Accounts wanted) {
   private static final String FILE = "restore.access";
 
@@ -92,7 +92,7 @@ public record KeptAccounts(Source known, long position, long rank, Accounts want
         return new Source(
             lineage == null ? 0 : Bytes.getLong(lineage, 0), stored.version(), stored.accounts());
       } catch (UnknownQuery | MalformedFrame e) {
-        throw new IllegalStateException("the standard state machines answer their own query", e);
+        throw new IllegalStateException("the built-in query for the accounts failed", e);
       }
     }
 
@@ -108,10 +108,10 @@ public record KeptAccounts(Source known, long position, long rank, Accounts want
                 bytes.write(part);
                 parts.add(of(new StateStore(bytes).latest()));
               });
-      return parts.stream().reduce(NONE, Source::completedBy);
+      return parts.stream().reduce(NONE, Source::mergeChunk);
     }
 
-    private Source completedBy(Source part) {
+    private Source mergeChunk(Source part) {
       return new Source(
           lineage == 0 ? part.lineage : lineage,
           Math.max(version, part.version),
@@ -153,6 +153,8 @@ public record KeptAccounts(Source known, long position, long rank, Accounts want
         known, position, backup.version + known.version, fits ? mergedAccounts : known.accounts);
   }
 
+  /// Reads the saved accounts in a data directory, if there are any.
+  ///
   /// @throws IOException if the file is unreadable or damaged
   public static Optional<KeptAccounts> read(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
@@ -168,7 +170,7 @@ public record KeptAccounts(Source known, long position, long rank, Accounts want
       return Optional.of(CODEC.decode(bytes));
     } catch (IllegalArgumentException | MalformedFrame e) {
       throw new IOException(
-          file + " is damaged: delete it, and repeat the changes of etcd's users since the backup",
+          file + " is damaged: delete it, and redo any changes to etcd's users since the backup",
           e);
     }
   }

@@ -19,13 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The files that record a restore from a backup in a data directory. The *record* is a
-/// [StagedRestore], which a node reads at startup. Callers must hold the directory's lock to change
-/// these files.
+/// Reads and writes the files that a restore from a backup leaves in a data directory. The *record*
+/// is a [StagedRestore], which describes the restore to the node at its next start. Callers must
+/// hold the directory's lock to change these files.
 ///
 /// ```text
-/// restore.0, restore.1   two copies of the StagedRestore, as a SlotPair; kept until the next restore
-/// restore.unfinished     exists while a restore replaces the store
+/// restore.0, restore.1   two copies of the record (see SlotPair), kept until the next restore
+/// restore.unfinished     a marker that exists while a restore is replacing the store
 /// ```
 public final class RestoreFiles {
   private static final List<String> RECORD = List.of("restore.0", "restore.1");
@@ -40,7 +40,7 @@ public final class RestoreFiles {
   /// Returns the directory's record; empty if it has none, or if both copies are damaged.
   public static Optional<StagedRestore> read(Path directory) throws IOException {
     List<byte[]> copies = new ArrayList<>();
-    for (Path file : present(directory)) {
+    for (Path file : existingCopies(directory)) {
       copies.add(Files.readAllBytes(file));
     }
     byte[] value = SlotPair.newest(copies);
@@ -63,7 +63,7 @@ public final class RestoreFiles {
           "a restore into " + directory + " was interrupted: run `dcore restore` again");
     }
     Optional<StagedRestore> staged = read(directory);
-    if (staged.isEmpty() && !replicaOpened && !present(directory).isEmpty()) {
+    if (staged.isEmpty() && !replicaOpened && !existingCopies(directory).isEmpty()) {
       throw new IOException(
           "the record of the restore in " + directory + " is damaged: run `dcore restore` again");
     }
@@ -74,7 +74,7 @@ public final class RestoreFiles {
     return Files.exists(directory.resolve(UNFINISHED));
   }
 
-  private static List<Path> present(Path directory) {
+  private static List<Path> existingCopies(Path directory) {
     return RECORD.stream().map(directory::resolve).filter(Files::exists).toList();
   }
 

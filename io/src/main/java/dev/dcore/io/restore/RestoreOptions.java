@@ -15,25 +15,27 @@ import org.slf4j.LoggerFactory;
 ///   for no minimum
 /// @param members the names of all initial voters, including those on other machines; empty if the
 ///   voters are identified by id instead
-/// @param shortRevisions whether to keep the restored store's revisions within 14 decimal digits
-///   even if the backup has the old format 1
-/// @param notes receives a warning wherever the restored access rights or replicated data differ
-///   from the backup
+/// @param shortRevisions whether to keep revisions below 10^14. This matters only for a backup from
+///   release 0.3 or earlier, whose restore otherwise raises revisions to 16 digits
+/// @param notes a callback that receives a warning whenever the restored access rights or
+///   replicated data differ from the backup
 public record RestoreOptions(
     String state,
     long positionMin,
     List<String> members,
     boolean shortRevisions,
     Consumer<String> notes) {
+  /// Validates the options.
+  ///
   /// @throws IllegalArgumentException if an option is invalid; the message is meant for the
   ///   operator
   public RestoreOptions {
-    // This constructor is called only to validate positionMin.
+    // NewEra's constructor validates positionMin. The object itself is not needed.
     NewEra _ = new NewEra(0, positionMin);
     members = List.copyOf(members);
     if (members.size() > Configuration.VOTERS_MAX) {
       throw new IllegalArgumentException(
-          "a store has at most " + Configuration.VOTERS_MAX + " voters: name fewer members");
+          "a store can have at most " + Configuration.VOTERS_MAX + " voters: name fewer members");
     }
     for (String name : members) {
       String _ = MemberName.require("a member's name", name);

@@ -24,7 +24,9 @@ public final class Backoff {
     this(first, max, () -> ThreadLocalRandom.current().nextLong());
   }
 
-  /// @param random the source of jitter; a seeded one makes the pauses reproducible
+  /// Creates a backoff whose pauses grow from `first` to `max`.
+  ///
+  /// @param random the source of jitter; a seeded generator makes the pauses reproducible
   public Backoff(Duration first, Duration max, RandomGenerator random) {
     this.policy = new BackoffPolicy(first.toNanos(), max.toNanos());
     this.random = random;

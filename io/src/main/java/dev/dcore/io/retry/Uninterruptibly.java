@@ -47,11 +47,11 @@ public final class Uninterruptibly {
   /// Waits for the future to complete, ignoring interrupts.
   ///
   /// @return false if the future failed or the wait timed out
-  public static boolean await(Future<?> future, Duration atMost) {
+  public static boolean await(Future<?> future, Duration timeout) {
     return await(
         () -> {
           try {
-            var _ = future.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return true;
           } catch (ExecutionException | TimeoutException | CancellationException _) {
             return false;

@@ -10,9 +10,10 @@ import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
 import java.util.List;
 
-/// A state machine that replays only the access-control commands of a log, so that a restore can
-/// recover etcd's accounts from a [ClosedReplica]. It skips all other commands, because a restore
-/// does not have the users' state machines.
+/// A state machine that replays only the access-control commands of a log. A restore uses it to
+/// recover the users and roles of the etcd API from a stopped node's files ([ClosedReplica]). It
+/// skips all other commands, because application-defined state machines are not available during a
+/// restore.
 final class AccessReplay implements StateMachine {
   private final StateMachine builtInMachine = GroupConfig.of(List.of()).machine();
 
@@ -30,7 +31,7 @@ final class AccessReplay implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
-    return "the copy of a replica takes no commands";
+    return "an offline copy of a replica does not accept commands";
   }
 
   @Override

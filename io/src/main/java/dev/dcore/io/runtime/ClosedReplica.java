@@ -212,8 +212,8 @@ public final class ClosedReplica implements GroupReplica.Outputs {
       // Report only possible data loss. Other warnings, such as a torn last write, do not affect
       // acknowledged data.
       if (replica.incomplete) {
-        String why = String.join("; ", replica.notes);
-        omissions.add(BackupExtras.lacking("some of " + BackupExtras.DATA_TYPES_LACKING, why));
+        String reason = String.join("; ", replica.notes);
+        omissions.add(BackupExtras.lacking("some of " + BackupExtras.DATA_TYPES_LACKING, reason));
       }
       return keys;
     } catch (IOException | StateFailed e) {

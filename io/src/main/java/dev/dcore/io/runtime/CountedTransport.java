@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Wraps a transport and counts its messages and bytes. Any thread may read the counts.
 final class CountedTransport implements Transport {
-  private final Transport real;
+  private final Transport delegate;
   private final Count datagramsSent = new Count();
   private final Count datagramsReceived = new Count();
   private final Count framesSent = new Count();
@@ -28,8 +28,8 @@ final class CountedTransport implements Transport {
     }
   }
 
-  CountedTransport(Transport real) {
-    this.real = real;
+  CountedTransport(Transport delegate) {
+    this.delegate = delegate;
   }
 
   Traffic traffic() {
@@ -51,23 +51,23 @@ final class CountedTransport implements Transport {
   @Override
   public void sendDatagram(Address to, byte[] frame) {
     datagramsSent.add(frame);
-    real.sendDatagram(to, frame);
+    delegate.sendDatagram(to, frame);
   }
 
   @Override
   public void sendStream(Address to, long ticket, byte[] frame) {
     framesSent.add(frame);
-    real.sendStream(to, ticket, frame);
+    delegate.sendStream(to, ticket, frame);
   }
 
   @Override
   public void sendData(Address to, long ticket, byte[] frame) {
     framesSent.add(frame);
-    real.sendData(to, ticket, frame);
+    delegate.sendData(to, ticket, frame);
   }
 
   @Override
   public void consumed(long inboundStream, int bytes) {
-    real.consumed(inboundStream, bytes);
+    delegate.consumed(inboundStream, bytes);
   }
 }

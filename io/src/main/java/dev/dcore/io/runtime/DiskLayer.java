@@ -6,69 +6,69 @@ import java.nio.ByteBuffer;
 /// A base class for decorators of a [Disk]. It forwards every operation to the wrapped disk. A
 /// `ticket` is the id of an asynchronous disk request.
 class DiskLayer implements Disk {
-  private final Disk real;
+  private final Disk delegate;
 
-  DiskLayer(Disk real) {
-    this.real = real;
+  DiskLayer(Disk delegate) {
+    this.delegate = delegate;
   }
 
   @Override
   public ByteBuffer buffer(int bytes) {
-    return real.buffer(bytes);
+    return delegate.buffer(bytes);
   }
 
   @Override
   public void read(long ticket, String file, int bytesMax) {
-    real.read(ticket, file, bytesMax);
+    delegate.read(ticket, file, bytesMax);
   }
 
   @Override
   public void read(long ticket, String file, long offset, ByteBuffer into) {
-    real.read(ticket, file, offset, into);
+    delegate.read(ticket, file, offset, into);
   }
 
   @Override
   public void write(long ticket, String file, long offset, ByteBuffer bytes) {
-    real.write(ticket, file, offset, bytes);
+    delegate.write(ticket, file, offset, bytes);
   }
 
   @Override
   public void reserve(long ticket, String file, long bytes) {
-    real.reserve(ticket, file, bytes);
+    delegate.reserve(ticket, file, bytes);
   }
 
   @Override
   public void allocate(long ticket, String file, long bytes) {
-    real.allocate(ticket, file, bytes);
+    delegate.allocate(ticket, file, bytes);
   }
 
   @Override
   public void truncate(long ticket, String file, long bytes) {
-    real.truncate(ticket, file, bytes);
+    delegate.truncate(ticket, file, bytes);
   }
 
   @Override
   public void rename(long ticket, String from, String to) {
-    real.rename(ticket, from, to);
+    delegate.rename(ticket, from, to);
   }
 
   @Override
   public void delete(long ticket, String file) {
-    real.delete(ticket, file);
+    delegate.delete(ticket, file);
   }
 
   @Override
   public void list(long ticket, String directory) {
-    real.list(ticket, directory);
+    delegate.list(ticket, directory);
   }
 
   @Override
   public void sync(long ticket, String file) {
-    real.sync(ticket, file);
+    delegate.sync(ticket, file);
   }
 
   @Override
   public void syncDirectory(long ticket, String directory) {
-    real.syncDirectory(ticket, directory);
+    delegate.syncDirectory(ticket, directory);
   }
 }

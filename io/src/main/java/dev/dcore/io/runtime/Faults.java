@@ -70,6 +70,8 @@ public final class Faults {
   /// count has changed in the meantime.
   private volatile int heals;
 
+  /// Creates an instance with no active faults.
+  ///
   /// @param member the node's own name
   /// @hidden
   @Internal
@@ -108,15 +110,15 @@ public final class Faults {
           FAULTS_MAX + " faults are active, which is the limit: heal them first");
     }
     LOG.warn("Chaos begins, for {}: {}", TypedSpan.text(lasts.toMillis()), fault);
-    Duration known = fault instanceof Fault.Kill ? DETECTION_MAX : lasts;
-    Active activeFault = new Active(id, fault, known, platform.uptimeNanos() + known.toNanos());
+    Duration activeFor = fault instanceof Fault.Kill ? DETECTION_MAX : lasts;
+    Active activeFault = new Active(id, fault, activeFor, platform.uptimeNanos() + activeFor.toNanos());
     active.add(activeFault);
     Loop eventLoop = requireLoop();
     try {
       if (fault.victim().equals(member)) {
         inject(activeFault, eventLoop);
       }
-      eventLoop.after(known, () -> end(activeFault));
+      eventLoop.after(activeFor, () -> end(activeFault));
     } catch (RejectedExecutionException _) {
       // The node is stopping.
     }
@@ -127,12 +129,12 @@ public final class Faults {
   /// @hidden
   @Internal
   public synchronized void beginSoon(String id, Fault fault, Duration lasts) {
-    int before = heals;
+    int healsBefore = heals;
     requireLoop()
         .after(
             SOON,
             () -> {
-              if (before == heals) {
+              if (healsBefore == heals) {
                 begin(id, fault, lasts);
               }
             });
@@ -185,29 +187,29 @@ public final class Faults {
   }
 
   /// Sets the node's event loop. Called before the node uses its transport or disk.
-  synchronized void drive(Loop by) {
-    loop = by;
+  synchronized void setLoop(Loop eventLoop) {
+    loop = eventLoop;
   }
 
   /// Updates the map from addresses to member names. The map is needed because faults identify
   /// members by name, while the transport knows only addresses.
-  void learn(MemberEvent change) {
-    Member known = change.member();
+  void onMemberEvent(MemberEvent change) {
+    Member peer = change.member();
     if (change.kind() == MemberEvent.Kind.REAPED || change.kind() == MemberEvent.Kind.REPLACED) {
-      names.remove(known.address(), known.name());
+      names.remove(peer.address(), peer.name());
       return;
     }
-    names.put(known.address(), known.name());
-    if (known.alive() && change.kind() != MemberEvent.Kind.UPDATED) {
+    names.put(peer.address(), peer.name());
+    if (peer.alive() && change.kind() != MemberEvent.Kind.UPDATED) {
       // A killed member has returned, which ends its fault.
       active.stream()
-          .filter(each -> each.fault().equals(new Fault.Kill(known.name())))
+          .filter(each -> each.fault().equals(new Fault.Kill(peer.name())))
           .forEach(this::end);
     }
   }
 
   /// Whether no fault is active.
-  boolean areNone() {
+  boolean isEmpty() {
     return active.isEmpty();
   }
 

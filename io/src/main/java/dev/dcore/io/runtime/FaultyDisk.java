@@ -32,9 +32,10 @@ final class FaultyDisk extends DiskLayer {
   /// that identifies a disk operation.
   private final Map<Long, DiskEvent.Failed> failing = new HashMap<>();
 
-  /// The delayed completions; `lastDueNanos` is when the last of them is due.
+  /// The delayed completions, oldest first.
   private final Deque<DiskEvent> delayed = new ArrayDeque<>();
 
+  /// When the newest delayed completion is due.
   private long lastDueNanos;
 
   FaultyDisk(Disk real, Path directory, Faults faults, Loop loop, Consumer<DiskEvent> sink) {
@@ -49,18 +50,18 @@ final class FaultyDisk extends DiskLayer {
   void completed(DiskEvent event) {
     DiskEvent.Failed failure = failing.remove(event.ticket());
     DiskEvent reported = failure == null ? event : failure;
-    Duration slow = Duration.ZERO;
+    Duration delay = Duration.ZERO;
     for (Fault.SlowDisk each : faults.ofDisk(Fault.SlowDisk.class)) {
-      slow = slow.plus(each.slow());
+      delay = delay.plus(each.slow());
     }
-    if (slow.isZero() && delayed.isEmpty()) {
+    if (delay.isZero() && delayed.isEmpty()) {
       sink.accept(reported);
       return;
     }
     // Keep the order, even if the delay has shrunk since an earlier completion.
     long now = loop.nanoTime();
     lastDueNanos =
-        delayed.isEmpty() ? now + slow.toNanos() : Math.max(lastDueNanos, now + slow.toNanos());
+        delayed.isEmpty() ? now + delay.toNanos() : Math.max(lastDueNanos, now + delay.toNanos());
     delayed.add(reported);
     var _ = loop.schedule(lastDueNanos - now, () -> sink.accept(delayed.removeFirst()));
   }

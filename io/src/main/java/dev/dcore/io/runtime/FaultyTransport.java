@@ -38,7 +38,7 @@ final class FaultyTransport implements NodeTransport {
   @Override
   public void sendDatagram(Address to, byte[] frame) {
     Link link = faults.to(to);
-    if (draws(link.drop())) {
+    if (chance(link.drop())) {
       return;
     }
     if (link.delay().isZero()) {
@@ -50,13 +50,13 @@ final class FaultyTransport implements NodeTransport {
 
   @Override
   public void send(Way way, long ticket, byte[] frame) {
-    if (delayed.isEmpty() && faults.areNone()) {
-      pass(way, ticket, frame);
+    if (delayed.isEmpty() && faults.isEmpty()) {
+      forward(way, ticket, frame);
       return;
     }
     LateStream stream = delayed.get(way);
     if (stream == null && faults.to(way.to()).isClear() && !faults.from(way.to()).isCut()) {
-      pass(way, ticket, frame);
+      forward(way, ticket, frame);
       return;
     }
     if (stream == null) {
@@ -67,7 +67,7 @@ final class FaultyTransport implements NodeTransport {
   }
 
   /// Passes a frame to the real transport.
-  void pass(Way way, long ticket, byte[] frame) {
+  void forward(Way way, long ticket, byte[] frame) {
     real.send(way, ticket, frame);
   }
 
@@ -81,7 +81,7 @@ final class FaultyTransport implements NodeTransport {
   }
 
   /// Returns true with the given probability.
-  boolean draws(double probability) {
+  boolean chance(double probability) {
     return probability > 0 && random.nextDouble() < probability;
   }
 
@@ -113,7 +113,7 @@ final class FaultyTransport implements NodeTransport {
   private void onEvent(TransportEvent event) {
     switch (event) {
       case TransportEvent.DatagramReceived(Address from, byte[] _)
-          when faults.from(from).isCut() -> {} // A restarted sender no longer drops these.
+          when faults.from(from).isCut() -> {} // A restarted sender has forgotten the fault.
       case TransportEvent.StreamClosed(Address to, String _) -> {
         // Discard the delayed frames. After this event the node treats them as lost, so they must
         // not arrive later.

@@ -31,7 +31,7 @@ public final class IdentityDirectory {
   public static NodeId settle(Path path) throws IOException {
     Path directory = Platform.current().directory(path);
     Optional<NodeId> found = find(directory);
-    return found.isPresent() ? found.get() : make(directory);
+    return found.isPresent() ? found.get() : create(directory);
   }
 
   /// Returns the directory's node id, if it has one. Changes nothing.
@@ -39,7 +39,7 @@ public final class IdentityDirectory {
   /// @throws IOException if its files cannot be read or are damaged
   public static Optional<NodeId> find(Path path) throws IOException {
     Path directory = Platform.current().directory(path);
-    List<byte[]> found = slots(directory, IdentityFiles.NAMES);
+    List<byte[]> found = readAll(directory, IdentityFiles.NAMES);
     NodeId id = IdentityFiles.read(found);
     if (id == null
         && IdentityFiles.NAMES.stream().map(directory::resolve).anyMatch(Files::exists)) {
@@ -53,18 +53,18 @@ public final class IdentityDirectory {
   ///
   /// @throws IOException if its files cannot be read
   public static List<NodeId> firstVoters(Path directory) throws IOException {
-    return BallotSlots.firstVoters(slots(directory, BallotSlots.NAMES));
+    return BallotSlots.firstVoters(readAll(directory, BallotSlots.NAMES));
   }
 
   /// Whether the directory holds a node's private, unreplicated store.
   ///
   /// @throws IOException if its files cannot be read
   static boolean hasOwnStore(Path directory) throws IOException {
-    return BallotSlots.ofOwnStore(slots(directory, BallotSlots.NAMES));
+    return BallotSlots.ofOwnStore(readAll(directory, BallotSlots.NAMES));
   }
 
   /// Returns the contents of each file, or an empty array for a missing one.
-  private static List<byte[]> slots(Path directory, List<String> names) throws IOException {
+  private static List<byte[]> readAll(Path directory, List<String> names) throws IOException {
     List<byte[]> found = new ArrayList<>();
     for (String name : names) {
       try {
@@ -76,7 +76,7 @@ public final class IdentityDirectory {
     return found;
   }
 
-  private static NodeId make(Path directory) throws IOException {
+  private static NodeId create(Path directory) throws IOException {
     PrivateFiles.createDirectories(directory);
     NodeId fresh = new SystemEntropy().nextId();
     write(directory, IdentityFiles.of(fresh));

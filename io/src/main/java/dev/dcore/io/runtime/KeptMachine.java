@@ -38,7 +38,7 @@ final class KeptMachine {
                 + "\", which \""
                 + name
                 + "\" cannot read: start the node with that state machine or with another "
-                + "directory. If only the name has changed, let StateMachine.name() return the "
+                + "directory. If only the name has changed, make StateMachine.name() return the "
                 + "old one");
       }
     } else if (GroupRestore.BALLOTS.stream().map(directory::resolve).noneMatch(Files::exists)) {

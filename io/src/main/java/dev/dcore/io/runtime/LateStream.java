@@ -28,14 +28,14 @@ final class LateStream {
   /// @param ticket the ID that the sender gave to this send operation
   /// @param breaks whether all retransmissions of this frame are lost, so that the stream breaks
   ///   when the frame is due
-  private record Held(long ticket, byte[] frame, long dueNanos, boolean breaks) {}
+  private record DelayedFrame(long ticket, byte[] frame, long dueNanos, boolean breaks) {}
 
   private final FaultyTransport transport;
 
   /// Identifies the stream: the peer, and whether it carries application data.
   private final Way way;
 
-  private final Deque<Held> delayedFrames = new ArrayDeque<>();
+  private final Deque<DelayedFrame> delayedFrames = new ArrayDeque<>();
   private long delayedBytes;
   private boolean full;
   private boolean timerSet;
@@ -64,7 +64,7 @@ final class LateStream {
     // Decide at random how many transmissions of this frame are lost. Each loss adds a
     // retransmission timeout to the delay.
     int lost = 0;
-    while (!link.isCut() && lost <= Transport.RETRANSMISSIONS_MAX && transport.draws(link.drop())) {
+    while (!link.isCut() && lost <= Transport.RETRANSMISSIONS_MAX && transport.chance(link.drop())) {
       due += RETRANSMIT_NANOS << lost++;
     }
     if (!delayedFrames.isEmpty()) {
@@ -72,9 +72,9 @@ final class LateStream {
     } else if (!connected) {
       connectStartNanos = now;
     }
-    delayedFrames.add(new Held(ticket, frame, due, lost > Transport.RETRANSMISSIONS_MAX));
+    delayedFrames.add(new DelayedFrame(ticket, frame, due, lost > Transport.RETRANSMISSIONS_MAX));
     delayedBytes += frame.length;
-    await(due - now);
+    scheduleDelivery(due - now);
   }
 
   /// Discards all queued frames.
@@ -84,7 +84,7 @@ final class LateStream {
     full = false;
   }
 
-  private void await(long nanos) {
+  private void scheduleDelivery(long nanos) {
     if (!timerSet) {
       timerSet = true;
       transport.after(
@@ -106,20 +106,20 @@ final class LateStream {
     connected |= !cut;
     long now = transport.nowNanos();
     while (!delayedFrames.isEmpty() && delayedFrames.getFirst().dueNanos() <= now) {
-      Held head = delayedFrames.removeFirst();
+      DelayedFrame head = delayedFrames.removeFirst();
       if (head.breaks()) {
         fail(NO_ACK_REASON);
         return;
       }
       delayedBytes -= head.frame().length;
-      transport.pass(way, head.ticket(), head.frame());
+      transport.forward(way, head.ticket(), head.frame());
     }
     if (full && delayedBytes <= Transport.OUTBOX_BYTES_MAX / 2) {
       full = false;
       transport.emit(new TransportEvent.StreamWritable(to()));
     }
     if (!delayedFrames.isEmpty()) {
-      await(delayedFrames.getFirst().dueNanos() - now);
+      scheduleDelivery(delayedFrames.getFirst().dueNanos() - now);
     } else if (connected) {
       transport.forget(way);
     }
@@ -131,12 +131,12 @@ final class LateStream {
       if (transport.nowNanos() - connectStartNanos >= CONNECT_TIMEOUT_NANOS) {
         fail("no connection: connect timed out");
       } else {
-        await(Transport.CONNECT_PERIOD_NANOS);
+        scheduleDelivery(Transport.CONNECT_PERIOD_NANOS);
       }
     } else if (retransmissions == Transport.RETRANSMISSIONS_MAX) {
       fail(NO_ACK_REASON);
     } else {
-      await(RETRANSMIT_NANOS << retransmissions++);
+      scheduleDelivery(RETRANSMIT_NANOS << retransmissions++);
     }
   }
 

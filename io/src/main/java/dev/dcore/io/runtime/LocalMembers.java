@@ -78,7 +78,7 @@ public final class LocalMembers {
   }
 
   /// Deletes any stale entry for a port. Called when an unencrypted node starts on that port.
-  static void replace(int port) {
+  static void clear(int port) {
     try {
       Files.deleteIfExists(directory().resolve(String.valueOf(port)));
     } catch (IOException | RuntimeException _) {
@@ -114,7 +114,7 @@ public final class LocalMembers {
           }
         }
       } catch (IOException | RuntimeException e) {
-        LOG.debug("{} says nothing about {}", file, member, e);
+        LOG.debug("Cannot use the registry entry {} for {}", file, member, e);
       }
     }
     return null;

@@ -2,8 +2,8 @@ package dev.dcore.io.runtime;
 
 import dev.dcore.io.platform.Platform;
 
-/// A clock that counts the nanoseconds since this process first used the `Platform` class. It is
-/// never adjusted, but it stands still while the machine is suspended. Thread-safe.
+/// A clock that counts nanoseconds from a fixed point near the start of the process. It is never
+/// adjusted, but it stands still while the machine is suspended. Thread-safe.
 final class MonotonicClock {
 
   private MonotonicClock() {}

@@ -79,8 +79,8 @@ public final class NodeLoop implements AutoCloseable {
   /// How long a failed node keeps its streams open, so that its last callers can read the reason.
   private static final Duration CLOSE_DELAY = Duration.ofMillis(100);
 
-  /// How often to retry reporting a fatal failure to the outlet. The attempts are [#CLOSE_DELAY]
-  /// apart. Reporting can itself fail if the node has run out of memory.
+  /// Maximum number of retries for reporting a fatal failure to the outlet. The attempts are
+  /// [#CLOSE_DELAY] apart. Reporting can itself fail if the node has run out of memory.
   private static final int REPORTS_MAX = 50;
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
@@ -177,7 +177,7 @@ public final class NodeLoop implements AutoCloseable {
       this.transport = bound;
       this.faultyDisk = null;
     } else {
-      faults.drive(thread);
+      faults.setLoop(thread);
       this.transport = new FaultyTransport(bound, faults, thread, entropy.nextLong());
       this.faultyDisk =
           new FaultyDisk(
@@ -210,7 +210,7 @@ public final class NodeLoop implements AutoCloseable {
                     address,
                     options.metadata(),
                     options.seeds().literals(),
-                    options.seeds().moving(),
+                    options.seeds().isDynamic(),
                     ProtocolRange.OURS),
                 options.group()),
             new Ports(
@@ -235,7 +235,7 @@ public final class NodeLoop implements AutoCloseable {
     return start(options, NodeSecurity.RELOAD_PERIOD, faults);
   }
 
-  /// @param reloadPeriod how often the credentials are reloaded
+  /// Starts a node that reloads its credentials every `reloadPeriod`.
   static NodeLoop start(Options options, Duration reloadPeriod, @Nullable Faults faults)
       throws StartFailed {
     requireUsable(options);
@@ -347,7 +347,7 @@ public final class NodeLoop implements AutoCloseable {
     thread.onFailure(this::onLoopFailed);
     transport.open(address, event -> step(new RuntimeInput.Network(event)), new RefusedStreams());
     if (security == null) {
-      Thread.startVirtualThread(() -> LocalMembers.replace(transport.local().port()));
+      Thread.startVirtualThread(() -> LocalMembers.clear(transport.local().port()));
     } else {
       security.start(
           transport.local().port(),
@@ -424,24 +424,24 @@ public final class NodeLoop implements AutoCloseable {
   /// Returns the last peer that rejected this node's certificate. The result is cleared when a
   /// stream frame arrives from any member.
   public Optional<Address> rejectedBy() {
-    return rejection.by();
+    return rejection.rejectedBy();
   }
 
   /// Sets the handler for certificate requests from joining nodes (see `Enrolment`).
-  public void enrol(Function<byte[], CompletableFuture<byte[]>> answers) {
-    security().enrol(answers);
+  public void enrol(Function<byte[], CompletableFuture<byte[]>> handler) {
+    security().enrol(handler);
   }
 
   /// Changes how strictly a node with credentials requires encryption.
-  public void protect(Protection newer) {
+  public void protect(Protection protection) {
     NodeSecurity nodeSecurity = security();
-    thread.later(() -> nodeSecurity.protect(newer));
+    thread.later(() -> nodeSecurity.protect(protection));
   }
 
-  /// Called on the [SeedWatch]'s thread.
+  /// Passes newly discovered seeds to the node. Called on the [SeedWatch]'s thread.
   private void onSeeds(SeedWatch.Found found) {
-    Command use = new Command.UseSeeds(found.seeds(), found.trouble());
-    thread.later(() -> step(new RuntimeInput.Asked(use)));
+    Command command = new Command.UseSeeds(found.seeds(), found.trouble());
+    thread.later(() -> step(new RuntimeInput.Asked(command)));
   }
 
   /// Processes an input, and queues the end of the *turn*. A turn is a batch of all inputs that are
@@ -476,7 +476,7 @@ public final class NodeLoop implements AutoCloseable {
       return;
     }
     if (stepping) {
-      onBug(new IllegalStateException("a step within a step"));
+      onBug(new IllegalStateException("steps must not be nested"));
       return;
     }
     stepping = true;
@@ -497,7 +497,7 @@ public final class NodeLoop implements AutoCloseable {
   /// loop is not woken, because the node has nothing to do until the sync completes.
   private void onCompleted(DiskEvent event) {
     try {
-      thread.later(() -> stored(event), !disk.syncFollows());
+      thread.later(() -> onDiskEvent(event), !disk.syncFollows());
     } catch (Error e) {
       // The completion could not be queued. Stop the node, which would otherwise wait for it
       // forever.
@@ -506,7 +506,7 @@ public final class NodeLoop implements AutoCloseable {
     }
   }
 
-  private void stored(DiskEvent event) {
+  private void onDiskEvent(DiskEvent event) {
     if (faultyDisk == null) {
       step(new RuntimeInput.Storage(event));
     } else {
@@ -520,7 +520,7 @@ public final class NodeLoop implements AutoCloseable {
       rejection.onPhase(changed.phase());
     }
     if (faults != null && delivery instanceof Delivery.MemberChanged(MemberEvent event)) {
-      faults.learn(event);
+      faults.onMemberEvent(event);
     }
     if (delivery instanceof Delivery.MemberChanged(MemberEvent event)
         && event.kind() == MemberEvent.Kind.JOINED) {
@@ -602,7 +602,7 @@ public final class NodeLoop implements AutoCloseable {
     Path stateDirectory = options.dataDirectory().resolve(OrderedBytes.DIRECTORY);
     return ("the state on its disk failed (%s): if the disk is full, free some space and start the"
             + " node again; if the state is damaged and others share the store, delete %s and start"
-            + " the node again with --state %s; else restore a backup")
+            + " the node again with --state %s; otherwise restore a backup")
         .formatted(state.getMessage(), stateDirectory, options.state().name());
   }
 
@@ -625,7 +625,7 @@ public final class NodeLoop implements AutoCloseable {
           });
     } catch (RejectedExecutionException _) {
       if (closing.compareAndSet(false, true)) {
-        closeAll(); // The loop has died, and this is its thread.
+        closeAll(); // The loop is dead, so close directly on its thread.
       }
     }
   }
@@ -661,13 +661,13 @@ public final class NodeLoop implements AutoCloseable {
   }
 
   private void awaitClosed() {
-    boolean free =
+    boolean released =
         Uninterruptibly.await(
             () ->
                 thread.awaitStopped()
                     && closed.await(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                     && disk.awaitClosed(CLOSE_WAIT));
-    if (!free) {
+    if (!released) {
       LOG.warn(
           "Node {} stopped, but its disk is still busy; its directory stays locked until "
               + "the disk has finished",

@@ -77,6 +77,8 @@ final class NodeSecurity {
   private int reloadFailures;
   private boolean closed;
 
+  /// Loads and checks the node's credentials.
+  ///
   /// @param random a number that is unique to this start of the node
   /// @param reloadPeriod [#RELOAD_PERIOD], except in tests
   /// @throws IOException if the credentials cannot be read, or the other members would reject them
@@ -110,8 +112,8 @@ final class NodeSecurity {
   /// @param id the node's id, if it already has one
   private void checkOwnCertificate(Optional<NodeId> id) throws IOException {
     Peer subject = credentials.node();
-    boolean own = subject.name().equals(name) && subject.isFor(id.orElse(null));
-    if (!subject.id().equals(NodeId.NONE) && !own) {
+    boolean matches = subject.name().equals(name) && subject.isFor(id.orElse(null));
+    if (!subject.id().equals(NodeId.NONE) && !matches) {
       throw new IOException(
           "the certificate in "
               + directory
@@ -140,19 +142,19 @@ final class NodeSecurity {
     }
   }
 
-  private static void checkUsable(Credentials own, Tls verifier) throws CertificateException {
-    String defect = verifier.defect(own.chain().toArray(new X509Certificate[0]));
+  private static void checkUsable(Credentials candidate, Tls verifier) throws CertificateException {
+    String defect = verifier.defect(candidate.chain().toArray(new X509Certificate[0]));
     if (!defect.isEmpty()) {
       throw new CertificateException(defect);
     }
   }
 
   /// Sets the handler for certificate requests from joining nodes. May be called on any thread.
-  void enrol(Function<byte[], CompletableFuture<byte[]>> answers) {
-    enrolments = answers;
+  void enrol(Function<byte[], CompletableFuture<byte[]>> handler) {
+    enrolments = handler;
   }
 
-  /// May be called on any thread.
+  /// Returns the current TLS configuration. May be called on any thread.
   Tls current() {
     return tls;
   }
@@ -170,14 +172,14 @@ final class NodeSecurity {
   /// Applies the keys, announces the node's certificate, and starts the periodic reload.
   ///
   /// @param port the port under which the node is registered in [LocalMembers]
-  /// @param asks a callback that sends a request to one of the node's services
-  void start(int port, Consumer<Question<?>> asks) {
+  /// @param sendRequest a callback that sends a request to one of the node's services
+  void start(int port, Consumer<Question<?>> sendRequest) {
     this.port = port;
-    serviceRequests = asks;
+    serviceRequests = sendRequest;
     if (file.isOutside()) {
       file.save(secrets);
     }
-    use();
+    applyKeys();
     registerLocally();
     announce();
     warnIfNameDiffers();
@@ -186,10 +188,10 @@ final class NodeSecurity {
   }
 
   private void announce() {
-    X509Certificate own = credentials.chain().getFirst();
-    String expiry = own.getNotAfter().toInstant().toString();
+    X509Certificate certificate = credentials.chain().getFirst();
+    String expiry = certificate.getNotAfter().toInstant().toString();
     serviceRequests.accept(
-        new SecretSharing.Announce(Tls.serial(own), expiry, isIssuer, credentials.node().name()));
+        new SecretSharing.Announce(Tls.serial(certificate), expiry, isIssuer, credentials.node().name()));
   }
 
   /// Warns if the name in the certificate differs from the node's name. This is not an error,
@@ -217,22 +219,22 @@ final class NodeSecurity {
     LocalMembers.remove(port, directory);
   }
 
-  void protect(Protection newer) {
-    protection = newer;
-    use();
+  void protect(Protection updated) {
+    protection = updated;
+    applyKeys();
     registerLocally();
     thread.after(KEY_WAIT, this::makeFirstKey);
   }
 
-  private void onSecrets(Secrets newer) {
-    if (newer != secrets) {
-      file.save(newer);
+  private void onSecrets(Secrets updated) {
+    if (updated != secrets) {
+      file.save(updated);
     }
-    secrets = newer;
+    secrets = updated;
     Revocations oldRevocations = revocations;
-    revocations = new Revocations(newer);
+    revocations = new Revocations(updated);
     tls = revocations.isSameAs(oldRevocations) ? tls : tls();
-    use();
+    applyKeys();
   }
 
   /// Returns a future that completes once the current secrets are on disk; see [SecretsFile#saved].
@@ -242,7 +244,7 @@ final class NodeSecurity {
   }
 
   /// Applies the current keys and TLS settings to datagrams and streams.
-  private void use() {
+  private void applyKeys() {
     seals.use(secrets.keyring(protection));
     transport.protect(new Encryption(tls, protection, request -> enrolments.apply(request)));
   }
@@ -265,9 +267,9 @@ final class NodeSecurity {
         () -> {
           synchronized (reloadLock) {
             try {
-              Credentials found = Credentials.load(directory);
+              Credentials loaded = Credentials.load(directory);
               boolean hasAuthorityKey = Authority.isIn(directory);
-              thread.later(() -> onReloaded(found, hasAuthorityKey, outcome));
+              thread.later(() -> onReloaded(loaded, hasAuthorityKey, outcome));
             } catch (IOException | RuntimeException e) {
               thread.later(() -> outcome.completeExceptionally(e));
             }
@@ -277,28 +279,28 @@ final class NodeSecurity {
   }
 
   private void onReloaded(
-      Credentials found, boolean hasAuthorityKey, CompletableFuture<Void> outcome) {
+      Credentials loaded, boolean hasAuthorityKey, CompletableFuture<Void> outcome) {
     try {
-      adopt(found, hasAuthorityKey);
+      adopt(loaded, hasAuthorityKey);
       outcome.complete(null);
     } catch (CertificateException e) {
       outcome.completeExceptionally(e);
     }
   }
 
-  private void adopt(Credentials found, boolean hasAuthorityKey) throws CertificateException {
-    boolean renewed = !found.chain().equals(credentials.chain());
+  private void adopt(Credentials loaded, boolean hasAuthorityKey) throws CertificateException {
+    boolean renewed = !loaded.chain().equals(credentials.chain());
     if (closed
         || (!renewed
-            && found.trusted().equals(credentials.trusted())
+            && loaded.trusted().equals(credentials.trusted())
             && hasAuthorityKey == isIssuer)) {
       return;
     }
-    Tls newer = new Tls(found, secrets, cluster);
-    checkUsable(found, newer);
-    credentials = found;
-    tls = newer;
-    use();
+    Tls updated = new Tls(loaded, secrets, cluster);
+    checkUsable(loaded, updated);
+    credentials = loaded;
+    tls = updated;
+    applyKeys();
     if (hasAuthorityKey && !isIssuer) {
       registerLocally();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// next one arrives.
 final class OfflineDisk {
   /// A disk that completes nothing for this long is considered stuck.
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
   private final LinkedBlockingQueue<DiskEvent> events = new LinkedBlockingQueue<>();
   final FileDisk disk;
@@ -26,7 +26,7 @@ final class OfflineDisk {
 
   /// Waits for the next completion.
   DiskEvent next() throws IOException, InterruptedException {
-    DiskEvent event = events.poll(SILENCE_MAX.toSeconds(), TimeUnit.SECONDS);
+    DiskEvent event = events.poll(STALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     if (event == null) {
       throw new IOException("the disk does not respond");
     }
@@ -38,13 +38,13 @@ final class OfflineDisk {
   /// @return null if the deadline passed first
   @Nullable DiskEvent next(long deadlineNanos) throws IOException, InterruptedException {
     long nowNanos = MonotonicClock.nowNanos();
-    return deadlineNanos > nowNanos + SILENCE_MAX.toNanos()
+    return deadlineNanos > nowNanos + STALL_TIMEOUT.toNanos()
         ? next()
         : events.poll(deadlineNanos - nowNanos, TimeUnit.NANOSECONDS);
   }
 
   void close() {
     disk.close(() -> {});
-    boolean _ = Uninterruptibly.await(() -> disk.awaitClosed(SILENCE_MAX));
+    boolean _ = Uninterruptibly.await(() -> disk.awaitClosed(STALL_TIMEOUT));
   }
 }

@@ -68,7 +68,7 @@ public final class OfflineGroup {
     return BackupContents.read(backup).store();
   }
 
-  /// Restores a backup. Each node keeps its kind of state storage.
+  /// Restores a backup. Each node keeps its current storage backend.
   ///
   /// @deprecated Use [#restore(Path, List, List, String)] with an empty `kind`.
   @Deprecated(since = "0.2")
@@ -118,7 +118,7 @@ public final class OfflineGroup {
     requireKind(content.whole(), replicated);
     long records = 0;
     for (Path directory : dataDirectories) {
-      // Reject an unknown kind of state before anything is changed.
+      // Reject an unknown storage backend before anything is changed.
       StateKind _ = StateKind.of(options.state(), directory);
       records = Math.max(records, logRecords(directory));
     }
@@ -184,16 +184,16 @@ public final class OfflineGroup {
       RestoreOptions options)
       throws IOException, InterruptedException {
     long position = content.whole().position() + POSITION_MARGIN;
-    long known = position;
+    long highestPosition = position;
     long term = content.term();
     List<NodeId> restoredNodes = new ArrayList<>();
     for (Path directory : dataDirectories) {
       // Read the directory's node id, or create one if there is none.
       restoredNodes.add(IdentityDirectory.settle(directory));
-      Boundary found = look(directory, GroupConfig.of(voters));
+      Boundary found = lastCheckpoint(directory, GroupConfig.of(voters));
       Optional<StagedRestore> earlierRestore = RestoreFiles.read(directory);
-      known = Math.max(known, found.index() + records);
-      known = Math.max(known, earlierRestore.map(StagedRestore::known).orElse(0L));
+      highestPosition = Math.max(highestPosition, found.index() + records);
+      highestPosition = Math.max(highestPosition, earlierRestore.map(StagedRestore::known).orElse(0L));
       term = Math.max(term, found.term());
       term = Math.max(term, earlierRestore.map(StagedRestore::knownTerm).orElse(0L));
     }
@@ -203,11 +203,11 @@ public final class OfflineGroup {
     // position is reused.
     boolean jumpToWallClock =
         BackupFormat.version(backup) == BackupFormat.STORE_ONLY && !options.shortRevisions();
-    long clock = jumpToWallClock ? wallMicros : EraClock.reading(wallMicros, position, known);
-    long floor = Math.max(options.positionMin(), EraClock.position(clock, known));
+    long clock = jumpToWallClock ? wallMicros : EraClock.reading(wallMicros, position, highestPosition);
+    long floor = Math.max(options.positionMin(), EraClock.position(clock, highestPosition));
     boolean hasAllVoters = !voters.isEmpty() && restoredNodes.containsAll(voters);
     return new StagedRestore(
-        digest(backup), known, term, floor, options.members(), voters, hasAllVoters);
+        digest(backup), highestPosition, term, floor, options.members(), voters, hasAllVoters);
   }
 
   /// The first eight bytes of the file's SHA-256.
@@ -219,13 +219,13 @@ public final class OfflineGroup {
       }
       return ByteBuffer.wrap(digest.digest()).getLong();
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("this JVM does not support SHA-256", e);
     }
   }
 
   /// Returns the last index and term of the directory's newest checkpoint. An unreadable state
   /// counts as empty, since it is about to be replaced.
-  private static Boundary look(Path directory, GroupConfig config)
+  private static Boundary lastCheckpoint(Path directory, GroupConfig config)
       throws IOException, InterruptedException {
     OrderedBytes bytes;
     try {
@@ -264,7 +264,7 @@ public final class OfflineGroup {
     StateKind wanted = StateKind.of(options.state(), directory);
     OrderedBytes bytes = wanted.begin(directory);
     Runnable fill = () -> fill(bytes, backup);
-    Boundary known = new Boundary(staged.known(), staged.knownTerm(), Configuration.NONE);
+    Boundary oldEnd = new Boundary(staged.known(), staged.knownTerm(), Configuration.NONE);
     NewEra era = new NewEra(staged.floor(), options.positionMin());
     GroupRestore restored =
         run(
@@ -273,7 +273,7 @@ public final class OfflineGroup {
             (disk, id) ->
                 replicated
                     ? GroupRestore.stage(disk, bytes, id, config, fill)
-                    : new GroupRestore(disk, bytes, id, config, fill, known, era));
+                    : new GroupRestore(disk, bytes, id, config, fill, oldEnd, era));
     if (wanted.inMemory()) {
       KeptState.delete(directory);
     }

@@ -70,8 +70,8 @@ final class OfflineKeys implements DurableKeys, AutoCloseable {
     replica.onDisk(nowNanos, event);
   }
 
-  /// Returns whether the storage exists from an earlier run of the node. A restore always treats it
-  /// as existing.
+  /// Always returns true: a restore treats the storage as left over from an earlier run of the
+  /// node, even if its files do not exist yet.
   @Override
   public boolean kept() {
     return true;

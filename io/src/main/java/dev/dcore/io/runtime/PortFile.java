@@ -27,18 +27,18 @@ final class PortFile {
   ///
   /// @param directory the data directory, which the caller has locked
   static NodeTransport bind(
-      NodeTransport.Binder binder, Loop thread, InetSocketAddress where, Path directory)
+      NodeTransport.Binder binder, Loop thread, InetSocketAddress address, Path directory)
       throws IOException {
     int savedPort = read(directory);
     if (savedPort != 0) {
       try {
         return Platform.current()
-            .bind(binder, thread, new InetSocketAddress(where.getAddress(), savedPort));
+            .bind(binder, thread, new InetSocketAddress(address.getAddress(), savedPort));
       } catch (IOException e) {
         LOG.warn("Other members may not find this node at its old address: {}", e.getMessage());
       }
     }
-    NodeTransport transport = Platform.current().bind(binder, thread, where);
+    NodeTransport transport = Platform.current().bind(binder, thread, address);
     write(directory, transport.local().port());
     return transport;
   }

@@ -9,24 +9,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Detects that peers reject this node's connections, for example because they distrust its
-/// certificate. The node can then report the real cause, which the cluster's protocols cannot tell
-/// from a network failure. Confined to the event loop, except for [#by].
+/// Detects when peers reject this node's connections, for example because they distrust its
+/// certificate. To the cluster's protocols, a rejection looks like a network failure, so this class
+/// lets the node report the real cause. Confined to the event loop, except for [#rejectedBy].
 final class Rejection {
   private final Consumer<Delivery> outlet;
-  private volatile @Nullable Address by;
+  private volatile @Nullable Address rejectedBy;
   private boolean joining;
   private boolean reasonReported;
 
-  /// @param outlet the listener to notify of the reason why this node cannot join
+  /// Creates a detector.
+  ///
+  /// @param outlet the listener that receives the reason why this node cannot join
   Rejection(Consumer<Delivery> outlet) {
     this.outlet = outlet;
   }
 
   /// Returns the last peer that rejected this node's certificate. The result is cleared when a
   /// stream frame arrives from any member.
-  Optional<Address> by() {
-    return Optional.ofNullable(by);
+  Optional<Address> rejectedBy() {
+    return Optional.ofNullable(rejectedBy);
   }
 
   void onPhase(Phase phase) {
@@ -36,7 +38,7 @@ final class Rejection {
 
   void onMismatch(Address peer, Mismatch.Kind kind, String reason) {
     if (kind == Mismatch.Kind.OWN_CERTIFICATE) {
-      by = peer;
+      rejectedBy = peer;
     }
     // While joining, report only the first rejection. Other peers would give the same reason.
     if (joining && !reasonReported) {
@@ -46,8 +48,8 @@ final class Rejection {
   }
 
   void onNetwork(TransportEvent event) {
-    if (by != null && event instanceof TransportEvent.StreamReceived) {
-      by = null;
+    if (rejectedBy != null && event instanceof TransportEvent.StreamReceived) {
+      rejectedBy = null;
     }
   }
 }

@@ -80,12 +80,12 @@ final class RestoredExtras {
         keys.compact();
       }
     } catch (UncheckedIOException | MalformedFrame e) {
-      String why = Objects.requireNonNullElse(e.getCause(), e).getMessage();
+      String reason = Objects.requireNonNullElse(e.getCause(), e).getMessage();
       if (opened || isLastAttempt || !(keys.isBroken() || e instanceof MalformedFrame)) {
-        throw new IOException("the replicated data cannot be restored: " + why, e);
+        throw new IOException("the replicated data cannot be restored: " + reason, e);
       }
       LoggerFactory.getLogger(RestoredExtras.class)
-          .warn("The replicated data in {} is moved to {}: {}", directory, DAMAGED, why);
+          .warn("Moving the damaged replicated data in {} to {}: {}", directory, DAMAGED, reason);
       return false;
     }
     if (cluster.isEmpty()) {
@@ -109,10 +109,12 @@ final class RestoredExtras {
     merge.end();
   }
 
-  /// Deletes the CRDT log, whose data is already in the checkpoints. Every log records its
-  /// cluster's label. This log cannot be kept because it was created before the label was known. A
-  /// marker file is left in the log directory, because a starting node loads the CRDTs only if that
-  /// directory is not empty.
+  /// Deletes the CRDT log, whose data is already in the checkpoints. A log must record its
+  /// cluster's label, but the restore had to create this one without knowing the label, so the node
+  /// could not use it.
+  ///
+  /// A marker file is left in the log directory, because a starting node loads the CRDTs only if
+  /// that directory is not empty.
   private static void dropLog(Path directory) throws IOException {
     for (String ballot : BallotSlots.NAMES) {
       Files.deleteIfExists(directory.resolve(PREFIX + ballot));

@@ -30,7 +30,10 @@ final class RestoredRights {
   private final Consumer<String> notes;
   private Secrets merged = Secrets.NONE;
 
+  /// Prepares to merge the rights of the given directories.
+  ///
   /// @param directories the nodes' data directories, which the caller must have locked
+  /// @param notes a callback that receives messages for the operator
   RestoredRights(List<Path> directories, Consumer<String> notes) {
     this.directories = directories;
     this.notes = notes;
@@ -41,9 +44,9 @@ final class RestoredRights {
     long nowMillis = Instant.now().toEpochMilli();
     Secrets before = Secrets.NONE;
     for (Path directory : directories) {
-      Secrets own = SecretsFile.beforeRestore(directory).forBackup();
-      before = before.merge(own);
-      merged = merged.merge(own.restored(backup, IdentityDirectory.settle(directory), nowMillis));
+      Secrets local = SecretsFile.beforeRestore(directory).forBackup();
+      before = before.merge(local);
+      merged = merged.merge(local.restored(backup, IdentityDirectory.settle(directory), nowMillis));
     }
     note(
         "left out the backup's grants that were replaced or revoked here",
@@ -70,34 +73,35 @@ final class RestoredRights {
     return holders;
   }
 
-  /// Saves etcd's accounts to a file in each directory. The file has a second purpose: a node that
-  /// finds it reports its grants to the store. It is therefore also written if there are grants but
-  /// no accounts. Call [#mergeSecrets] first, to collect the grants.
+  /// Saves etcd's accounts to a file in each directory. Call [#mergeSecrets] first.
+  ///
+  /// The file is written even without accounts if there are grants, because its presence also tells
+  /// a starting node to report its grants to the restored store.
   ///
   /// @param position the highest log position in the backup and in the states that the backup
   ///   replaces
   void keepAccounts(Path backup, long position) throws IOException, InterruptedException {
-    List<Source> known = new ArrayList<>();
+    List<Source> localAccounts = new ArrayList<>();
     for (Path directory : directories) {
-      known.add(KeptAccounts.latest(directory, readAccounts(directory)));
+      localAccounts.add(KeptAccounts.latest(directory, readAccounts(directory)));
     }
-    known.removeIf(each -> each.version() == 0);
-    if (known.isEmpty() && merged.accessVersions().isEmpty()) {
+    localAccounts.removeIf(each -> each.version() == 0);
+    if (localAccounts.isEmpty() && merged.accessVersions().isEmpty()) {
       return;
     }
-    Source saved = known.isEmpty() ? Source.NONE : Source.of(backup);
+    Source backupAccounts = localAccounts.isEmpty() ? Source.NONE : Source.of(backup);
     KeptAccounts kept =
-        known.stream()
-            .map(each -> KeptAccounts.of(each, saved, position))
+        localAccounts.stream()
+            .map(each -> KeptAccounts.of(each, backupAccounts, position))
             .max(Comparator.comparingLong(KeptAccounts::rank))
             .orElse(KeptAccounts.of(Source.NONE, position));
     for (Path directory : directories) {
       kept.write(directory);
     }
     note(
-        "etcd's accounts stay as they are here, not as in the backup, for",
-        AccountMerge.differences(kept.wanted(), saved.accounts()));
-    if (saved.accounts().enabled() && !kept.wanted().enabled()) {
+        "kept the current etcd accounts instead of the backup's for",
+        AccountMerge.differences(kept.wanted(), backupAccounts.accounts()));
+    if (backupAccounts.accounts().enabled() && !kept.wanted().enabled()) {
       notes.accept(
           "etcd's authentication stays disabled, although the backup has it enabled: enable it before clients connect");
     }
@@ -112,15 +116,15 @@ final class RestoredRights {
     }
     return ClosedReplica.accounts(
         directory,
-        why ->
+        reason ->
             notes.accept(
                 "check etcd's users, if you have any: later changes in %s may be lost (%s)"
-                    .formatted(directory, why)));
+                    .formatted(directory, reason)));
   }
 
-  private void note(String what, Collection<String> names) {
+  private void note(String message, Collection<String> names) {
     if (!names.isEmpty()) {
-      notes.accept(what + ": " + String.join(", ", names));
+      notes.accept(message + ": " + String.join(", ", names));
     }
   }
 }

@@ -64,9 +64,9 @@ final class SecretsFile {
 
   /// Merges restored secrets ([Secrets#restored]) into a stopped node's fallback file.
   static void restore(Path dataDirectory, Secrets backup) throws IOException {
-    Secrets known = Credentials.secrets(dataDirectory.resolve(FALLBACK));
-    Secrets merged = known.mergeBackup(backup);
-    if (merged != known) {
+    Secrets existing = Credentials.secrets(dataDirectory.resolve(FALLBACK));
+    Secrets merged = existing.mergeBackup(backup);
+    if (merged != existing) {
       writeFallback(dataDirectory, merged);
     }
   }
@@ -110,7 +110,7 @@ final class SecretsFile {
       Credentials.keep(credentials, secrets);
       written = true;
     } catch (IOException readOnly) {
-      LOG.debug("The secrets go to the data directory", readOnly);
+      LOG.debug("Saving the secrets in the data directory instead", readOnly);
     }
     try {
       // Also update the fallback file if it exists, for example after a restore. A stale copy could

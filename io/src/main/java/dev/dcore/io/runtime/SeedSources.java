@@ -35,9 +35,9 @@ public record SeedSources(List<Address> hosts, List<Path> files, List<Address> n
     return resolve(address, InetAddress::getAllByName);
   }
 
-  static List<Address> resolve(Address name, SeedWatch.Names names) throws UnknownHostException {
+  static List<Address> resolve(Address name, SeedWatch.Resolver resolver) throws UnknownHostException {
     List<Address> found = new ArrayList<>();
-    for (InetAddress each : names.find(name.host())) {
+    for (InetAddress each : resolver.find(name.host())) {
       found.add(new Address(NetUtil.toAddressString(each), name.port()));
     }
     return found;
@@ -45,9 +45,9 @@ public record SeedSources(List<Address> hosts, List<Path> files, List<Address> n
 
   /// Returns the current seeds of all sources. Blocks while files are read and names are resolved.
   public List<Address> current() {
-    List<Address> all = new ArrayList<>(literals());
-    all.addAll(SeedWatch.look(this, InetAddress::getAllByName).seeds());
-    return all.stream().distinct().toList();
+    List<Address> addresses = new ArrayList<>(literals());
+    addresses.addAll(SeedWatch.poll(this, InetAddress::getAllByName).seeds());
+    return addresses.stream().distinct().toList();
   }
 
   /// The hosts that are IP literals.
@@ -57,13 +57,13 @@ public record SeedSources(List<Address> hosts, List<Path> files, List<Address> n
 
   /// The hosts and names that need a DNS lookup.
   List<Address> toResolve() {
-    List<Address> all = new ArrayList<>(hosts);
-    all.addAll(names);
-    return all.stream().filter(each -> !isLiteral(each)).toList();
+    List<Address> addresses = new ArrayList<>(hosts);
+    addresses.addAll(names);
+    return addresses.stream().filter(each -> !isLiteral(each)).toList();
   }
 
   /// Whether the seeds can change, because they come from files or DNS.
-  boolean moving() {
+  boolean isDynamic() {
     return !files.isEmpty() || !toResolve().isEmpty();
   }
 

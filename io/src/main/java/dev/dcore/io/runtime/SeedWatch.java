@@ -32,7 +32,7 @@ final class SeedWatch implements AutoCloseable {
 
   /// Resolves names.
   @FunctionalInterface
-  interface Names {
+  interface Resolver {
     InetAddress[] find(String host) throws UnknownHostException;
   }
 
@@ -43,14 +43,14 @@ final class SeedWatch implements AutoCloseable {
   record Found(List<Address> seeds, String trouble) {}
 
   private final SeedSources sources;
-  private final Names names;
+  private final Resolver resolver;
   private final Consumer<Found> sink;
   private final ScheduledExecutorService thread;
   private @Nullable Found lastResult;
 
-  private SeedWatch(String node, SeedSources sources, Names names, Consumer<Found> sink) {
+  private SeedWatch(String node, SeedSources sources, Resolver resolver, Consumer<Found> sink) {
     this.sources = sources;
-    this.names = names;
+    this.resolver = resolver;
     this.sink = sink;
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
@@ -62,14 +62,14 @@ final class SeedWatch implements AutoCloseable {
   ///
   /// @return null if there is nothing to poll, so that no thread is needed
   static @Nullable SeedWatch start(
-      String node, SeedSources sources, Names names, Consumer<Found> sink) {
-    if (!sources.moving()) {
+      String node, SeedSources sources, Resolver resolver, Consumer<Found> sink) {
+    if (!sources.isDynamic()) {
       return null;
     }
-    SeedWatch watch = new SeedWatch(node, sources, names, sink);
+    SeedWatch watch = new SeedWatch(node, sources, resolver, sink);
     var _ =
         watch.thread.scheduleWithFixedDelay(
-            watch::look, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            watch::poll, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     return watch;
   }
 
@@ -79,8 +79,8 @@ final class SeedWatch implements AutoCloseable {
     thread.shutdownNow();
   }
 
-  private void look() {
-    Found result = look(sources, names);
+  private void poll() {
+    Found result = poll(sources, resolver);
     if (!result.equals(lastResult)) {
       lastResult = result;
       sink.accept(result);
@@ -88,7 +88,7 @@ final class SeedWatch implements AutoCloseable {
   }
 
   /// Polls every source once. Blocks.
-  static Found look(SeedSources sources, Names names) {
+  static Found poll(SeedSources sources, Resolver resolver) {
     SequencedSet<Address> seeds = new LinkedHashSet<>();
     List<String> errors = new ArrayList<>();
     List<Address> toResolve = new ArrayList<>(sources.toResolve());
@@ -104,7 +104,7 @@ final class SeedWatch implements AutoCloseable {
     }
     for (Address each : toResolve) {
       try {
-        seeds.addAll(SeedSources.resolve(each, names));
+        seeds.addAll(SeedSources.resolve(each, resolver));
       } catch (UnknownHostException _) {
         errors.add("the host name " + each.host() + " cannot be resolved");
       }

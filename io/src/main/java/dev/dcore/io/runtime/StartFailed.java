@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class StartFailed extends Exception {
   private static final long serialVersionUID = 1L;
 
-  public StartFailed(String sentence, @Nullable Throwable cause) {
-    super(sentence, cause);
+  public StartFailed(String message, @Nullable Throwable cause) {
+    super(message, cause);
   }
 }

@@ -32,7 +32,8 @@ final class StateMove {
   /// Writes the data of the backend named `kind` to checkpoints, and then deletes that backend's
   /// files.
   ///
-  /// @param memoryMax the process's heap size, if the data is moving into memory
+  /// @param memoryMax the process's heap size if the data is moving into memory, and otherwise
+  ///   `Long.MAX_VALUE`
   /// @throws IOException if the migration fails, which leaves the data unchanged
   static void toCheckpoints(Path dataDirectory, String kind, long memoryMax) throws IOException {
     try (KeptState from = KeptState.open(StateBackend.named(kind), dataDirectory)) {
@@ -43,14 +44,14 @@ final class StateMove {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while the state was moved", e);
+      throw new IOException("interrupted while moving the state", e);
     }
     KeptState.delete(dataDirectory);
   }
 
   /// Checks that the store's data and history fit into a heap of `memoryMax` bytes.
-  static void requireRoom(StateView all, String kind, long memoryMax) throws IOException {
-    long bytes = all.keyAndValueBytes() + all.keys() * StoreLimits.KEY_OVERHEAD_BYTES;
+  static void requireRoom(StateView state, String kind, long memoryMax) throws IOException {
+    long bytes = state.keyAndValueBytes() + state.keys() * StoreLimits.KEY_OVERHEAD_BYTES;
     long bytesMax = StoreLimits.ofHeap(memoryMax).stateBytesMax();
     if (bytes > bytesMax) {
       throw new IOException(
@@ -62,10 +63,10 @@ final class StateMove {
               + kind);
     }
     long room = bytesMax - bytes + HistoryLimits.shareBytes(bytesMax);
-    if (all.historyBytes() > room) {
+    if (state.historyBytes() > room) {
       throw new IOException(
           "the store's history has "
-              + (all.historyBytes() >> 20)
+              + (state.historyBytes() >> 20)
               + " MiB, and this node has memory for "
               + (room >> 20)
               + " MiB of it: first run all voters with --state "

@@ -3,7 +3,7 @@
 /// A program that embeds a node needs no JVM flags; `docs/reference/java-library.md` recommends a
 /// few. Agents use the flags in `jvm-agent.flags` of the module `cli`.
 ///
-/// Invariant: this package never steps a node on any thread but its event loop.
+/// Invariant: this package never runs a node's logic outside the node's event loop.
 @NullMarked
 package dev.dcore.io.runtime;
 

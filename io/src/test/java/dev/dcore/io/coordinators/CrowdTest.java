@@ -204,7 +204,7 @@ class CrowdTest {
     held.forEach(Grant::close);
 
     assertEquals(CROWD, assertTimeout(Duration.ofSeconds(25), () -> all(tokens)).size());
-    assertTrue(counted.watches.get() < 2 * SharedWatches.OWN_MAX, counted.watches + " watches");
+    assertTrue(counted.watches.get() < 2 * SharedWatches.DEDICATED_MAX, counted.watches + " watches");
   }
 
   @Test
@@ -213,7 +213,7 @@ class CrowdTest {
     byte[] key = Bytes.utf8("dcore/lock/l/w/1");
     KeyRange only = KvOp.only(key);
     long before = memory.execute(new KvOp.Put(key, key)).get().revision();
-    for (int i = 0; i < SharedWatches.OWN_MAX; i++) {
+    for (int i = 0; i < SharedWatches.DEDICATED_MAX; i++) {
       var _ = watches.watch(new KvWatch(only, 0)).get();
     }
     KvStore.Notices first = watches.watch(new KvWatch(only, before + 1)).get();

@@ -81,7 +81,7 @@ final class CredentialsTest {
   void keyWithAPasswordIsRefusedInOneSentence(String key) throws IOException {
     CertificateFiles.write(directory, "ec.crt", key);
 
-    assertRefused("tls.key: it has a password: write the key without one");
+    assertRefused("tls.key: the key has a password; save it without one");
   }
 
   @Test
@@ -115,7 +115,7 @@ final class CredentialsTest {
   @ParameterizedTest
   @CsvSource({
     "tls.crt, a certificate is truncated",
-    "tls.key, it is damaged",
+    "tls.key, the key is damaged",
     "ca.crt, a certificate is truncated"
   })
   void damagedFilesAreNamed(String name, String reason) throws IOException {

@@ -45,7 +45,7 @@ final class FaultStrengthTest {
   @BeforeEach
   void open() {
     loop.freezeTime();
-    faults.drive(new Embedded(loop.eventLoop()));
+    faults.setLoop(new Embedded(loop.eventLoop()));
     sender.open(sender.local(), told::add, (_, _) -> {});
   }
 

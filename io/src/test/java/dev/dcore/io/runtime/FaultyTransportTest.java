@@ -17,7 +17,7 @@ final class FaultyTransportTest extends TransportContract {
     return new RealNetwork(
         (thread, where) -> {
           Faults faults = new Faults("endpoint");
-          faults.drive(thread);
+          faults.setLoop(thread);
           faults.begin(
               "1", Fault.parse("net *->* --delay 5ms --jitter 5ms"), Duration.ofMinutes(5));
           return new FaultyTransport(NettyTransport.bind(thread, where), faults, thread, 1);

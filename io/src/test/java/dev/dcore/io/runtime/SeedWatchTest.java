@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-time")
 final class SeedWatchTest {
-  private static final SeedWatch.Names NAMES =
+  private static final SeedWatch.Resolver NAMES =
       host -> {
         InetAddress[] found =
             Map.of(
@@ -56,7 +56,7 @@ final class SeedWatchTest {
                 new Address("fe80::1", 7000),
                 new Address("10.0.0.2", 7001)),
             ""),
-        SeedWatch.look(sources, NAMES));
+        SeedWatch.poll(sources, NAMES));
     assertEquals(List.of(new Address("10.0.0.9", 7000)), sources.literals());
   }
 
@@ -66,7 +66,7 @@ final class SeedWatchTest {
     assertEquals(
         new SeedWatch.Found(
             List.of(new Address("10.0.0.5", 7000), new Address("10.0.0.2", 7002)), ""),
-        SeedWatch.look(inFile(file), NAMES));
+        SeedWatch.poll(inFile(file), NAMES));
   }
 
   /// A mark of UTF-8, a comment of another encoding, and line ends of Windows; then UTF-16.
@@ -80,9 +80,9 @@ final class SeedWatchTest {
     SeedWatch.Found both =
         new SeedWatch.Found(
             List.of(new Address("10.0.0.5", 7000), new Address("10.0.0.2", 7002)), "");
-    assertEquals(both, SeedWatch.look(inFile(file), NAMES));
+    assertEquals(both, SeedWatch.poll(inFile(file), NAMES));
     Files.writeString(file, "10.0.0.5:7000\r\none.test:7002", StandardCharsets.UTF_16);
-    assertEquals(both, SeedWatch.look(inFile(file), NAMES));
+    assertEquals(both, SeedWatch.poll(inFile(file), NAMES));
   }
 
   @Test
@@ -92,15 +92,15 @@ final class SeedWatchTest {
         new SeedWatch.Found(
             List.of(new Address("10.0.0.6", 7000)),
             "line 1 of the seed file " + file + ": \"10.0.0.5\" is not HOST:PORT"),
-        SeedWatch.look(inFile(file), NAMES));
+        SeedWatch.poll(inFile(file), NAMES));
     Path missing = directory.resolve("missing");
     assertEquals(
         "the seed file " + missing + " does not exist",
-        SeedWatch.look(inFile(missing), NAMES).trouble());
+        SeedWatch.poll(inFile(missing), NAMES).trouble());
     SeedSources unknown =
         new SeedSources(List.of(), List.of(), List.of(new Address("none.test", 7000)));
     assertEquals(
-        "the host name none.test cannot be resolved", SeedWatch.look(unknown, NAMES).trouble());
+        "the host name none.test cannot be resolved", SeedWatch.poll(unknown, NAMES).trouble());
   }
 
   @Test

@@ -37,8 +37,8 @@ class AccessMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "restore-rolls-back-the-users-of-etcd",
               "io/src/main/java/dev/dcore/io/runtime/RestoredRights.java",
-              "known.removeIf(each -> each.version() == 0);",
-              "known.clear();",
+              "localAccounts.removeIf(each -> each.version() == 0);",
+              "localAccounts.clear();",
               8));
 
   AccessMutantsTest() {

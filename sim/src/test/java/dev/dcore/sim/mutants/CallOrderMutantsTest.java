@@ -10,8 +10,8 @@ class CallOrderMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "loop-overtakes-the-reader",
               "io/src/main/java/dev/dcore/io/http/BodyParts.java",
-              "int taken = shortcut == null || waiting.size() > 0 ? 0 : shortcut.applyAsInt(bytes);",
-              "int taken = shortcut == null ? 0 : shortcut.applyAsInt(bytes);",
+              "inlineConsumer == null || buffer.size() > 0 ? 0 : inlineConsumer.applyAsInt(bytes);",
+              "inlineConsumer == null ? 0 : inlineConsumer.applyAsInt(bytes);",
               2),
           new Mutant(
               "loop-waits-for-a-check-of-rights",

@@ -307,7 +307,7 @@ class JavaLocksTest {
         IllegalStateException.class,
         assertThrows(ExecutionException.class, waiter::get).getCause());
     assertEquals(
-        "the lock l was lost: the coordination is closed",
+        "the lock l was lost: the coordination client is closed",
         assertThrows(LockLost.class, lock::unlock).getMessage());
     assertThrows(IllegalStateException.class, lock::lock);
     assertThrows(IllegalStateException.class, lock::tryLock);
