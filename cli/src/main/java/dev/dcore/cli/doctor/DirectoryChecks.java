@@ -34,7 +34,7 @@ final class DirectoryChecks {
 
   /// Runs the checks and returns their findings.
   List<Finding> check() {
-    findings.addAll(DiskChecks.look(directory, Scheduler.SYSTEM));
+    findings.addAll(DiskChecks.run(directory, Scheduler.SYSTEM));
     if (Files.isDirectory(directory)) {
       checkClusterFile();
     }

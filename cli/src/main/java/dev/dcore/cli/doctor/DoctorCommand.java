@@ -48,7 +48,7 @@ public final class DoctorCommand extends AskingCommand {
   }
 
   private List<Finding> checkLocally() throws InterruptedException {
-    List<Finding> findings = new ArrayList<>(MachineChecks.look(Scheduler.SYSTEM));
+    List<Finding> findings = new ArrayList<>(MachineChecks.run(Scheduler.SYSTEM));
     findings.addAll(new DirectoryChecks(agents.directory()).check());
     cluster().ifPresent(cluster -> findings.addAll(new AgentChecks(agents.directory()).check(cluster)));
     return findings;

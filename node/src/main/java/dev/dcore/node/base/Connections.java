@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Reusing a dead connection is worse than failing to open a new one. If a write gets no response,
 /// the caller cannot tell whether it took effect, whereas a write that fails to connect certainly
-/// did not. A connection is therefore reused only if the agent has just responded on it and has not
-/// closed it since. No request is ever resent.
+/// had no effect. A connection is therefore reused only if the agent has just responded on it and
+/// has not closed it since. No request is ever resent.
 public final class Connections implements AutoCloseable {
   /// A connection that has been idle for less than this is reused without a test, which keeps
   /// back-to-back calls fast. After a longer pause, a probe request is sent first, because the
@@ -58,8 +58,9 @@ public final class Connections implements AutoCloseable {
     this.probe = probe;
   }
 
-  /// Runs code whose requests use this pool. Streams still open their own connections. An interrupt
-  /// aborts a request in flight.
+  /// Runs `requests` with this pool bound to the calling thread, so that its HTTP requests reuse
+  /// pooled connections. Streaming requests still open their own. An interrupt aborts a request in
+  /// flight.
   public <T> T use(ScopedValue.CallableOp<T, IOException> requests) throws IOException {
     return ScopedValue.where(IN_USE, this).call(requests);
   }
@@ -87,7 +88,8 @@ public final class Connections implements AutoCloseable {
   ///   responded
   public @Nullable Socket take(Object agent, Predicate<Socket> respondsToProbe) {
     Pooled next = poll(agent);
-    // Between responses, a socket becomes readable only if the agent is closing the connection.
+    // Discard connections that are not quiet, that is, that have input waiting. An idle socket
+    // becomes readable only if the agent is closing the connection.
     while (next != null && !Platform.current().tcp().isQuiet(next.socket)) {
       close(next);
       next = poll(agent);

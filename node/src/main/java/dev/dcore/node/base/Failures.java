@@ -19,18 +19,18 @@ public final class Failures {
   public static final class StoppedInFlight extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    public StoppedInFlight(String sentence) {
-      super(sentence);
+    public StoppedInFlight(String message) {
+      super(message);
     }
   }
 
   /// Converts the failure of a write. [StoppedInFlight] becomes an indeterminate failure, because
   /// the write may be in the log and may still commit. Other failures are returned unchanged.
   ///
-  /// @param unknown a function that creates the indeterminate exception from a message
-  public static Throwable ofWrite(Throwable cause, Function<String, Exception> unknown) {
+  /// @param indeterminate a function that creates the indeterminate exception from a message
+  public static Throwable ofWrite(Throwable cause, Function<String, Exception> indeterminate) {
     return cause instanceof StoppedInFlight
-        ? unknown.apply(String.valueOf(cause.getMessage()))
+        ? indeterminate.apply(String.valueOf(cause.getMessage()))
         : cause;
   }
 
@@ -81,6 +81,7 @@ public final class Failures {
     } catch (Throwable e) {
       LoggerFactory.getLogger(Failures.class).warn("a listener failed on {}", change, e);
     }
-    boolean _ = Thread.interrupted(); // A listener's interrupt does not end its subscription.
+    // Clear the interrupt flag. If the listener left it set, the subscription would end.
+    boolean _ = Thread.interrupted();
   }
 }

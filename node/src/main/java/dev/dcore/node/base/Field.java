@@ -10,8 +10,8 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Field {
-  /// Set [#encoding] to this to always write a byte array as Base64, without a second field that
-  /// names the encoding.
+  /// A special value for [#encoding]. The byte array is always written as Base64, and no encoding
+  /// field is added.
   String BASE64 = "";
 
   /// The default name of the field that gives a byte array's encoding. See [#encoding].
@@ -39,7 +39,8 @@ public @interface Field {
   /// field.
   String since() default "";
 
-  /// For a byte array, the name of a second field that gives its encoding: `utf-8` if the bytes are
-  /// text, and `base64` otherwise.
+  /// Applies to byte arrays only. A byte array is written as a string, along with a second JSON
+  /// field that says how the string is encoded: `utf-8` if the bytes are text, and `base64`
+  /// otherwise. This attribute is the name of that second field.
   String encoding() default ENCODING;
 }

@@ -37,7 +37,7 @@ public final class Gzip {
     try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
       byte[] plain = in.readNBytes(BYTES_MAX + 1);
       if (plain.length > BYTES_MAX) {
-        throw new IOException("it has more than " + BYTES_MAX + " bytes uncompressed");
+        throw new IOException("the decompressed value exceeds " + BYTES_MAX + " bytes");
       }
       return plain;
     }

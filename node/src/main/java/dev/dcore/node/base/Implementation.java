@@ -3,13 +3,15 @@ package dev.dcore.node.base;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/// This module's only `ServiceLoader` service. It implements the provider interface of each
-/// exported package, such as `NodeProvider`. The API's constructors and static methods can thus
-/// call the implementation without depending on it.
+/// Lets the public API call its implementation without a compile-time dependency on it.
+///
+/// Each exported package declares a provider interface, such as `NodeProvider`, which its
+/// constructors and static methods call. A single class implements all the provider interfaces as
+/// well as this one, and is found with `ServiceLoader`.
 public interface Implementation {
-  /// Returns the implementation as one of the provider interfaces.
+  /// Returns the implementation, cast to one of the provider interfaces.
   ///
-  /// @throws IllegalStateException if the jar has lost its service declaration
+  /// @throws IllegalStateException if the service file is missing from the jar
   static <P> P of(Class<P> provider) {
     class Loaded {
       static final @Nullable Implementation FOUND =

@@ -9,11 +9,12 @@ public final class LastResult<T> {
 
   private volatile T last;
 
-  /// Creates a cache that holds a placeholder.
+  /// Creates the cache.
   ///
-  /// @param none the placeholder. Callers must never mistake it for the result of a real input
-  public LastResult(T none) {
-    this.last = none;
+  /// @param placeholder the value that [#get] returns until a result is cached. It must not match
+  ///   any real input
+  public LastResult(T placeholder) {
+    this.last = placeholder;
   }
 
   public T get() {

@@ -10,12 +10,12 @@ public final class Names {
 
   /// Validates a name and returns it.
   ///
-  /// @param what a description of the name, for the error message
+  /// @param description how the error message refers to the name
   /// @throws IllegalArgumentException if the name is invalid
-  public static String require(String what, String name) {
-    String refusal = NamedRules.name(what, name);
-    if (!refusal.isEmpty()) {
-      throw new IllegalArgumentException(refusal);
+  public static String require(String description, String name) {
+    String error = NamedRules.name(description, name);
+    if (!error.isEmpty()) {
+      throw new IllegalArgumentException(error);
     }
     return name;
   }

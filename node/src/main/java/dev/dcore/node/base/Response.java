@@ -59,7 +59,7 @@ public final class Response {
     this.in = in;
     String[] parts = line(in).split(" ", 3);
     if (parts.length < 2 || !parts[0].startsWith("HTTP/1.")) {
-      throw new IOException("it does not speak HTTP");
+      throw new IOException("the server does not speak HTTP");
     }
     status = (int) number(parts[1]);
     for (String line = line(in); !line.isEmpty(); line = line(in)) {
@@ -109,14 +109,14 @@ public final class Response {
   /// @throws IOException if it is truncated or too large
   public String text() throws IOException {
     if (length > BODY_BYTES_MAX) {
-      throw new IOException("the answer is too large");
+      throw new IOException("the response is too large");
     }
     byte[] body = bytes(BODY_BYTES_MAX + 1);
     if (body.length > BODY_BYTES_MAX) {
-      throw new IOException("the answer is too large");
+      throw new IOException("the response is too large");
     }
     if (remaining > 0 && (chunked || hasLength())) {
-      throw new IOException("it closed the connection in the middle of its answer");
+      throw new IOException("the server closed the connection in the middle of its answer");
     }
     return new String(body, StandardCharsets.UTF_8);
   }
@@ -165,7 +165,7 @@ public final class Response {
       size = 16 * size + HexFormat.fromHexDigit(next);
     }
     if (next != '\r' || chunkByte() != '\n' || size > BODY_BYTES_MAX) {
-      throw new IOException("it does not speak HTTP");
+      throw new IOException("the server does not speak HTTP");
     }
     if (size == 0) {
       remaining = 0;
@@ -195,7 +195,7 @@ public final class Response {
 
   /// Makes the exception for a request that the agent has refused.
   @FunctionalInterface
-  public interface Refusing {
+  public interface ExceptionFactory {
     IOException of(int status, ErrorCode code, String message);
   }
 
@@ -204,7 +204,7 @@ public final class Response {
   /// If a proxy reports that it lost its connection to the agent, the result is a plain
   /// `IOException` instead, because the request may have taken effect. Most proxies report a lost
   /// connection with 502 or 504; some, such as Envoy, use 503.
-  public IOException refusal(String body, Refusing exceptionFactory) {
+  public IOException refusal(String body, ExceptionFactory exceptionFactory) {
     Map<?, ?> json = fields(body);
     if (json.get("error") instanceof String error) {
       String message = ShownText.of(error);
@@ -237,7 +237,7 @@ public final class Response {
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {
-      throw new IOException("it does not speak HTTP", e);
+      throw new IOException("the server does not speak HTTP", e);
     }
   }
 
@@ -247,13 +247,13 @@ public final class Response {
     while (line.size() <= LINE_BYTES_MAX) {
       int next = in.read();
       if (next < 0) {
-        throw new IOException("it closed the connection without an answer");
+        throw new IOException("the server closed the connection without an answer");
       }
       if (next == '\n') {
         return line.toString(StandardCharsets.US_ASCII).strip();
       }
       line.write(next);
     }
-    throw new IOException("its header is too long");
+    throw new IOException("a response header is too long");
   }
 }

@@ -18,7 +18,7 @@ public final class TraceContext {
 
   /// Whether any thread has entered a trace. Until then, writes skip the thread-local lookup, which
   /// would allocate a map for each new thread.
-  private static volatile boolean anyCaller;
+  private static volatile boolean everEntered;
 
   /// @param spanId the ID of the caller's span
   public record Parent(String traceId, String spanId, boolean sampled) {}
@@ -34,7 +34,7 @@ public final class TraceContext {
     }
     boolean sampled = (Integer.parseInt(parts.group(3), 16) & 1) != 0;
     Parent caller = new Parent(parts.group(1), parts.group(2), sampled);
-    anyCaller = true;
+    everEntered = true;
     CALLER.set(caller);
     return caller;
   }
@@ -44,6 +44,6 @@ public final class TraceContext {
   }
 
   public static @Nullable Parent current() {
-    return anyCaller ? CALLER.get() : null;
+    return everEntered ? CALLER.get() : null;
   }
 }

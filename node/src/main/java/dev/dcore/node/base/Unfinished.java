@@ -2,9 +2,10 @@ package dev.dcore.node.base;
 
 import dev.dcore.io.http.RequestRefused;
 
-/// Thrown when an HTTP handler fails and it is unknown whether the request took effect. A write is
-/// answered with status 500, so that clients do not retry it on another agent. A read-only request
-/// is safe to retry, and is answered with 503.
+/// Thrown when an HTTP handler fails and it is unknown whether the request took effect.
+///
+/// The exception carries status 500, so that clients do not retry a write on another agent. A
+/// read-only request is safe to retry, so the server answers it with status 503 and [#why] instead.
 public final class Unfinished extends RequestRefused {
   private static final long serialVersionUID = 1;
   private final String why;
@@ -14,7 +15,7 @@ public final class Unfinished extends RequestRefused {
     why = Failures.lineOf(cause);
   }
 
-  /// Returns the error message for a read-only request.
+  /// Returns the cause's message, without the warning that the outcome is unknown.
   public String why() {
     return why;
   }

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 /// Gives a member or a client its [Catalogue], the registry for service discovery. The catalogue is
 /// created on first use.
 public final class CatalogueFeature implements Feature, Served {
-  private record Opened(ServiceRegistry registry, Catalogue catalogue) {}
+  private record OpenCatalogue(ServiceRegistry registry, Catalogue catalogue) {}
 
   private final Sessions sessions;
   private final Scheduler scheduler;
   private final Supplier<String> host;
   private final boolean client;
 
-  /// Guarded by this.
-  private @Nullable Opened opened;
+  /// Null until first use. Guarded by `this`.
+  private @Nullable OpenCatalogue opened;
 
   private CatalogueFeature(
       Sessions sessions, Scheduler scheduler, Supplier<String> host, boolean client) {
@@ -52,17 +52,17 @@ public final class CatalogueFeature implements Feature, Served {
   /// @throws KvStoreFailed if it cannot be read
   /// @throws IllegalStateException if the member or client has stopped
   public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
-    Opened current = open();
-    current.registry.awaitRead();
+    OpenCatalogue current = open();
+    current.registry.awaitLoaded();
     return current.catalogue;
   }
 
-  private synchronized Opened open() {
+  private synchronized OpenCatalogue open() {
     LinearizableStore session = sessions.get(Sessions.Purpose.INTERNAL);
     if (opened == null) {
       ServiceRegistry registry =
           new ServiceRegistry(sessions.name(), host.get(), session, scheduler, client);
-      opened = new Opened(registry, new RegisteredServices(registry));
+      opened = new OpenCatalogue(registry, new RegisteredServices(registry));
     }
     return opened;
   }

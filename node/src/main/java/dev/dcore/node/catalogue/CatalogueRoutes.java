@@ -53,21 +53,21 @@ record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
       throws KvStoreFailed, RequestRefused, InterruptedException {
     String service = Registration.service(request.service());
     Boolean healthy = request.healthy();
-    List<Instance> all = feature.catalogue().instances(service);
-    if (all.isEmpty()) {
-      throw unknown(service);
+    List<Instance> instances = feature.catalogue().instances(service);
+    if (instances.isEmpty()) {
+      throw serviceNotFound(service);
     }
     return new CatalogueApi.Instances(
         sessions.name(),
         REPLICATED,
         service,
-        all.stream()
+        instances.stream()
             .filter(each -> healthy == null || each.healthy() == healthy)
             .map(CatalogueRoutes::info)
             .toList());
   }
 
-  private static RequestRefused unknown(String service) {
+  private static RequestRefused serviceNotFound(String service) {
     return new RequestRefused(404, "there is no service " + service);
   }
 
@@ -114,7 +114,7 @@ record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
     boolean removed = id == null ? catalogue.remove(service) : catalogue.remove(service, id);
     if (!removed) {
       throw id == null
-          ? unknown(service)
+          ? serviceNotFound(service)
           : new RequestRefused(404, "the service " + service + " has no instance at " + id);
     }
     return new CatalogueApi.Removed(

@@ -33,15 +33,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The registrations' keys are attached to the lease of the client's session, and expire with it.
 /// If the client outlives its session, for example after a partition, this class registers them
-/// again in the next session, unless they were removed or replaced. It does so by wrapping the
-/// catalogue's [Duty], the object that observes the catalogue's keys and requests writes in
-/// response.
+/// again in the next session, unless they were removed or replaced.
+///
+/// A [Duty] is a controller: `onKey` reports each changed key to it, and `review` lets it request
+/// writes. This class wraps the catalogue's own duty, and forwards both calls to it.
 final class EphemeralRegistrations implements Duty {
   /// A registration that this client made.
   ///
   /// @param item the registration's key and value as last written
   /// @param present whether the key still exists in the store
-  private record Own(Registration registration, KvItem item, boolean present) {}
+  private record OwnRegistration(Registration registration, KvItem item, boolean present) {}
 
   private final String client;
   private final Duty catalogue;
@@ -49,7 +50,7 @@ final class EphemeralRegistrations implements Duty {
   private final Scheduler scheduler;
 
   /// This client's registrations, by store key.
-  private final Map<String, Own> registrationsByKey = new ConcurrentSkipListMap<>();
+  private final Map<String, OwnRegistration> registrationsByKey = new ConcurrentSkipListMap<>();
 
   /// The lease of the current session, or 0 if there is no session. Guarded by `this`.
   private long lease;
@@ -125,13 +126,14 @@ final class EphemeralRegistrations implements Duty {
   public void onKey(KvItem item) {
     catalogue.onKey(item);
     String key = new String(item.key(), StandardCharsets.UTF_8);
+    // Version 0 means that the key was deleted.
     if (item.version() == 0) {
       onDeleted(key);
       return;
     }
     Registration registration = registrationIn(item);
     if (registration != null && registration.agent().equals(client)) {
-      registrationsByKey.put(key, new Own(registration, item, true));
+      registrationsByKey.put(key, new OwnRegistration(registration, item, true));
     } else {
       registrationsByKey.remove(key);
     }
@@ -141,17 +143,17 @@ final class EphemeralRegistrations implements Duty {
   /// lease. If the lease is still alive, a user removed the registration, and it must not be
   /// restored.
   private void onDeleted(String key) {
-    Own gone =
+    OwnRegistration deleted =
         registrationsByKey.computeIfPresent(
-            key, (_, was) -> new Own(was.registration, was.item, false));
-    if (gone != null) {
+            key, (_, previous) -> new OwnRegistration(previous.registration, previous.item, false));
+    if (deleted != null) {
       var _ =
           store
-              .keepAlive(gone.item.lease())
+              .keepAlive(deleted.item.lease())
               .thenAccept(
                   answer -> {
                     if (answer instanceof KvAnswer.Granted) {
-                      registrationsByKey.remove(key, gone);
+                      registrationsByKey.remove(key, deleted);
                     }
                   });
     }

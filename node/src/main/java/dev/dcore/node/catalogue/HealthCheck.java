@@ -20,11 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checks the health of a service instance: over HTTP, by opening a TCP connection, or by calling a
-/// function of this program. An HTTP check looks only at the final status, and follows no
-/// redirects.
+/// function that the application supplied. An HTTP check looks only at the final status, and
+/// follows no redirects.
 ///
-/// @param functions this program's health functions, keyed by service name and address as [#place]
-///   formats them
+/// @param functions the application's health functions, keyed by [#functionKey]
 record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -36,24 +35,25 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
 
   private static final Logger LOG = LoggerFactory.getLogger(HealthCheck.class);
 
-  static String place(Registration registration) {
+  static String functionKey(Registration registration) {
     return registration.service() + "/" + registration.address();
   }
 
   /// Checks an instance once. An instance with no check configured (an empty string) is always
   /// healthy.
   ///
-  /// @param registered a number that identifies the registration. It is copied to the result
-  Health run(Registration registration, long registered) {
+  /// @param revision the store revision at which the instance was registered. It is copied to the
+  ///   result
+  Health run(Registration registration, long revision) {
     try {
       switch (registration.check()) {
         case "" -> {}
         case Registration.PROGRAM -> checkProgram(registration);
         default -> checkNetwork(registration);
       }
-      return new Health(registered, true, "");
+      return new Health(revision, true, "");
     } catch (Unhealthy e) {
-      return new Health(registered, false, String.valueOf(e.getMessage()));
+      return new Health(revision, false, String.valueOf(e.getMessage()));
     }
   }
 
@@ -66,8 +66,9 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
   }
 
   private void checkProgram(Registration registration) throws Unhealthy {
-    BooleanSupplier function = functions.get(place(registration));
+    BooleanSupplier function = functions.get(functionKey(registration));
     if (function == null) {
+      // The registration has survived a restart of this program, but the function has not.
       throw new Unhealthy("its program has not registered it since its last start", null);
     }
     try {
@@ -75,20 +76,20 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
         throw new Unhealthy("its health function returned false", null);
       }
     } catch (RuntimeException e) {
-      LOG.warn("the health function of {} failed", place(registration), e);
+      LOG.warn("the health function of {} failed", functionKey(registration), e);
       throw new Unhealthy("its health function failed", e);
     }
   }
 
   private void checkNetwork(Registration registration) throws Unhealthy {
     Address address = registration.address();
-    long end = scheduler.nanoTime() + TIMEOUT.toNanos();
+    long deadlineNanos = scheduler.nanoTime() + TIMEOUT.toNanos();
     try (Socket socket = Platform.current().tcp().socket()) {
       socket.connect(
           new InetSocketAddress(address.host(), address.port()), (int) TIMEOUT.toMillis());
       if (!registration.check().equals(Registration.TCP)) {
         String path = registration.check().substring(Registration.HTTP.length());
-        checkHttp(socket, path, address.toString(), end);
+        checkHttp(socket, path, address.toString(), deadlineNanos);
       }
     } catch (SocketTimeoutException e) {
       throw new Unhealthy("no answer within " + TIMEOUT.toSeconds() + " s", e);
@@ -97,7 +98,7 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
     }
   }
 
-  private void checkHttp(Socket socket, String path, String host, long end)
+  private void checkHttp(Socket socket, String path, String host, long deadlineNanos)
       throws IOException, Unhealthy {
     String request =
         "GET "
@@ -107,11 +108,11 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
             + "\r\nUser-Agent: dcore\r\nAccept: */*\r\nConnection: close\r\n\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     InputStream in = new BufferedInputStream(socket.getInputStream());
-    String code = status(socket, in, end);
+    String code = status(socket, in, deadlineNanos);
     // Skip interim responses, except 101, after which the protocol is no longer HTTP.
     while (code.startsWith("1") && !code.equals("101")) {
-      skipHead(socket, in, end);
-      code = status(socket, in, end);
+      skipHead(socket, in, deadlineNanos);
+      code = status(socket, in, deadlineNanos);
     }
     drain(socket, in);
     if (code.isEmpty()) {
@@ -123,10 +124,10 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
   }
 
   /// Reads a three-digit status code. Returns an empty string if the input is not a status line.
-  private String status(Socket socket, InputStream in, long end) throws IOException {
+  private String status(Socket socket, InputStream in, long deadlineNanos) throws IOException {
     StringBuilder text = new StringBuilder();
     while (text.length() < STATUS_BYTES) {
-      int next = read(socket, in, end);
+      int next = read(socket, in, deadlineNanos);
       if (next < 0) {
         return "";
       }
@@ -136,18 +137,18 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
   }
 
   /// Reads up to the empty line after the headers.
-  private void skipHead(Socket socket, InputStream in, long end) throws IOException {
-    boolean empty = false;
-    for (int next = read(socket, in, end); next >= 0; next = read(socket, in, end)) {
-      if (next == '\n' && empty) {
+  private void skipHead(Socket socket, InputStream in, long deadlineNanos) throws IOException {
+    boolean lineIsEmpty = false;
+    for (int next = read(socket, in, deadlineNanos); next >= 0; next = read(socket, in, deadlineNanos)) {
+      if (next == '\n' && lineIsEmpty) {
         return;
       }
-      empty = next == '\n' || (empty && next == '\r');
+      lineIsEmpty = next == '\n' || (lineIsEmpty && next == '\r');
     }
   }
 
-  private int read(Socket socket, InputStream in, long end) throws IOException {
-    long left = (end - scheduler.nanoTime()) / 1_000_000;
+  private int read(Socket socket, InputStream in, long deadlineNanos) throws IOException {
+    long left = (deadlineNanos - scheduler.nanoTime()) / 1_000_000;
     if (left <= 0) {
       throw new SocketTimeoutException();
     }
@@ -156,10 +157,10 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
   }
 
   private void drain(Socket socket, InputStream in) {
-    long end = scheduler.nanoTime() + DRAIN_NANOS;
+    long deadlineNanos = scheduler.nanoTime() + DRAIN_NANOS;
     byte[] part = new byte[8 << 10];
     try {
-      for (long left = DRAIN_NANOS; left > 0; left = end - scheduler.nanoTime()) {
+      for (long left = DRAIN_NANOS; left > 0; left = deadlineNanos - scheduler.nanoTime()) {
         socket.setSoTimeout((int) (left / 1_000_000) + 1);
         if (in.read(part) < 0) {
           return;

@@ -19,21 +19,22 @@ final class HealthChecks {
   /// If a check starts this much later than scheduled, the process is assumed to have been paused.
   private static final long LATE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private record Running(long registered, Thread thread) {}
+  private record RunningCheck(long revision, Thread thread) {}
 
   private final String node;
   private final Function<Runnable, Thread> threads;
   private final HealthCheck check;
   private final BiConsumer<Registration, Health> listener;
-  private final Map<String, Map<Address, Running>> running = new HashMap<>();
+  private final Map<String, Map<Address, RunningCheck>> running = new HashMap<>();
 
-  /// Identifies the instance being checked. `registered` is the store revision at which it was
-  /// registered.
-  private record Subject(Registration registration, long registered) {}
+  /// Identifies the instance being checked.
+  ///
+  /// @param revision the store revision at which it was registered
+  private record InstanceKey(Registration registration, long revision) {}
 
   /// When each instance's next check is due. An overdue entry is kept until a check succeeds, so
   /// the instance counts as unhealthy until then.
-  private final Map<Subject, Long> dueNanos = new ConcurrentHashMap<>();
+  private final Map<InstanceKey, Long> dueNanos = new ConcurrentHashMap<>();
 
   /// @param threads a function that starts a thread for a task
   /// @param listener a callback that receives each instance's first result, and every change after
@@ -52,13 +53,13 @@ final class HealthChecks {
   /// Starts and stops checks to match a service's current instances.
   ///
   /// @return whether this node checks any of them
-  boolean follow(String service, List<Instance> instances) {
-    Map<Address, Running> previousChecks = running.getOrDefault(service, Map.of());
-    Map<Address, Running> currentChecks = new HashMap<>();
+  boolean reconcile(String service, List<Instance> instances) {
+    Map<Address, RunningCheck> previousChecks = running.getOrDefault(service, Map.of());
+    Map<Address, RunningCheck> currentChecks = new HashMap<>();
     for (Instance each : instances) {
       if (each.registration().agent().equals(node)) {
-        Running existing = previousChecks.get(each.address());
-        boolean unchanged = existing != null && existing.registered == each.registered();
+        RunningCheck existing = previousChecks.get(each.address());
+        boolean unchanged = existing != null && existing.revision == each.registered();
         currentChecks.put(each.address(), unchanged ? existing : begin(each));
       }
     }
@@ -76,14 +77,14 @@ final class HealthChecks {
   /// Returns the instance unchanged unless its check is overdue, in which case it returns an
   /// unhealthy copy. An overdue check means that this process was paused, so the last result is
   /// stale.
-  Instance unlessOverdue(Instance it) {
-    return it.healthy() && isOverdue(new Subject(it.registration(), it.registered()))
-        ? new Instance(it.registration(), it.registered(), overdue(it))
-        : it;
+  Instance unlessOverdue(Instance instance) {
+    return instance.healthy() && isOverdue(new InstanceKey(instance.registration(), instance.registered()))
+        ? new Instance(instance.registration(), instance.registered(), overdue(instance))
+        : instance;
   }
 
-  private boolean isOverdue(Subject subject) {
-    Long due = dueNanos.get(subject);
+  private boolean isOverdue(InstanceKey key) {
+    Long due = dueNanos.get(key);
     return due != null && check.scheduler().nanoTime() - due >= LATE_NANOS;
   }
 
@@ -91,28 +92,28 @@ final class HealthChecks {
     return new Health(instance.registered(), false, "its check is overdue");
   }
 
-  private Running begin(Instance instance) {
-    return new Running(instance.registered(), threads.apply(() -> check(instance)));
+  private RunningCheck begin(Instance instance) {
+    return new RunningCheck(instance.registered(), threads.apply(() -> check(instance)));
   }
 
   private void check(Instance instance) {
     Registration registration = instance.registration();
-    Subject subject = new Subject(registration, instance.registered());
+    InstanceKey key = new InstanceKey(registration, instance.registered());
     @Nullable Health reported = null;
     try {
       while (true) {
-        Health found = check.run(registration, instance.registered());
-        if (found.healthy()) {
-          dueNanos.put(subject, check.scheduler().nanoTime() + registration.intervalNanos());
+        Health result = check.run(registration, instance.registered());
+        if (result.healthy()) {
+          dueNanos.put(key, check.scheduler().nanoTime() + registration.intervalNanos());
         }
-        if (!found.equals(reported) && !Thread.currentThread().isInterrupted()) {
-          listener.accept(registration, found);
-          reported = found;
+        if (!result.equals(reported) && !Thread.currentThread().isInterrupted()) {
+          listener.accept(registration, result);
+          reported = result;
         }
         check.scheduler().sleep(Duration.ofNanos(registration.intervalNanos()));
-        if (!isOverdue(subject)) {
-          dueNanos.remove(subject); // A slow check must not look like a pause.
-        } else if (found.healthy()) {
+        if (!isOverdue(key)) {
+          dueNanos.remove(key); // A slow check must not look like a pause.
+        } else if (result.healthy()) {
           // The process was paused, so the last result is stale. Report the instance as unhealthy.
           // Otherwise the stale result would be published again when the node opens a new store
           // session.
@@ -123,7 +124,7 @@ final class HealthChecks {
     } catch (InterruptedException _) {
       // The instance was removed or registered again, or the program is stopping.
     } finally {
-      dueNanos.remove(subject);
+      dueNanos.remove(key);
     }
   }
 }

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 
 /// Implements [Catalogue], the public API for service discovery, on top of a [ServiceRegistry].
 ///
-/// An instance that is registered with only a port follows this member if the member restarts at
-/// another address. One that is registered with a full address does not. The boolean argument of
-/// `registry.register` selects between the two.
+/// An instance that is registered with only a port uses this member's host, and its address is
+/// updated if the member restarts on another host. An instance that is registered with a full
+/// address keeps that address.
 public final class RegisteredServices extends Catalogue {
   private final ServiceRegistry registry;
 
@@ -28,8 +28,8 @@ public final class RegisteredServices extends Catalogue {
       throws KvStoreFailed, InterruptedException {
     Registration registration =
         localRegistration(service, port, List.of(), Registration.PROGRAM, INTERVAL);
-    registry.checkBy(registration, healthy);
-    return registry.register(registration, true);
+    registry.setHealthFunction(registration, healthy);
+    return registry.register(registration, /* followsHost= */ true);
   }
 
   @Override
@@ -37,7 +37,7 @@ public final class RegisteredServices extends Catalogue {
       String service, int port, List<String> tags, String check, Duration interval)
       throws KvStoreFailed, InterruptedException {
     Registration registration = localRegistration(service, port, tags, check, interval);
-    return registry.register(registration, true);
+    return registry.register(registration, /* followsHost= */ true);
   }
 
   private Registration localRegistration(
@@ -53,7 +53,7 @@ public final class RegisteredServices extends Catalogue {
     Registration registration =
         new Registration(
             service, numeric(address), tags, registry.name(), check, interval.toNanos());
-    return registry.register(registration, false);
+    return registry.register(registration, /* followsHost= */ false);
   }
 
   @Override

@@ -48,10 +48,10 @@ public final class ServiceRegistry {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   /// How long reads at startup wait for the first health checks. Most take milliseconds.
-  private static final Duration FIRST_CHECKS = Duration.ofSeconds(1);
+  private static final Duration STARTUP_CHECKS_TIMEOUT = Duration.ofSeconds(1);
 
   /// How long a registration waits for its first check; longer than the check's own timeout.
-  private static final Duration CHECKED_TIMEOUT = HealthCheck.TIMEOUT.plusSeconds(1);
+  private static final Duration FIRST_CHECK_TIMEOUT = HealthCheck.TIMEOUT.plusSeconds(1);
 
   private final String name;
   private final String host;
@@ -60,8 +60,11 @@ public final class ServiceRegistry {
   private final Set<Thread> threads = new OrderedSet<>();
   private final Map<String, List<Instance>> services = new ConcurrentSkipListMap<>();
   private final Map<String, BooleanSupplier> functions = new ConcurrentHashMap<>();
+  /// The controller that watches the catalogue's keys and writes the results of health checks.
   private final CatalogueDuty duty;
   private final HealthChecks checks;
+  /// The handle of the loop that runs [#duty]. It is a future because the duty may call back before
+  /// the constructor returns.
   private final CompletableFuture<Control> control = new CompletableFuture<>();
 
   /// A client's session-bound registrations; null on a member.
@@ -115,7 +118,7 @@ public final class ServiceRegistry {
           } else {
             services.put(service, instances);
           }
-          if (checks.follow(service, instances)) {
+          if (checks.reconcile(service, instances)) {
             // This program checks some of these instances. It needs a session, so that others
             // notice if it dies.
             var _ = control.thenAccept(Control::takePart);
@@ -133,7 +136,7 @@ public final class ServiceRegistry {
   }
 
   /// Waits until the whole catalogue has been loaded.
-  synchronized void awaitRead() throws KvStoreFailed, InterruptedException {
+  synchronized void awaitLoaded() throws KvStoreFailed, InterruptedException {
     long end = scheduler.nanoTime() + READ_TIMEOUT.toNanos();
     if (!scheduler.await(this, READ_TIMEOUT.toNanos(), () -> loaded)) {
       String why = control.join().trouble();
@@ -142,7 +145,7 @@ public final class ServiceRegistry {
           "the service catalogue cannot be read" + (why.isEmpty() ? "" : ": " + why));
     }
     // Without this wait, a node that has just started would report its own instances as unhealthy.
-    long waitNanos = Math.min(end, loadedAtNanos + FIRST_CHECKS.toNanos()) - scheduler.nanoTime();
+    long waitNanos = Math.min(end, loadedAtNanos + STARTUP_CHECKS_TIMEOUT.toNanos()) - scheduler.nanoTime();
     boolean _ = waitNanos > 0 && scheduler.await(this, waitNanos, () -> !hasUnchecked());
   }
 
@@ -154,19 +157,20 @@ public final class ServiceRegistry {
 
   /// Sets an instance's health check function. It is used if the registration's check is
   /// [Registration#PROGRAM].
-  public void checkBy(Registration registration, BooleanSupplier healthy) {
-    functions.put(HealthCheck.place(registration), healthy);
+  public void setHealthFunction(Registration registration, BooleanSupplier healthy) {
+    functions.put(HealthCheck.functionKey(registration), healthy);
   }
 
   /// Registers an instance, and waits for its first check.
   ///
-  /// @param atHost whether the registration follows this member if it restarts at another address
-  public Instance register(Registration registration, boolean atHost)
+  /// @param followsHost whether the instance's address is updated if this member restarts on
+  ///   another host
+  public Instance register(Registration registration, boolean followsHost)
       throws KvStoreFailed, InterruptedException {
     KvAnswer.Stored stored =
         ephemeral == null
             ? put(
-                atHost
+                followsHost
                     ? CatalogueKeys.registerAtAgent(registration)
                     : CatalogueKeys.register(registration))
             : putInSession(ephemeral, registration);
@@ -178,7 +182,7 @@ public final class ServiceRegistry {
                 .findFirst();
     BooleanSupplier checked =
         () -> cachedInstance.get().filter(ServiceRegistry::isChecked).isPresent();
-    boolean _ = scheduler.await(this, CHECKED_TIMEOUT.toNanos(), checked);
+    boolean _ = scheduler.await(this, FIRST_CHECK_TIMEOUT.toNanos(), checked);
     return cachedInstance
         .get()
         .orElseThrow(
@@ -220,21 +224,21 @@ public final class ServiceRegistry {
 
   /// Removes all instances of a service, and returns whether it had any.
   public boolean remove(String service) throws KvStoreFailed, InterruptedException {
-    List<Long> seen = revisions(service);
+    List<Long> priorRevisions = revisions(service);
     KvAnswer.Deleted deleted =
         StoreCalls.await(store.execute(CatalogueKeys.remove(service)), KvAnswer.Deleted.class);
-    awaitRemoved(service, deleted.revision(), seen, _ -> true);
+    awaitRemoved(service, deleted.revision(), priorRevisions, _ -> true);
     return deleted.keys() > 0;
   }
 
   /// Removes one instance, and returns whether it existed.
   public boolean remove(String service, Address address)
       throws KvStoreFailed, InterruptedException {
-    List<Long> seen = revisions(service);
+    List<Long> priorRevisions = revisions(service);
     KvAnswer.Decided decided =
         StoreCalls.await(
             store.execute(CatalogueKeys.remove(service, address)), KvAnswer.Decided.class);
-    awaitRemoved(service, decided.revision(), seen, address::equals);
+    awaitRemoved(service, decided.revision(), priorRevisions, address::equals);
     return decided.answers().getFirst() instanceof KvAnswer.Deleted deleted && deleted.keys() > 0;
   }
 
@@ -247,13 +251,16 @@ public final class ServiceRegistry {
 
   /// Waits until the local cache reflects a removal, so that this program reads its own write.
   ///
-  /// @param seen the revisions of the registrations that existed before the removal. These count as
-  ///   removed even if they exceed `revision`. That can happen in a cluster that replicates its
-  ///   keys by gossip, where each agent numbers revisions separately
+  /// A registration counts as removed if its revision is at most `revision`, or is in
+  /// `priorRevisions`. The second test is needed in a cluster that replicates its keys by gossip.
+  /// Each agent there numbers revisions separately, so an older registration may have a higher one.
+  ///
+  /// @param revision the store revision of the removal
+  /// @param priorRevisions the revisions of the registrations that existed before the removal
   private void awaitRemoved(
-      String service, long revision, List<Long> seen, Predicate<Address> addressFilter)
+      String service, long revision, List<Long> priorRevisions, Predicate<Address> addressFilter)
       throws KvStoreFailed, InterruptedException {
-    LongPredicate removed = registered -> registered <= revision || seen.contains(registered);
+    LongPredicate removed = registered -> registered <= revision || priorRevisions.contains(registered);
     if (ephemeral != null) {
       ephemeral.forget(service, addressFilter, removed);
     }
@@ -264,7 +271,7 @@ public final class ServiceRegistry {
                 .noneMatch(it -> removed.test(it.registered()));
     if (!scheduler.await(this, READ_TIMEOUT.toNanos(), gone)) {
       throw new KvStoreFailed(
-          ErrorCode.INDETERMINATE, "it was removed, but this node lags and still lists it");
+          ErrorCode.INDETERMINATE, "the removal succeeded, but this node is lagging and still lists the instance");
     }
   }
 

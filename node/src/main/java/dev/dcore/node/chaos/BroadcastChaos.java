@@ -30,7 +30,8 @@ public final class BroadcastChaos extends Chaos {
     return feature.begin(fault, duration);
   }
 
-  /// Injects a fault on this node only. The fault is already active on other members.
+  /// Injects a fault that is already active on other members into this node too, without
+  /// broadcasting it.
   @Override
   public void join(String id, Fault fault, Duration duration) {
     feature.join(id, fault, duration);
@@ -55,7 +56,7 @@ public final class BroadcastChaos extends Chaos {
 
   /// Returns whether adding this fault could leave the store without a majority of its voters.
   @Override
-  public boolean takesMajority(Fault another) throws InterruptedException {
-    return feature.takesMajority(another);
+  public boolean takesMajority(Fault newFault) throws InterruptedException {
+    return feature.takesMajority(newFault);
   }
 }

@@ -46,10 +46,10 @@ public final class ChaosFeature implements Feature, Served {
   private final Messages messages;
   private final @Nullable Faults faults;
 
-  /// Maps the name of each member that received a disk fault to its boot number (a count of its
-  /// starts) at that time. The member's replica stays down until the member restarts, so it is
-  /// still down as long as the boot number is unchanged.
-  private final Map<String, Long> broken = new ConcurrentHashMap<>();
+  /// The members that received a disk fault, each with its boot number (a count of its starts) at
+  /// that time. A disk fault stops the member's replica until the next restart, so an unchanged
+  /// boot number means that the replica is still down.
+  private final Map<String, Long> bootAtDiskFault = new ConcurrentHashMap<>();
 
   /// Creates the feature.
   ///
@@ -103,29 +103,33 @@ public final class ChaosFeature implements Feature, Served {
     if (fault instanceof Fault.FailingDisk) {
       context.members().stream()
           .filter(member -> member.name().equals(fault.victim()))
-          .forEach(member -> broken.put(member.name(), Incarnation.boot(member.incarnation())));
+          .forEach(member -> bootAtDiskFault.put(member.name(), Incarnation.boot(member.incarnation())));
     }
   }
 
+  /// Injects a fault that is already active on other members into this node too.
   public void join(String id, Fault fault, Duration duration) {
     requireValidDuration(duration);
     requireEnabled().begin(id, fault, duration);
   }
 
   public List<String> heal() throws InterruptedException {
-    requireEnabled().heal(); // First, so that the others can be reached.
+    requireEnabled().heal(); // Heal locally first, so that the broadcast can get through.
     return broadcast(HEAL);
   }
 
+  /// Clears all faults on this node only.
   public void healAlone() {
     requireEnabled().heal();
   }
 
-  public void killBy(Runnable how) {
-    requireEnabled().killBy(how);
+  /// Sets the action that runs when a fault kills this node.
+  public void killBy(Runnable action) {
+    requireEnabled().killBy(action);
   }
 
-  public boolean takesMajority(Fault another) throws InterruptedException {
+  /// Returns whether adding this fault could leave the store without a majority of its voters.
+  public boolean takesMajority(Fault newFault) throws InterruptedException {
     Group group = store.group().orElse(null);
     if (group == null) {
       return false;
@@ -140,7 +144,7 @@ public final class ChaosFeature implements Feature, Served {
       boolean dead =
           !member.alive() && Majority.hearEachOther(context.name(), member.name(), activeFaults);
       long boot = Incarnation.boot(member.incarnation());
-      if (member.state() == MemberState.LEFT || broken.getOrDefault(member.name(), -1L) == boot) {
+      if (member.state() == MemberState.LEFT || bootAtDiskFault.getOrDefault(member.name(), -1L) == boot) {
         gone.add(member.name());
       } else if (dead) {
         possiblyDead.add(member.name());
@@ -154,7 +158,7 @@ public final class ChaosFeature implements Feature, Served {
         gone.add(name);
       }
     }
-    return Majority.mayBeLost(voters, gone, possiblyDead, activeFaults, another);
+    return Majority.mayBeLost(voters, gone, possiblyDead, activeFaults, newFault);
   }
 
   private static List<NodeId> voters(Group group) throws InterruptedException {

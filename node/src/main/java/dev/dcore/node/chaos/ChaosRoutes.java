@@ -30,7 +30,7 @@ record ChaosRoutes(String name, ChaosFeature chaos) {
     String id = request.id();
     try {
       if (id != null) {
-        // The fault already has an id, so this node joins that fault instead of starting a new one.
+        // An ID means that the fault is already active on other members. Inject it here only.
         chaos.join(id, fault, request.lasts());
         return new Injected(id, fault.toString(), request.lasts(), List.of());
       }

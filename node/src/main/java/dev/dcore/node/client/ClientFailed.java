@@ -15,8 +15,8 @@ public final class ClientFailed extends IOException implements Coded {
 
   /// Creates the exception, for example to throw it from a fake in a test. The code determines
   /// whether it is [#indeterminate].
-  public ClientFailed(ErrorCode code, String sentence, @Nullable Throwable cause) {
-    super(sentence, cause);
+  public ClientFailed(ErrorCode code, String message, @Nullable Throwable cause) {
+    super(message, cause);
     this.code = code;
   }
 

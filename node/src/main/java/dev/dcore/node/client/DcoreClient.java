@@ -105,17 +105,18 @@ public abstract class DcoreClient implements Dcore {
   }
 
   /// Returns a view of this client with another codec. Use the same codec as the nodes.
-  public abstract DcoreClient withCodec(Codec other);
+  public abstract DcoreClient withCodec(Codec codec);
 
   /// Returns a view of this client with another timeout for store calls. When a call times out, the
-  /// client tries the next agent. The default is as long as 30 s because an agent that has just
-  /// started must replay its log before it can answer.
+  /// client tries the next agent. The default is 30 s, which allows an agent that has just started
+  /// to replay its log before it answers.
   public abstract DcoreClient within(Duration maxWait);
 
   /// Returns a view of this client with the given [#name] instead of a random one.
   ///
-  /// @param other 1 to 200 characters, unique among all running programs
-  public abstract DcoreClient withName(String other);
+  /// @param name the new name. It must have 1 to 200 characters, and be unique among all running
+  ///   programs
+  public abstract DcoreClient withName(String name);
 
   // ----------------------------------------------------------------------------------------- Dcore
 
@@ -274,10 +275,10 @@ public abstract class DcoreClient implements Dcore {
   }
 
   private static DcoreClient connect(@Nullable Trust trust, List<Agent> agents) {
-    List<AdminClient> all = new ArrayList<>();
+    List<AdminClient> clients = new ArrayList<>();
     for (Agent each : agents) {
-      all.add(new AdminClient(each.address(), Address.parse(each.address()), each.token(), trust));
+      clients.add(new AdminClient(each.address(), Address.parse(each.address()), each.token(), trust));
     }
-    return Implementation.of(ClientProvider.class).client(all, () -> all);
+    return Implementation.of(ClientProvider.class).client(clients, () -> clients);
   }
 }

@@ -10,16 +10,17 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The admin API endpoints that read and change the cluster's configuration. Every endpoint marks
-/// its required permission as `confirmed()`, so the server first asks the store whether the
-/// caller's access has been revoked.
+/// The admin API endpoints that read and change the cluster's configuration.
+///
+/// `needs` states the access rights that an endpoint requires. With `confirmed()`, the server first
+/// asks the store whether the caller's access has been revoked.
 @SuppressWarnings("ArrayRecordComponent") // A value is bytes, and these records are not compared.
 public final class ConfigurationApi {
   /// Maximum size of a configuration value; the same limit as for any value in the store.
   public static final int VALUE_BYTES_MAX = 512 << 10;
 
-  static final String BY =
-      "The author to record in the history, after the token's holder. It is not verified.";
+  static final String AUTHOR_DESCRIPTION =
+      "The author's name, which is not verified. The history records it along with the name of" + " the access token's holder.";
   private static final String NO_VALUE = "The key is not set.";
   private static final String REFUSED =
       "A member rejected the change, or a concurrent change came first.";
@@ -66,7 +67,7 @@ public final class ConfigurationApi {
           .needs(Need.write(Kind.SETTINGS, Rollback::key).confirmed());
 
   public static final Endpoint<Key, Purged> PURGE =
-      Endpoint.delete("/v1/config/history", "Removes the earlier values of a key for good.")
+      Endpoint.delete("/v1/config/history", "Permanently removes the earlier values of a key.")
           .takes(Key.class)
           .returns(Purged.class)
           .refuses(404, "The key has no history.")
@@ -78,18 +79,18 @@ public final class ConfigurationApi {
   public record Key(String key) {}
 
   public record Put(
-      String key, @Param(BY) @Nullable String by, @Param(body = VALUE_BYTES_MAX) byte[] value) {}
+      String key, @Param(AUTHOR_DESCRIPTION) @Nullable String by, @Param(body = VALUE_BYTES_MAX) byte[] value) {}
 
-  public record Delete(String key, @Param(BY) @Nullable String by) {}
+  public record Delete(String key, @Param(AUTHOR_DESCRIPTION) @Nullable String by) {}
 
   public record Rollback(
       String key,
       @Param(
               value = "The change to roll back to. Defaults to the one before the current value.",
               min = 1,
-              refusal = "to must be the number of a change in the key's history")
+              refusal = "the parameter `to` must be the number of a change in the key's history")
           @Nullable Long to,
-      @Param(BY) @Nullable String by) {}
+      @Param(AUTHOR_DESCRIPTION) @Nullable String by) {}
 
   public record ChangeInfo(
       String key,
@@ -113,9 +114,7 @@ public final class ConfigurationApi {
       @Field(flat = true) Version version,
       @Field(
               value =
-                  "Whether the value is truncated to 256 bytes. A list includes full "
-                      + "values up to 1 MiB in total; a history includes them for the newest "
-                      + "changes.")
+                  "Whether the value was truncated to 256 bytes. Values are truncated once the" + " response holds 1 MiB of them. A history gives priority to the newest" + " changes.")
           boolean cut) {}
 
   public record Purged(

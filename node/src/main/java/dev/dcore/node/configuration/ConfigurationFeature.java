@@ -16,7 +16,7 @@ public final class ConfigurationFeature implements Feature, Served {
   private final Scheduler scheduler;
   private final BooleanSupplier usesGossip;
 
-  // Guarded by this.
+  // The session on which [#configuration] was created. Both fields are guarded by `this`.
   private @Nullable LinearizableStore session;
   private @Nullable VersionedConfiguration configuration;
 

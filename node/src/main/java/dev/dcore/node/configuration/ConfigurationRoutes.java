@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Serves [ConfigurationApi].
+/// Serves the endpoints of [ConfigurationApi], which read and change the cluster's settings.
 final class ConfigurationRoutes {
   /// The maximum total size of the values that a list response includes in full. JSON escaping can
   /// make them six times as large.
-  private static final int LISTED_BYTES_MAX = 1 << 20;
+  private static final int FULL_VALUES_BYTES_MAX = 1 << 20;
 
-  /// Values that do not fit in [#LISTED_BYTES_MAX] are truncated to this many bytes.
-  private static final int CUT_BYTES = 256;
+  /// Values that do not fit in [#FULL_VALUES_BYTES_MAX] are truncated to this many bytes.
+  private static final int TRUNCATED_BYTES = 256;
 
   /// The number of bytes of memory to reserve for a list response.
-  private static final int LIST_BYTES = 2 * LISTED_BYTES_MAX;
+  private static final int LIST_RESPONSE_BYTES = 2 * FULL_VALUES_BYTES_MAX;
 
   private final String member;
   private final ConfigurationFeature feature;
@@ -46,7 +46,7 @@ final class ConfigurationRoutes {
     server.serve(ConfigurationApi.GET, this::get);
     server.serve(
         ConfigurationApi.PUT,
-        put -> changed(put.key(), writable().set(put.key(), put.value(), by(put.by()))));
+        put -> changed(put.key(), writable().set(put.key(), put.value(), authorOf(put.by()))));
     server.serve(ConfigurationApi.DELETE, this::delete);
     server.serve(ConfigurationApi.LIST, (_, request) -> list(request));
     server.serve(ConfigurationApi.HISTORY, this::history);
@@ -58,10 +58,11 @@ final class ConfigurationRoutes {
     return Server.beforeWriting(feature::versioned);
   }
 
-  /// Returns the author to record in a setting's history, such as `ci (alice) at n1`. It names the
-  /// holder of the access token, the author that the client claims, and this member.
-  private String by(@Nullable String client) {
-    String author = client == null ? null : Names.require("by", client);
+  /// Returns the author to record in a setting's history, such as `ci (alice) at n1`. Here `ci`
+  /// holds the access token, `alice` is the author that the client claims, and `n1` is this member.
+  /// The holder is omitted if the request uses the agent's own token.
+  private String authorOf(@Nullable String claimedAuthor) {
+    String author = claimedAuthor == null ? null : Names.require("by", claimedAuthor);
     String holder = Pass.current().name();
     if (!holder.equals(Actor.OWNER)) {
       author = author == null || author.equals(holder) ? holder : holder + " (" + author + ")";
@@ -88,27 +89,28 @@ final class ConfigurationRoutes {
   private Changed delete(ConfigurationApi.Delete params)
       throws KvStoreFailed, RequestRefused, InterruptedException {
     String key = params.key();
-    return changed(key, writable().delete(key, by(params.by())).orElseThrow(() -> notFound(key)));
+    return changed(key, writable().delete(key, authorOf(params.by())).orElseThrow(() -> notFound(key)));
   }
 
   private ConfigurationApi.Keys list(Request request)
       throws KvStoreFailed, RequestRefused, InterruptedException {
-    request.expectAnswer(LIST_BYTES);
+    request.expectAnswer(LIST_RESPONSE_BYTES);
     List<Configuration.Version> allowed =
         feature.configuration().list().stream()
             .filter(each -> Pass.current().mayRead(Kind.SETTINGS, each.key()))
             .toList();
-    return new ConfigurationApi.Keys(member, listed(allowed));
+    return new ConfigurationApi.Keys(member, truncateToFit(allowed));
   }
 
   private ConfigurationApi.History history(ConfigurationApi.Key params, Request request)
       throws KvStoreFailed, RequestRefused, InterruptedException {
-    request.expectAnswer(LIST_BYTES);
-    List<Configuration.Version> all = feature.configuration().history(params.key());
-    if (all.isEmpty()) {
+    request.expectAnswer(LIST_RESPONSE_BYTES);
+    List<Configuration.Version> fullVersions = feature.configuration().history(params.key());
+    if (fullVersions.isEmpty()) {
       throw notFound(params.key());
     }
-    return new ConfigurationApi.History(member, params.key(), listed(all.reversed()).reversed());
+    // The history is oldest first. Reverse it, so that the newest changes keep their full values.
+    return new ConfigurationApi.History(member, params.key(), truncateToFit(fullVersions.reversed()).reversed());
   }
 
   private ConfigurationApi.Purged purge(ConfigurationApi.Key params)
@@ -123,18 +125,18 @@ final class ConfigurationRoutes {
   private Changed rollback(ConfigurationApi.Rollback params)
       throws KvStoreFailed, RequestRefused, InterruptedException {
     long to = Objects.requireNonNullElse(params.to(), 0L);
-    return changed(params.key(), writable().rollback(params.key(), to, by(params.by())));
+    return changed(params.key(), writable().rollback(params.key(), to, authorOf(params.by())));
   }
 
   /// Includes full values while they fit the size limit, and truncates the others.
-  private static List<Listed> listed(List<Configuration.Version> all) {
+  private static List<Listed> truncateToFit(List<Configuration.Version> fullVersions) {
     List<Listed> versions = new ArrayList<>();
-    long bytesLeft = LISTED_BYTES_MAX;
-    for (Configuration.Version each : all) {
+    long bytesLeft = FULL_VALUES_BYTES_MAX;
+    for (Configuration.Version each : fullVersions) {
       byte[] value = each.value();
-      int length = value.length <= Math.max(bytesLeft, CUT_BYTES) ? value.length : CUT_BYTES;
+      int length = value.length <= Math.max(bytesLeft, TRUNCATED_BYTES) ? value.length : TRUNCATED_BYTES;
       // Do not split a UTF-8 character.
-      while (length < value.length && length > CUT_BYTES - 3 && (value[length] & 0xC0) == 0x80) {
+      while (length < value.length && length > TRUNCATED_BYTES - 3 && (value[length] & 0xC0) == 0x80) {
         length--;
       }
       bytesLeft -= length;

@@ -53,7 +53,7 @@ public final class ConfigurationSession {
 
   /// The keys that this program watches but cannot vote on, for example because it lacks write
   /// permission.
-  private final Set<String> observed = ConcurrentHashMap.newKeySet();
+  private final Set<String> nonVotingKeys = ConcurrentHashMap.newKeySet();
 
   /// Creates a session.
   ///
@@ -80,9 +80,10 @@ public final class ConfigurationSession {
     SettingState<T> setting =
         new SettingState<>(group::run, key, new SettingValues<>(type, initial), validator);
     group.add(setting);
+    // Voting requires a store session, so open one if necessary.
     boolean _ = control().takePart();
     boolean _ = control().run(() -> duty.follow(key));
-    group.awaitFirst();
+    group.awaitInitialValue();
     return setting;
   }
 
@@ -90,8 +91,7 @@ public final class ConfigurationSession {
   ///
   /// @param restores the number of the change to roll back to, or 0 if this is not a rollback
   /// @param enteredByHand whether a person may have entered the value by hand. If so, validators
-  ///   reject unknown fields as typos. The flag is encoded in the sign of the change id, where
-  ///   positive means true. Earlier releases use only positive ids
+  ///   reject unknown fields as typos
   /// @return the change, which is now in effect
   /// @throws ChangeRefused if a member rejects the change, or a concurrent change came first
   public Change propose(
@@ -103,9 +103,8 @@ public final class ConfigurationSession {
       boolean enteredByHand,
       String by)
       throws KvStoreFailed, InterruptedException {
-    // The store's era is a number that increases with each restore from a backup. Give the change a
-    // number above the era. Otherwise a key that is missing from the backup would reuse change
-    // numbers from before the restore.
+    // After a restore from a backup, a key that the backup lacks must not reuse its old change
+    // numbers. Each restore raises the store's *era* number, so changes are numbered above the era.
     long era =
         KvEra.of(
             StoreCalls.await(
@@ -114,6 +113,8 @@ public final class ConfigurationSession {
       validateUnlessVoting(key, value, enteredByHand);
     }
     long previousNumber = state.inEra(era).decided();
+    // The sign of the id passes `enteredByHand` to the voters. Positive means true, because earlier
+    // releases use only positive ids.
     long id = (enteredByHand ? 1 : -1) * scheduler.random().nextLong(1, Long.MAX_VALUE);
     Proposal proposal =
         new Proposal(
@@ -134,24 +135,24 @@ public final class ConfigurationSession {
       if (e.getCause() instanceof KvStoreFailed failed) {
         throw failed;
       }
-      String trouble = control().trouble();
+      String lastError = control().trouble();
       throw new KvStoreFailed(
           ErrorCode.INDETERMINATE,
-          "the store has not decided in time" + (trouble.isEmpty() ? "" : ": " + trouble));
+          "timed out waiting for the vote on the change" + (lastError.isEmpty() ? "" : ": " + lastError));
     } finally {
       pendingProposals.remove(id);
       boolean _ = control().run(() -> duty.forget(proposal));
     }
   }
 
-  /// Runs this program's validators directly if the program is not (yet) a registered voter on the
-  /// key. Otherwise its own change would bypass them. Registration is complete once the key's value
-  /// is known.
+  /// Runs this program's validators on its own change, if the vote will not run them. That is the
+  /// case if the program cannot vote on the key, or is still registering as a voter. Registration
+  /// is complete once the key's value is known.
   private void validateUnlessVoting(String key, byte[] value, boolean enteredByHand)
       throws ChangeRefused, InterruptedException {
     SettingGroup localSettings = followed.get(key);
-    if (localSettings != null && (!localSettings.isKnown() || observed.contains(key))) {
-      Refusal refusal = localSettings.refusal(value, enteredByHand, VALIDATION_TIMEOUT);
+    if (localSettings != null && (!localSettings.isKnown() || nonVotingKeys.contains(key))) {
+      Refusal refusal = localSettings.validate(value, enteredByHand, VALIDATION_TIMEOUT);
       if (!refusal.isEmpty()) {
         throw refused(key, member, refusal.sentence());
       }
@@ -194,14 +195,15 @@ public final class ConfigurationSession {
 
   /// Called on the duty's thread.
   private final class Listener implements ConfigurationListener {
+    /// Validates a proposed value, and casts this program's vote. A positive `changeId` means that
+    /// the value may have been entered by hand.
     @Override
-    public void judge(String key, long change, byte[] value) {
+    public void judge(String key, long changeId, byte[] value) {
       group(key)
-          .judge(
-              value,
-              change > 0,
+          .validateAsync(value,
+              changeId > 0,
               refusal -> {
-                boolean _ = control().run(() -> duty.judged(key, change, refusal.sentence()));
+                boolean _ = control().run(() -> duty.judged(key, changeId, refusal.sentence()));
               });
     }
 
@@ -214,7 +216,7 @@ public final class ConfigurationSession {
     /// key, because an unreadable key would silently appear to be unset.
     @Override
     public void observes(String key) {
-      observed.add(key);
+      nonVotingKeys.add(key);
       var _ =
           store
               .store()
@@ -239,8 +241,8 @@ public final class ConfigurationSession {
     }
 
     @Override
-    public void failed(Proposal proposal, String reason, boolean unknown) {
-      failed(proposal, unknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
+    public void failed(Proposal proposal, String reason, boolean indeterminate) {
+      failed(proposal, indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
     }
 
     @Override

@@ -88,7 +88,7 @@ public final class GossipConfiguration extends VersionedConfiguration {
         new SettingState<>(group::run, key, new SettingValues<>(type, initial), validator);
     group.add(setting);
     boolean _ = control().run(() -> follower.changed.add(key));
-    group.awaitFirst();
+    group.awaitInitialValue();
     return setting;
   }
 
@@ -122,11 +122,11 @@ public final class GossipConfiguration extends VersionedConfiguration {
 
   @Override
   KeyState state(String key) throws KvStoreFailed, InterruptedException {
-    List<Change> all = history(key).stream().map(Version::change).toList();
-    long decided = all.stream().mapToLong(Change::number).max().orElse(0);
-    return all.isEmpty()
+    List<Change> changes = history(key).stream().map(Version::change).toList();
+    long lastNumber = changes.stream().mapToLong(Change::number).max().orElse(0);
+    return changes.isEmpty()
         ? KeyState.NONE
-        : new KeyState(decided, all.getLast(), Change.NONE, List.of());
+        : new KeyState(lastNumber, changes.getLast(), Change.NONE, List.of());
   }
 
   @Override
@@ -136,8 +136,11 @@ public final class GossipConfiguration extends VersionedConfiguration {
         .map(Version::value);
   }
 
-  /// Validates and stores a change. `restores` is the number of the change to roll back to, or 0.
-  /// `typed` means that a person may have typed the value, so unknown fields are rejected as typos.
+  /// Validates and stores a change.
+  ///
+  /// @param restores the number of the change to roll back to, or 0 if this is not a rollback
+  /// @param enteredByHand whether a person may have entered the value. If so, unknown fields are
+  ///   rejected as typos
   @Override
   Change propose(
       String key,
@@ -145,14 +148,14 @@ public final class GossipConfiguration extends VersionedConfiguration {
       boolean deletes,
       long restores,
       byte[] value,
-      boolean typed,
+      boolean enteredByHand,
       String author)
       throws KvStoreFailed, InterruptedException {
     SettingGroup localSettings = settingsByKey.get(key);
     Refusal refusal =
         localSettings == null || deletes
             ? Refusal.NONE
-            : localSettings.refusal(value, typed, CALLBACK_TIMEOUT);
+            : localSettings.validate(value, enteredByHand, CALLBACK_TIMEOUT);
     if (!refusal.isEmpty()) {
       throw ConfigurationSession.refused(key, member(), refusal.sentence());
     }
@@ -188,10 +191,10 @@ public final class GossipConfiguration extends VersionedConfiguration {
   ///
   /// @return the number of removed changes
   private int keepNewest(String key, int keepCount) throws KvStoreFailed, InterruptedException {
-    List<Version> all = history(key);
-    int removed = Math.max(0, all.size() - keepCount);
+    List<Version> changes = history(key);
+    int removed = Math.max(0, changes.size() - keepCount);
     if (removed > 0) {
-      byte[] oldestKept = keyOf(key, all.get(removed).change());
+      byte[] oldestKept = keyOf(key, changes.get(removed).change());
       KvMutation delete = new KvOp.Delete(new KeyRange(Bytes.utf8(prefix(key)), oldestKept));
       var _ = StoreCalls.await(keys.execute(delete), KvAnswer.Deleted.class);
     }
@@ -248,10 +251,11 @@ public final class GossipConfiguration extends VersionedConfiguration {
     public void review(long nowNanos, Writes writes) {
       for (String key : changed) {
         SettingGroup group = settingsByKey.get(key);
-        var below = versions.lowerEntry(Bytes.utf8(prefix(key) + "~")); // ~ sorts last.
+        // Find the key's newest change. "~" sorts after every hexadecimal digit.
+        var newest = versions.lowerEntry(Bytes.utf8(prefix(key) + "~"));
         Version last =
-            below != null && below.getValue().key().equals(key)
-                ? below.getValue()
+            newest != null && newest.getValue().key().equals(key)
+                ? newest.getValue()
                 : new Version(key, Change.NONE, new byte[0]);
         if (group != null && !last.change().equals(lastApplied.put(key, last.change()))) {
           group.apply(last.change().atMillis(), last.change().hasValue() ? last.value() : null);

@@ -19,7 +19,7 @@ final class SettingGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SettingGroup.class);
 
   /// How long to wait for the initial value. A healthy store answers within milliseconds.
-  private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration INITIAL_VALUE_TIMEOUT = Duration.ofSeconds(5);
 
   private final String key;
   private final Scheduler scheduler;
@@ -49,7 +49,7 @@ final class SettingGroup {
       run(
           () -> {
             if (setting.apply(value())) {
-              setting.announce();
+              setting.notifyListeners();
             }
           });
     }
@@ -82,31 +82,33 @@ final class SettingGroup {
   }
 
   /// Validates a proposed value asynchronously, and passes the first error, or `Refusal.NONE`, to
-  /// the callback. `typedByHand` means that a person may have typed the value, so new unknown
-  /// fields are rejected as typos.
-  void judge(byte[] proposed, boolean typedByHand, Consumer<Refusal> refusal) {
-    run(() -> refusal.accept(refusalNow(proposed, typedByHand)));
+  /// the callback.
+  ///
+  /// @param typedByHand whether a person may have typed the value. If so, an unknown field is
+  ///   rejected as a typo, unless the current value already has it
+  void validateAsync(byte[] proposed, boolean typedByHand, Consumer<Refusal> callback) {
+    run(() -> callback.accept(runValidators(proposed, typedByHand)));
   }
 
-  /// Like [#judge], but waits for the result and returns it. It is safe to call from a listener of
+  /// Like [#validateAsync], but waits for the result and returns it. It is safe to call from a listener of
   /// this key.
-  Refusal refusal(byte[] proposed, boolean typedByHand, Duration maxWait)
+  Refusal validate(byte[] proposed, boolean typedByHand, Duration maxWait)
       throws InterruptedException {
     if (Thread.currentThread().equals(callbackThread)) {
-      return refusalNow(proposed, typedByHand);
+      return runValidators(proposed, typedByHand);
     }
     CompletableFuture<Refusal> result = new CompletableFuture<>();
-    judge(proposed, typedByHand, result::complete);
+    validateAsync(proposed, typedByHand, result::complete);
     try {
       return scheduler.timeout(result, maxWait).get();
     } catch (ExecutionException _) {
-      return new Refusal(ErrorCode.TIMEOUT, "it did not answer in time");
+      return new Refusal(ErrorCode.TIMEOUT, "its validator did not answer in time");
     }
   }
 
-  private Refusal refusalNow(byte[] proposed, boolean typedByHand) {
+  private Refusal runValidators(byte[] proposed, boolean typedByHand) {
     return settings.stream()
-        .map(each -> each.refusal(proposed, typedByHand))
+        .map(each -> each.validate(proposed, typedByHand))
         .filter(each -> !each.isEmpty())
         .findFirst()
         .orElse(Refusal.NONE);
@@ -124,7 +126,7 @@ final class SettingGroup {
           List<SettingState<?>> changed =
               settings.stream().filter(each -> each.apply(next)).toList();
           onApplied(change); // Before the listeners, which may be slow.
-          changed.forEach(SettingState::announce);
+          changed.forEach(SettingState::notifyListeners);
           firstValueApplied.complete(true);
         });
   }
@@ -141,19 +143,19 @@ final class SettingGroup {
       return;
     }
     if (!scheduler.await(this, maxWait.toNanos(), () -> applied >= change)) {
-      LOG.warn("the change {} of \"{}\" is in effect, but not yet in this program", change, key);
+      LOG.warn("change {} to \"{}\" is committed, but this program has not applied it yet", change, key);
     }
   }
 
   /// Waits briefly until the current value is loaded and applied.
-  void awaitFirst() {
+  void awaitInitialValue() {
     CompletableFuture<Void> done;
     try {
-      boolean _ = scheduler.timeout(firstValueApplied.copy(), FIRST_TIMEOUT).get();
+      boolean _ = scheduler.timeout(firstValueApplied.copy(), INITIAL_VALUE_TIMEOUT).get();
       synchronized (this) {
         done = lastTask;
       }
-      scheduler.timeout(done.copy(), FIRST_TIMEOUT).get();
+      scheduler.timeout(done.copy(), INITIAL_VALUE_TIMEOUT).get();
     } catch (ExecutionException _) {
       LOG.warn("the configuration of \"{}\" is not known yet: its default is used", key);
     } catch (InterruptedException _) {

@@ -27,8 +27,8 @@ public final class SettingState<T> {
   /// to be stored in the configuration history and printed on one line.
   private static final int REFUSAL_CHARS_MAX = 500;
 
-  private static final String UNKNOWN =
-      "its value is not known yet, because the store has not answered: the default is used";
+  private static final String NOT_LOADED =
+      "the value is not known yet because the store has not answered, so the default is used";
 
   private final Executor callbacks;
   private final String key;
@@ -36,7 +36,7 @@ public final class SettingState<T> {
   private final Function<T, String> validator;
   private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
   private volatile T value;
-  private volatile @Nullable String problem = UNKNOWN;
+  private volatile @Nullable String problem = NOT_LOADED;
   private volatile boolean known;
 
   /// The fields of the current value that this program's record type does not have.
@@ -51,7 +51,7 @@ public final class SettingState<T> {
     this.values = values;
     this.validator = validator;
     this.value = values.initial();
-    Refusal refusal = judge(value);
+    Refusal refusal = runValidator(value);
     if (!refusal.isEmpty()) {
       throw new IllegalArgumentException(
           "the default of \"" + key + "\" is refused: " + refusal.sentence());
@@ -115,9 +115,9 @@ public final class SettingState<T> {
   ///
   /// @param typedByHand whether a person may have typed the value. If so, an unknown field is
   ///   rejected as a typo, unless the current value already has that field.
-  Refusal refusal(byte[] bytes, boolean typedByHand) {
+  Refusal validate(byte[] bytes, boolean typedByHand) {
     try {
-      return judge(values.read(bytes, field -> !typedByHand || unknownFields.contains(field)));
+      return runValidator(values.read(bytes, field -> !typedByHand || unknownFields.contains(field)));
     } catch (IOException e) {
       return invalid(String.valueOf(e.getMessage()));
     } catch (Throwable e) {
@@ -132,7 +132,7 @@ public final class SettingState<T> {
   }
 
   /// Runs the validator, which accepts a value by returning null or an empty string.
-  private Refusal judge(T candidate) {
+  private Refusal runValidator(T candidate) {
     String reason = validator.apply(candidate);
     return reason == null || reason.isEmpty() ? Refusal.NONE : invalid(reason);
   }
@@ -142,7 +142,7 @@ public final class SettingState<T> {
   /// @param bytes the encoded value, or null if the key is unset
   /// @return whether the caller should notify the listeners
   boolean apply(byte @Nullable [] bytes) {
-    Refusal refusal = bytes == null ? Refusal.NONE : refusal(bytes, false);
+    Refusal refusal = bytes == null ? Refusal.NONE : validate(bytes, /* typedByHand= */ false);
     if (!refusal.isEmpty()) {
       problem = refusal.sentence();
       known = true;
@@ -158,7 +158,7 @@ public final class SettingState<T> {
       value =
           bytes == null ? values.initial() : values.read(bytes, field -> ignore(field, unknown));
     } catch (IOException e) {
-      throw new IllegalStateException("a value that was just read cannot be read", e);
+      throw new IllegalStateException("failed to decode a value that has just passed validation", e);
     }
     if (!unknownFields.containsAll(unknown)) {
       LOG.warn(
@@ -180,7 +180,7 @@ public final class SettingState<T> {
   }
 
   /// Calls the listeners with the value.
-  void announce() {
+  void notifyListeners() {
     for (Consumer<T> listener : listeners) {
       try {
         listener.accept(value);

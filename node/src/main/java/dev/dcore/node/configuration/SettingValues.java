@@ -73,10 +73,10 @@ record SettingValues<T>(Class<T> type, T initial) {
 
   /// Parses a value.
   ///
-  /// @param ignores a test that receives the name of an unknown field, and returns true to ignore
+  /// @param ignoreUnknown a test that receives the name of an unknown field, and returns true to ignore
   ///   the field or false to reject it
   /// @throws IOException if the bytes are not a valid value of this type
-  T read(byte[] bytes, Predicate<String> ignores) throws IOException {
+  T read(byte[] bytes, Predicate<String> ignoreUnknown) throws IOException {
     if (type == byte[].class) {
       return type.cast(bytes.clone());
     }
@@ -84,22 +84,22 @@ record SettingValues<T>(Class<T> type, T initial) {
     if (type == String.class) {
       return type.cast(text.replaceFirst("\\R\\z", ""));
     }
-    String word = TypedText.word(text);
-    if (word.isEmpty()) {
+    String trimmed = TypedText.trimmed(text);
+    if (trimmed.isEmpty()) {
       throw new IOException("it is empty, and not of the type " + type.getSimpleName());
     }
     if (type == Duration.class) {
-      return type.cast(span(word));
+      return type.cast(parseDuration(trimmed));
     }
-    if (type == Boolean.class && word.matches("(?i)true|false")) {
-      return type.cast(Boolean.valueOf(word));
+    if (type == Boolean.class && trimmed.matches("(?i)true|false")) {
+      return type.cast(Boolean.valueOf(trimmed));
     }
     if (type.isEnum()) {
-      return constant(word);
+      return constant(trimmed);
     }
-    Object json = JsonRecords.isText(type) && !word.startsWith("\"") ? word : parse(text, word);
+    Object json = JsonRecords.isText(type) && !trimmed.startsWith("\"") ? trimmed : parse(text, trimmed);
     if (initial instanceof Record record && json instanceof Map<?, ?> fields) {
-      json = fillInDefaults(fields, record.getClass(), record, ignores);
+      json = fillInDefaults(fields, record.getClass(), record, ignoreUnknown);
     }
     return JSON.decodeTree(json, type);
   }
@@ -107,19 +107,22 @@ record SettingValues<T>(Class<T> type, T initial) {
   private static String text(byte[] bytes) throws IOException {
     String text = TypedText.decode(bytes);
     int line = TypedText.firstSpoiltLine(text);
-    // That line contains U+FFFD, which usually marks a decoding error but can also occur in valid
-    // text. The bytes are valid UTF-8 if decoding and re-encoding them changes nothing.
+    // A positive `line` is the first line that contains the replacement character U+FFFD. That
+    // usually marks a decoding error, but valid text may contain it too. To tell them apart, check
+    // whether the bytes survive a round trip through UTF-8.
     if (line > 0 && !Arrays.equals(bytes, Bytes.utf8(new String(bytes, StandardCharsets.UTF_8)))) {
       throw new IOException("line " + line + " is not in UTF-8: save the file as UTF-8");
     }
     return text;
   }
 
-  /// @param word `text` without leading and trailing whitespace and invisible characters
-  private @Nullable Object parse(String text, String word) throws IOException {
+  /// Parses the text as JSON.
+  ///
+  /// @param trimmed `text` without leading and trailing whitespace and invisible characters
+  private @Nullable Object parse(String text, String trimmed) throws IOException {
     // Pad with blanks, so that errors report the lines and columns of the original text.
-    String lead = text.substring(0, text.indexOf(word)).replaceAll("[^\r\n]", " ");
-    try (JsonParser parser = JsonRecords.EXACT.createParser(lead + word)) {
+    String lead = text.substring(0, text.indexOf(trimmed)).replaceAll("[^\r\n]", " ");
+    try (JsonParser parser = JsonRecords.EXACT.createParser(lead + trimmed)) {
       parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
       Object json = JsonRecords.EXACT.anyFrom(parser);
       if (parser.nextToken() != null) {
@@ -151,29 +154,29 @@ record SettingValues<T>(Class<T> type, T initial) {
         "(?s) \\(code \\d+[^)]*\\)| \\((start marker|for ).*|: enable `.*", "");
   }
 
-  private static Duration span(String word) throws IOException {
+  private static Duration parseDuration(String trimmed) throws IOException {
     try {
       return Duration.ofMillis(
-          TypedSpan.millis(word)
+          TypedSpan.millis(trimmed)
               .orElseThrow(ArithmeticException::new)
               .toBigInteger()
               .longValueExact());
     } catch (ArithmeticException e) {
       throw new IOException(
-          "it is not a duration: write it like 30s, 500ms, 1m30s or 1d, not \"" + word + "\"", e);
+          "it is not a duration: write it like 30s, 500ms, 1m30s or 1d, not \"" + trimmed + "\"", e);
     }
   }
 
-  private T constant(String word) throws IOException {
+  private T constant(String trimmed) throws IOException {
     List<String> names = new ArrayList<>();
     for (T constant : type.getEnumConstants()) {
       String name = ((Enum<?>) constant).name();
-      if (name.equalsIgnoreCase(word) || ("\"" + name + "\"").equalsIgnoreCase(word)) {
+      if (name.equalsIgnoreCase(trimmed) || ("\"" + name + "\"").equalsIgnoreCase(trimmed)) {
         return constant;
       }
       names.add(name);
     }
-    throw new IOException("\"" + word + "\" is not one of " + String.join(", ", names));
+    throw new IOException("\"" + trimmed + "\" is not one of " + String.join(", ", names));
   }
 
   /// Normalizes the case of a record's field names, and fills in missing fields from the default.
@@ -181,56 +184,56 @@ record SettingValues<T>(Class<T> type, T initial) {
   /// @param initial the record's default value. It is null if the record is inside an `Optional`
   ///   that is empty by default
   private static Map<String, @Nullable Object> fillInDefaults(
-      Map<?, ?> fields, Class<?> type, @Nullable Record initial, Predicate<String> ignores)
+      Map<?, ?> fields, Class<?> type, @Nullable Record initial, Predicate<String> ignoreUnknown)
       throws IOException {
-    Map<String, @Nullable Object> all = new LinkedHashMap<>();
+    Map<String, @Nullable Object> merged = new LinkedHashMap<>();
     byte[] json = JSON.encode(initial);
     if (JsonRecords.EXACT.anyFrom(json) instanceof Map<?, ?> defaults) {
-      defaults.forEach((name, value) -> all.put(String.valueOf(name), value));
+      defaults.forEach((name, value) -> merged.put(String.valueOf(name), value));
     }
-    Set<String> given = new HashSet<>();
+    Set<String> seenNames = new HashSet<>();
     for (Map.Entry<?, ?> field : fields.entrySet()) {
-      Part component = component(String.valueOf(field.getKey()), type, ignores);
+      Part component = component(String.valueOf(field.getKey()), type, ignoreUnknown);
       if (component == null) {
         continue;
       }
-      if (!given.add(component.name)) {
+      if (!seenNames.add(component.name)) {
         throw new IOException("it has the field \"" + component.name + "\" twice");
       }
       if (field.getValue() == null && !Mapper.isOptional(component.type)) {
         continue;
       }
-      all.put(component.name, fillInNestedDefaults(field.getValue(), component, initial, ignores));
+      merged.put(component.name, fillInNestedDefaults(field.getValue(), component, initial, ignoreUnknown));
     }
-    return all;
+    return merged;
   }
 
   /// Applies [#fillInDefaults] to a field that is itself a record, or an `Optional` of one.
   private static @Nullable Object fillInNestedDefaults(
-      @Nullable Object json, Part component, @Nullable Record outer, Predicate<String> ignores)
+      @Nullable Object json, Part component, @Nullable Record outer, Predicate<String> ignoreUnknown)
       throws IOException {
     if (!(json instanceof Map<?, ?> fields)) {
       return json;
     }
     Object initial = outer == null ? null : component.of(outer);
     Type declared = component.generic;
-    if (declared instanceof ParameterizedType of && of.getRawType() == Optional.class) {
-      declared = of.getActualTypeArguments()[0];
+    if (declared instanceof ParameterizedType parameterized && parameterized.getRawType() == Optional.class) {
+      declared = parameterized.getActualTypeArguments()[0];
       initial = initial instanceof Optional<?> optional ? optional.orElse(null) : null;
     } else if (outer != null && initial == null) {
       return json;
     }
     if (initial instanceof Record record) {
-      return fillInDefaults(fields, record.getClass(), record, ignores);
+      return fillInDefaults(fields, record.getClass(), record, ignoreUnknown);
     }
     return declared instanceof Class<?> type && type.isRecord()
-        ? fillInDefaults(fields, type, null, ignores)
+        ? fillInDefaults(fields, type, null, ignoreUnknown)
         : json;
   }
 
   /// Finds a record component by name, ignoring case. Returns null for an ignored unknown field.
   private static @Nullable Part component(
-      String fieldName, Class<?> type, Predicate<String> ignores) throws IOException {
+      String fieldName, Class<?> type, Predicate<String> ignoreUnknown) throws IOException {
     List<String> names = new ArrayList<>();
     Part caseInsensitiveMatch = null;
     for (Part component : components(type)) {
@@ -242,7 +245,7 @@ record SettingValues<T>(Class<T> type, T initial) {
       }
       names.add(component.name);
     }
-    if (caseInsensitiveMatch != null || ignores.test(fieldName)) {
+    if (caseInsensitiveMatch != null || ignoreUnknown.test(fieldName)) {
       return caseInsensitiveMatch;
     }
     throw new IOException(

@@ -83,16 +83,16 @@ public final class StoredConfiguration extends VersionedConfiguration {
         values.put(stored.name(), item.value());
       }
     }
-    List<Version> all = new ArrayList<>();
+    List<Version> versions = new ArrayList<>();
     for (Map.Entry<String, Change> each : current.entrySet()) {
       byte[] value = values.get(each.getKey());
       if (value == null) {
-        get(each.getKey()).ifPresent(all::add); // It was changed while others were read.
+        get(each.getKey()).ifPresent(versions::add); // The key changed during the scan.
       } else {
-        all.add(new Version(each.getKey(), each.getValue(), value));
+        versions.add(new Version(each.getKey(), each.getValue(), value));
       }
     }
-    return all;
+    return versions;
   }
 
   @Override
@@ -101,6 +101,7 @@ public final class StoredConfiguration extends VersionedConfiguration {
     Map<Long, byte[]> values = new TreeMap<>();
     for (KvItem item : StoreCalls.list(keys, ConfigurationKeys.below(check(key)).from())) {
       ConfigurationKeys stored = ConfigurationKeys.parse(item.key());
+      // Each change has two store keys: a "past" key with its metadata, and a key with its value.
       if (stored != null && stored.isPast()) {
         changes.put(stored.number(), decode(Change.CODEC, item, Change.NONE));
       } else if (stored != null && stored.isValue()) {
@@ -133,9 +134,11 @@ public final class StoredConfiguration extends VersionedConfiguration {
     return StoreCalls.get(keys, ConfigurationKeys.value(key, change.number())).map(KvItem::value);
   }
 
-  /// Proposes a change and waits for the decision. `restores` is the number of the change to roll
-  /// back to, or 0. `typed` means that a person may have typed the value, so unknown fields are
-  /// rejected as typos.
+  /// Proposes a change, and waits for the decision.
+  ///
+  /// @param restores the number of the change to roll back to, or 0 if this is not a rollback
+  /// @param enteredByHand whether a person may have entered the value. If so, unknown fields are
+  ///   rejected as typos
   @Override
   Change propose(
       String key,
@@ -143,10 +146,10 @@ public final class StoredConfiguration extends VersionedConfiguration {
       boolean deletes,
       long restores,
       byte[] value,
-      boolean typed,
+      boolean enteredByHand,
       String author)
       throws KvStoreFailed, InterruptedException {
-    return session.propose(key, state, deletes, restores, value, typed, author);
+    return session.propose(key, state, deletes, restores, value, enteredByHand, author);
   }
 
   /// Removes a key's history, and returns the number of removed changes. If the key has no value
@@ -160,17 +163,17 @@ public final class StoredConfiguration extends VersionedConfiguration {
       return 0;
     }
     KeyState state = decode(KeyState.CODEC, stored.get(), KeyState.NONE);
-    List<ConfigurationKeys> below =
+    List<ConfigurationKeys> subkeys =
         StoreCalls.list(keys, ConfigurationKeys.below(key).from()).stream()
             .flatMap(item -> Stream.ofNullable(ConfigurationKeys.parse(item.key())))
             .toList();
     boolean unused =
         !state.current().hasValue()
             && state.proposed().number() == 0
-            && below.stream().allMatch(each -> each.isPast() || each.isValue());
+            && subkeys.stream().allMatch(each -> each.isPast() || each.isValue());
     List<KvOp> steps = new ArrayList<>();
     int changes = 0;
-    for (ConfigurationKeys each : below) {
+    for (ConfigurationKeys each : subkeys) {
       if (each.isPast() && (unused || each.number() != state.current().number())) {
         steps.add(KvOp.Delete.of(ConfigurationKeys.past(key, each.number())));
         steps.add(KvOp.Delete.of(ConfigurationKeys.value(key, each.number())));

@@ -40,7 +40,7 @@ public abstract class VersionedConfiguration extends Configuration {
   /// [ConfigurationSession#propose].
   ///
   /// @param restores the number of the change to roll back to, or 0 if this is not a rollback
-  /// @param typed whether a person may have typed the value. If so, validators reject unknown
+  /// @param enteredByHand whether a person may have typed the value. If so, validators reject unknown
   ///   fields as typos.
   /// @param by the author of the change
   abstract Change propose(
@@ -49,7 +49,7 @@ public abstract class VersionedConfiguration extends Configuration {
       boolean deletes,
       long restores,
       byte[] value,
-      boolean typed,
+      boolean enteredByHand,
       String by)
       throws KvStoreFailed, InterruptedException;
 
@@ -77,7 +77,7 @@ public abstract class VersionedConfiguration extends Configuration {
   public Change set(String key, byte[] value, String by)
       throws KvStoreFailed, InterruptedException {
     requireFits(value);
-    return propose(key, state(check(key)), false, 0, value.clone(), true, by);
+    return propose(key, state(check(key)), /* deletes= */ false, 0, value.clone(), /* enteredByHand= */ true, by);
   }
 
   /// Sets a value that this program has encoded. Stored fields that the program's record type lacks
@@ -95,7 +95,7 @@ public abstract class VersionedConfiguration extends Configuration {
     try {
       byte[] value = stored.isEmpty() ? encoded : values.replacing(stored.get(), encoded);
       requireFits(value);
-      var _ = propose(key, state, false, 0, value, false, member);
+      var _ = propose(key, state, /* deletes= */ false, 0, value, /* enteredByHand= */ false, member);
     } catch (UnknownFields.WouldBeLost e) {
       throw new KvStoreFailed(
           ErrorCode.FAILED_PRECONDITION,
@@ -116,7 +116,7 @@ public abstract class VersionedConfiguration extends Configuration {
   public Optional<Change> delete(String key, String by) throws KvStoreFailed, InterruptedException {
     KeyState state = state(check(key));
     return state.current().hasValue()
-        ? Optional.of(propose(key, state, true, 0, new byte[0], true, by))
+        ? Optional.of(propose(key, state, /* deletes= */ true, 0, new byte[0], /* enteredByHand= */ true, by))
         : Optional.empty();
   }
 
@@ -129,7 +129,7 @@ public abstract class VersionedConfiguration extends Configuration {
     // start from the change that it restored. Consecutive rollbacks then step further back instead
     // of undoing each other.
     long effectiveNumber = current.restores() == 0 ? current.number() : current.restores();
-    Version wanted =
+    Version target =
         history(key).stream()
             .filter(each -> !each.change().isRefused())
             .filter(
@@ -137,8 +137,8 @@ public abstract class VersionedConfiguration extends Configuration {
             .reduce((_, later) -> later)
             .orElseThrow(
                 () -> new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, noRollbackMessage(key, to)));
-    Change change = wanted.change();
-    return propose(key, state, change.deletes(), change.number(), wanted.value(), false, by);
+    Change change = target.change();
+    return propose(key, state, change.deletes(), change.number(), target.value(), false, by);
   }
 
   private static boolean hasNumber(Version version, long number) {
@@ -148,7 +148,7 @@ public abstract class VersionedConfiguration extends Configuration {
   private static String noRollbackMessage(String key, long to) {
     return to == 0
         ? "\"" + key + "\" has no earlier value"
-        : "no change " + to + " of \"" + key + "\" took effect, or it is too old";
+        : "change " + to + " of \"" + key + "\" was rejected, or is not in the history";
   }
 
   static String check(String key) {

@@ -33,13 +33,13 @@ public final class CallbackQueue {
     return CURRENT.isBound() ? CURRENT.get() : null;
   }
 
-  /// Queues a callback. Call [#release] afterwards to make sure that it runs.
+  /// Queues a callback. Call [#scheduleDrain] afterwards to make sure that it runs.
   void add(Runnable callback) {
     waiting.add(callback);
   }
 
   /// Schedules a thread to run the queued callbacks, unless one is already scheduled.
-  void release() {
+  void scheduleDrain() {
     if (!drainScheduled.get() && !waiting.isEmpty() && drainScheduled.compareAndSet(false, true)) {
       threads.execute(this::drain);
     }
@@ -48,7 +48,7 @@ public final class CallbackQueue {
   private void drain() {
     drainScheduled.set(false);
     for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
-      release();
+      scheduleDrain();
       next.run();
       // Clear any interrupt, so that it does not affect the next callback.
       var _ = Thread.interrupted();

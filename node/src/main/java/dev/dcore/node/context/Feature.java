@@ -16,11 +16,11 @@ public interface Feature {
   /// cluster. If this method throws, the node halts.
   default void start() throws NodeFailed, InterruptedException {}
 
-  /// Called when a thread is about to wait for the node to leave. May be called several times.
+  /// Called at the start of the node's blocking `close`. May be called several times.
   default void closing() {}
 
-  /// Returns whether this feature, when it stops, waits for the calling thread to finish. If so,
-  /// that thread must not wait for the node to stop, or it would deadlock.
+  /// Returns whether the calling thread is one that this feature waits for during shutdown, such as
+  /// a handler's thread. Such a thread must not wait for the node to stop, or it would deadlock.
   default boolean awaitsCaller() {
     return false;
   }

@@ -39,9 +39,10 @@ public final class Feed<T> {
     return Optional.ofNullable(latest);
   }
 
-  /// Returns a watch that begins with a snapshot. The snapshot is requested now rather than at the
-  /// first poll. Snapshots do not include transient events, so any such events before the first
-  /// poll would otherwise be lost.
+  /// Returns a watch that begins with a snapshot.
+  ///
+  /// The snapshot is requested immediately, because the watch skips all events before its snapshot.
+  /// If it waited for the first poll, it would miss transient events, which no snapshot reflects.
   ///
   /// @param requestSnapshot a callback that schedules a call of [#resync]. It returns false if the
   ///   event loop's queue is full

@@ -55,6 +55,7 @@ final class FeedWatch<T> implements Watch<T> {
         if (state != null || left <= 0) {
           return state;
         }
+        // If the event loop rejected the snapshot request, retry after a backoff.
         boolean refused = cursor == null && !snapshotRequested;
         if (!refused) {
           backoff.reset();

@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 /// Tracks the threads that call one user handler, such as a job worker or a subscriber, so that the
 /// handler can be drained while the node keeps running. Thread-safe.
 ///
-/// Draining waits for running calls until the timeout of the node's [OrderlyStop], and then
-/// interrupts them. Only calls registered with that [OrderlyStop] can be interrupted.
+/// Draining stops new calls, waits for the running ones, and interrupts them after a timeout. The
+/// node's shutdown coordinator, [OrderlyStop], supplies the timeout and sends the interrupts, so
+/// only calls that are also registered with it can be interrupted.
 public final class HandlerRun implements WorkerGroup.Run {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerRun.class);
 
@@ -23,7 +24,7 @@ public final class HandlerRun implements WorkerGroup.Run {
   private final Subscription subscription;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  // Guarded by this.
+  // The threads that are running the handler. Guarded by `this`.
   private final List<Thread> threads = new ArrayList<>();
   private boolean acceptsCalls = true;
 
@@ -31,9 +32,11 @@ public final class HandlerRun implements WorkerGroup.Run {
   /// timeout counts from the first call.
   private @Nullable CompletableFuture<Void> drained;
 
+  /// Creates a tracker with no threads.
+  ///
   /// @param cancel an action that prevents further calls of the handler; it must not block
-  /// @param subscription the subscription that [#close] closes, for a handler that is not part of a
-  ///   [WorkerGroup]
+  /// @param subscription the handler's subscription. If the handler is not part of a [WorkerGroup],
+  ///   it is stopped by [#close], which closes this subscription
   public HandlerRun(OrderlyStop stop, Runnable cancel, Subscription subscription) {
     this.stop = stop;
     this.cancel = cancel;
@@ -90,30 +93,30 @@ public final class HandlerRun implements WorkerGroup.Run {
     }
     endIfIdle();
     // A handler that drains itself must not wait for its own call to finish.
-    return runsOn(Thread.currentThread()) ? CompletableFuture.completedFuture(null) : drained();
+    return runsOn(Thread.currentThread()) ? CompletableFuture.completedFuture(null) : startDrain();
   }
 
   private synchronized boolean runsOn(Thread thread) {
     return threads.contains(thread);
   }
 
-  private synchronized CompletableFuture<Void> drained() {
+  private synchronized CompletableFuture<Void> startDrain() {
     if (drained == null) {
       Duration timeout = Duration.ofNanos(stop.timeoutNanos());
-      drained = within(timeout).exceptionallyCompose(_ -> cutShort(timeout));
+      drained = endedWithin(timeout).exceptionallyCompose(_ -> interruptCalls(timeout));
     }
     return drained;
   }
 
-  private CompletableFuture<Void> cutShort(Duration timeout) {
+  private CompletableFuture<Void> interruptCalls(Duration timeout) {
     LOG.warn(
         "Interrupting a handler that is still running after the stop timeout of {} ms",
         timeout.toMillis());
     stop.cutShort(this::runsOn);
-    return within(OrderlyStop.CLEANUP).exceptionally(_ -> null);
+    return endedWithin(OrderlyStop.CLEANUP).exceptionally(_ -> null);
   }
 
-  private CompletableFuture<Void> within(Duration time) {
+  private CompletableFuture<Void> endedWithin(Duration time) {
     return stop.scheduler().timeout(ended.copy(), time);
   }
 

@@ -93,20 +93,20 @@ public final class Lifecycle {
   }
 
   private void stopInOrder() {
-    boolean ended = false;
+    boolean workEnded = false;
     try {
-      ended = stop.run();
+      workEnded = stop.run();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     try {
-      if (!ended) {
+      if (!workEnded) {
         // Releasing a lock now would let another node acquire it while its holder is still running.
         LOG.warn(
             "{} is stopping while work is still running, so its locks are left to expire",
             context.name());
       }
-      features.release(ended);
+      features.release(workEnded);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
@@ -147,6 +147,7 @@ public final class Lifecycle {
       features.halt();
       context.loop.close();
       context.router.stop();
+      // Interrupt any work that is still running.
       stop.cutShort();
     }
     afterHalt.run();

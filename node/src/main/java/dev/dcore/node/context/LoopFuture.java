@@ -28,8 +28,8 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
 
   private final Scheduler scheduler;
   private final Reader<Delivery, A> reader;
-  private final UnaryOperator<Throwable> failure;
-  private final AtomicBoolean read = new AtomicBoolean();
+  private final UnaryOperator<Throwable> mapFailure;
+  private final AtomicBoolean responseClaimed = new AtomicBoolean();
   private volatile @Nullable Delivery delivery;
   private volatile @Nullable Thread waiter;
   private boolean wakeRegistered;
@@ -40,31 +40,34 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
   /// The queue that completes this future, or null for the node's default queue.
   final @Nullable CallbackQueue chosenQueue = CallbackQueue.current();
 
-  /// @param reader converts the response to the future's value; if it throws, the future fails
-  /// @param failure translates the exception before the future fails with it
-  LoopFuture(Scheduler scheduler, Reader<Delivery, A> reader, UnaryOperator<Throwable> failure) {
+  /// Creates an incomplete future.
+  ///
+  /// @param reader a function that converts the response to the future's value. If it throws, the
+  ///   future fails
+  /// @param mapFailure a function that translates an exception before the future fails with it
+  LoopFuture(Scheduler scheduler, Reader<Delivery, A> reader, UnaryOperator<Throwable> mapFailure) {
     this.scheduler = scheduler;
     this.reader = reader;
-    this.failure = failure;
+    this.mapFailure = mapFailure;
   }
 
   /// Hands the response to the blocked thread, or else to `callbacks`. Called on the event loop.
   void answer(Delivery answer, Executor callbacks) {
     delivery = answer;
     if (waiter == null) {
-      callbacks.execute(this::read);
+      callbacks.execute(this::completeFromResponse);
     } else {
       wake();
     }
   }
 
   boolean fail(Throwable reason) {
-    return completeExceptionally(failure.apply(reason));
+    return completeExceptionally(mapFailure.apply(reason));
   }
 
-  private void read() {
+  private void completeFromResponse() {
     Delivery answer = delivery;
-    if (answer != null && read.compareAndSet(false, true)) {
+    if (answer != null && responseClaimed.compareAndSet(false, true)) {
       try {
         complete(reader.read(answer));
       } catch (Throwable e) {
@@ -80,18 +83,18 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
       if (waiter != null || isDone()) {
         return;
       }
-      waiter = Thread.currentThread();
+      waiter = Thread.currentThcompleteFromResponse();
       if (!wakeRegistered) {
         wakeRegistered = true;
         var _ = whenComplete((_, _) -> wake());
       }
     }
-    long began = scheduler.nanoTime();
-    while (delivery == null && !isDone() && !Thread.currentThread().isInterrupted()) {
+    long startNanos = scheduler.nanoTime();
+    while (delivery == null && !isDone() && !Thread.currentThcompleteFromResponse().isInterrupted()) {
       if (nanos == FOREVER) {
         LockSupport.park(this);
-      } else if (scheduler.nanoTime() - began < nanos) {
-        LockSupport.parkNanos(this, nanos - (scheduler.nanoTime() - began));
+      } else if (scheduler.nanoTime() - startNanos < nanos) {
+        LockSupport.parkNanos(this, nanos - (scheduler.nanoTime() - startNanos));
       } else {
         break;
       }
@@ -99,7 +102,7 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
     // Clear the waiter before checking for the response, so that a late response is not lost.
     // Either this thread sees the response, or the loop sees no waiter and uses the callback queue.
     waiter = null;
-    read();
+    completeFromResponse();
   }
 
   private void wake() {
@@ -124,8 +127,8 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
   @Override
   public A get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    long until = scheduler.nanoTime() + unit.toNanos(timeout);
+    long deadlineNanos = scheduler.nanoTime() + unit.toNanos(timeout);
     awaitResponse(unit.toNanos(timeout));
-    return super.get(Math.max(0, until - scheduler.nanoTime()), TimeUnit.NANOSECONDS);
+    return super.get(Math.max(0, deadlineNanos - scheduler.nanoTime()), TimeUnit.NANOSECONDS);
   }
 }

@@ -52,7 +52,8 @@ public final class NodeContext {
     /// Queues a command. Returns false if the loop has stopped or its queue is full.
     boolean submit(Command command);
 
-    /// Queues a question for a service. Returns false if the loop has stopped or its queue is full.
+    /// Queues a question: a typed request to one of the services that run on the loop. Returns
+    /// false if the loop has stopped or its queue is full.
     boolean consult(RuntimeInput.Consulted question);
 
     boolean isStopped();
@@ -194,9 +195,9 @@ public final class NodeContext {
     return router.watchFromNow(loop::submit);
   }
 
-  /// Sets the action to run if this node's replica turns out to be obsolete, because the store was
-  /// restored from a backup without it ([Delivery.ReplicaSuperseded]). The action runs off the
-  /// event loop.
+  /// Sets the action to run if this node's replica of the store becomes obsolete. That happens when
+  /// other nodes restore the store from a backup ([Delivery.ReplicaSuperseded]). The action does
+  /// not run on the event loop.
   public void onSuperseded(Runnable action) {
     router.onSuperseded(action);
   }
@@ -266,7 +267,7 @@ public final class NodeContext {
   /// Like [#ask(Question)], but converts the answer with `reader`.
   ///
   /// @param failure a function that translates an exception before the future fails with it
-  @SuppressWarnings({"unchecked", "NullAway"}) // A question has the type of its answer, also null.
+  @SuppressWarnings({"unchecked", "NullAway"}) // The answer is an A, which may be null.
   public <A, B> CompletableFuture<B> ask(
       Question<A> question, Function<A, B> reader, UnaryOperator<Throwable> failure) {
     AtomicReference<@Nullable Object> answer = new AtomicReference<>();
@@ -307,9 +308,9 @@ public final class NodeContext {
   ///
   /// @param answer the callback, which runs on the event loop
   /// @return whether the node accepted the question
-  @SuppressWarnings("unchecked") // A question has the type of its answer.
+  @SuppressWarnings("unchecked") // A Question<A> is always answered with an A.
   public <A> boolean tell(Question<A> question, Consumer<A> answer) {
-    return loop.consult(new RuntimeInput.Consulted(0, question, given -> answer.accept((A) given)));
+    return loop.consult(new RuntimeInput.Consulted(0, question, result -> answer.accept((A) result)));
   }
 
   /// Passes events to the listener until the watch is closed.

@@ -89,7 +89,7 @@ public final class OrderlyStop {
   private volatile long begunNanos;
   private volatile long stageBegunNanos;
 
-  // Guarded by this.
+  // The actions that the stages will run. Guarded by `this`.
   private final Set<Step> steps = new LinkedHashSet<>();
   private long stepsAdded;
 
@@ -179,8 +179,8 @@ public final class OrderlyStop {
     return TimeUnit.NANOSECONDS.convert(timeout);
   }
 
-  /// Returns how long the interrupted work of a resource may keep running before the resource's
-  /// next owner starts.
+  /// Returns how long to wait for an application or a request handler to exit after it has been
+  /// interrupted. After this time, another node may take over even if the work is still running.
   public long interruptedNanos() {
     return Math.max(timeoutNanos(), CLEANUP.toNanos());
   }
@@ -228,7 +228,7 @@ public final class OrderlyStop {
     List<Work> awaited = new ArrayList<>();
     for (Stage stage : Stage.values()) {
       List<Work> work = start(stage);
-      work.removeAll(awaited); // These have already timed out.
+      work.removeAll(awaited); // Skip work that timed out in an earlier stage.
       awaited.addAll(work);
       if (!awaitEnd(work, nanosLeft())) {
         LOG.warn(
@@ -256,11 +256,11 @@ public final class OrderlyStop {
   }
 
   private Work start(AutoCloseable action) {
-    CompletableFuture<Work> own = new CompletableFuture<>();
+    CompletableFuture<Work> registered = new CompletableFuture<>();
     scheduler.execute(
         () -> {
           try (Work work = track()) {
-            own.complete(work);
+            registered.complete(work);
             action.close();
           } catch (InterruptedException _) {
             // The stage timed out, which has already been logged.
@@ -268,7 +268,7 @@ public final class OrderlyStop {
             LOG.warn("A step of the node's stop failed", e);
           }
         });
-    return own.join();
+    return registered.join();
   }
 
   private boolean awaitEnd(List<Work> work, long nanos) throws InterruptedException {

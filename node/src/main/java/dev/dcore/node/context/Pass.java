@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The name and permissions of an authenticated caller. Thread-safe.
 ///
-/// The permissions of a pass never change. When an operator changes the caller's access, the pass
-/// is [withdrawn][#withdraw] (revoked), and the caller must authenticate again.
+/// A caller has a *role*, which covers the whole cluster, or *rights* to particular keys and named
+/// objects, or both. The permissions of a pass never change. When an operator changes the caller's
+/// access, the pass is [withdrawn][#withdraw] (revoked), and the caller must authenticate again.
 ///
 /// The `refusal` methods check a permission, and return [Refusal#NONE] if access is allowed. Their
 /// error messages name the key or object that was requested, but never reveal whether it exists.
@@ -36,7 +37,7 @@ public final class Pass {
   private final @Nullable Role role;
   private final Rights rights;
   private final byte @Nullable [] guard;
-  private final @Nullable Instant ends;
+  private final @Nullable Instant expiry;
 
   // The actions to run when the pass is withdrawn. Access is synchronized on the set.
   private final Set<Runnable> listeners = new LinkedHashSet<>();
@@ -47,18 +48,18 @@ public final class Pass {
   /// @param premises the versions of the access grants that this pass is based on. They accompany
   ///   requests to the store as a *guard*, and the store rejects a request if they are outdated. An
   ///   empty list disables this check.
-  /// @param ends the expiry time, or null if the pass does not expire
+  /// @param expiry the expiry time, or null if the pass does not expire
   public Pass(
       String name,
       @Nullable Role role,
       Rights rights,
       List<AccessMachine.Premise> premises,
-      @Nullable Instant ends) {
+      @Nullable Instant expiry) {
     this.name = name;
     this.role = role;
     this.rights = rights;
     this.guard = premises.isEmpty() ? null : AccessMachine.guard(premises);
-    this.ends = ends;
+    this.expiry = expiry;
   }
 
   /// Returns a pass that is never withdrawn.
@@ -89,7 +90,7 @@ public final class Pass {
   }
 
   public @Nullable Instant ends() {
-    return ends;
+    return expiry;
   }
 
   /// Returns whether the store verifies that this pass is still current when it handles a request;
@@ -117,25 +118,25 @@ public final class Pass {
   public Refusal refusal(Action action, Kind kind, String objectName) {
     return rights.allows(action, kind, objectName)
         ? Refusal.NONE
-        : lacksName(action, "\"" + objectName + "\" in " + kind);
+        : notGranted(action, "\"" + objectName + "\" in " + kind);
   }
 
   public Refusal refusal(Action action, byte[] key) {
-    return rights.allows(action, key) ? Refusal.NONE : lacksName(action, KeyNames.of(key));
+    return rights.allows(action, key) ? Refusal.NONE : notGranted(action, KeyNames.of(key));
   }
 
   public Refusal refusal(Action action, KeyRange keys) {
-    return rights.allows(action, keys) ? Refusal.NONE : lacksName(action, KeyNames.of("all", keys));
+    return rights.allows(action, keys) ? Refusal.NONE : notGranted(action, KeyNames.of("all", keys));
   }
 
   /// Returns the error for a caller who tries to list or watch a range, but may not read any key in
   /// it.
   public Refusal lacksAny(KeyRange keys) {
-    return lacksName(Action.READ, KeyNames.of("any", keys));
+    return notGranted(Action.READ, KeyNames.of("any", keys));
   }
 
-  private Refusal lacksName(Action action, String what) {
-    return lacks(action, what + ": use a name that its grant covers, or extend the grant");
+  private Refusal notGranted(Action action, String target) {
+    return lacks(action, target + ": use a name that its grant covers, or extend the grant");
   }
 
   public Refusal newLeaseRefusal() {
@@ -151,16 +152,18 @@ public final class Pass {
         : lacks(Action.WRITE, "leases of others");
   }
 
-  /// Builds the refusal that says that the caller may not perform `action` on `what`.
-  public Refusal lacks(Action action, String what) {
-    boolean byName = role == null || rights.allowsLeases();
-    return byName
-        ? denied("%s has no right to %s %s".formatted(name, action, what))
-        : refusal(Role.OPERATE).or(denied(name + " may not " + action + " " + what));
+  /// Builds the refusal that says that the caller may not perform `action` on `target`.
+  public Refusal lacks(Action action, String target) {
+    // If the caller has a role but may write nothing (and so may hold no leases), the most useful
+    // message names the role that it needs.
+    boolean roleIsIrrelevant = role == null || rights.allowsLeases();
+    return roleIsIrrelevant
+        ? denied("%s has no right to %s %s".formatted(name, action, target))
+        : refusal(Role.OPERATE).or(denied(name + " may not " + action + " " + target));
   }
 
-  private static Refusal denied(String sentence) {
-    return new Refusal(ErrorCode.PERMISSION_DENIED, sentence);
+  private static Refusal denied(String message) {
+    return new Refusal(ErrorCode.PERMISSION_DENIED, message);
   }
 
   // ----------------------------------------------------------------------------- the store's check
@@ -210,15 +213,16 @@ public final class Pass {
 
   /// Whether the pass has neither expired nor, as far as this agent knows, been withdrawn.
   public boolean isValid(Scheduler clock) {
-    return !withdrawn && (ends == null || !ends.isBefore(clock.now()));
+    return !withdrawn && (expiry == null || !expiry.isBefore(clock.now()));
   }
 
   /// Registers an action to run once when the pass is withdrawn, for example to end a watch. If the
   /// pass is already withdrawn, the action runs immediately. It does not run when the pass merely
-  /// expires. The action must not block, although it is not run on the node's event loop.
+  /// expires. The action must not block.
   public Subscription onWithdrawn(Runnable action) {
+    // Wrap the action, so that registering it twice creates two entries in the set.
     Runnable wrapper =
-        () -> action.run(); // Its own identity, so that each subscription is separate.
+        () -> action.run();
     synchronized (listeners) {
       if (!withdrawn) {
         listeners.add(wrapper);
@@ -236,13 +240,13 @@ public final class Pass {
   /// Like [#onWithdrawn], but also runs the action when the pass expires.
   public Subscription onEnded(Scheduler clock, Runnable action) {
     Subscription withdrawal = onWithdrawn(action);
-    if (ends == null) {
+    if (expiry == null) {
       return withdrawal;
     }
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
     var _ =
         clock
-            .timeout(closed, Duration.between(clock.now(), ends))
+            .timeout(closed, Duration.between(clock.now(), expiry))
             .exceptionally(
                 _ -> {
                   clock.execute(action);

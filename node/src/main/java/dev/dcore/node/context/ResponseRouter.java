@@ -32,6 +32,7 @@ final class ResponseRouter implements Outlet {
   /// this many in a few seconds.
   private static final int CHANGES_MAX = 1_024;
 
+  /// The estimated memory use of one membership change.
   private static final int CHANGE_BYTES = 256;
 
   /// Maximum number of membership views buffered for watchers. A few suffice, because views change
@@ -48,10 +49,9 @@ final class ResponseRouter implements Outlet {
   private final Map<Long, LoopFuture<?>> pending = new ConcurrentHashMap<>();
   private final Map<Long, FeedWatch<MemberChange>> snapshots = new ConcurrentHashMap<>();
   private final Feed<StableView> stableViews;
-  private final CallbackQueue answers;
+  private final CallbackQueue defaultQueue;
 
-  /// A caller may supply its own callback queue instead of the default one. This holds the queues
-  /// of that kind that have received responses, so that the next flush can run their callbacks.
+  /// The caller-supplied callback queues that have received responses since the last [#flush].
   private final Queue<CallbackQueue> queuesToFlush = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong nextTicket = new AtomicLong(1);
@@ -71,7 +71,7 @@ final class ResponseRouter implements Outlet {
   ResponseRouter(Scheduler scheduler, Duration stopTimeout) {
     this.scheduler = scheduler;
     this.orderlyStop = new OrderlyStop(scheduler, stopTimeout);
-    this.answers = new CallbackQueue(scheduler);
+    this.defaultQueue = new CallbackQueue(scheduler);
     this.changes =
         new Feed<>(scheduler, CHANGES_MAX, (long) CHANGES_MAX * CHANGE_BYTES, ResponseRouter::size);
     this.stableViews =
@@ -93,8 +93,8 @@ final class ResponseRouter implements Outlet {
   /// Returns the node's phase. It is `LEAVING` as soon as a graceful stop begins, although other
   /// members are notified only at the end of the stop.
   Phase phase() {
-    Phase known = phase;
-    return orderlyStop.hasBegun() && known != Phase.DOWN ? Phase.LEAVING : known;
+    Phase reported = phase;
+    return orderlyStop.hasBegun() && reported != Phase.DOWN ? Phase.LEAVING : reported;
   }
 
   String phaseDetail() {
@@ -212,9 +212,9 @@ final class ResponseRouter implements Outlet {
 
   @Override
   public void flush() {
-    answers.release();
+    defaultQueue.scheduleDrain();
     for (CallbackQueue next = queuesToFlush.poll(); next != null; next = queuesToFlush.poll()) {
-      next.release();
+      next.scheduleDrain();
     }
   }
 
@@ -275,7 +275,7 @@ final class ResponseRouter implements Outlet {
     }
     CallbackQueue chosen = waiting.chosenQueue;
     if (chosen == null) {
-      waiting.answer(delivery, answers::add);
+      waiting.answer(delivery, defaultQueue::add);
     } else {
       waiting.answer(delivery, chosen::add);
       queuesToFlush.add(chosen);

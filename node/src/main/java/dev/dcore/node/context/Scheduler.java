@@ -20,8 +20,8 @@ public interface Scheduler extends Executor {
   @SuppressWarnings("ClassInitializationDeadlock") // Only this line initializes that class.
   Scheduler SYSTEM = new SystemScheduler(Platform::current);
 
-  /// Returns a scheduler like [#SYSTEM] that always acts for the given real or simulated process,
-  /// no matter which thread calls it.
+  /// Returns a scheduler like [#SYSTEM] that is bound to one platform (a real or simulated
+  /// process). [#SYSTEM] uses the platform of whichever thread calls it.
   static Scheduler of(Platform platform) {
     return new SystemScheduler(() -> platform);
   }

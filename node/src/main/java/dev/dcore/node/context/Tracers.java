@@ -29,30 +29,30 @@ final class Tracers implements Tracer {
     void onFailed(Throwable e) {
       if (!failed) {
         failed = true;
-        LOG.warn("the tracer failed; the node continues, and logs this only once", e);
+        LOG.warn("the tracer failed; its further failures will not be logged", e);
       }
     }
   }
 
-  private final List<Entry> all = new CopyOnWriteArrayList<>();
+  private final List<Entry> entries = new CopyOnWriteArrayList<>();
 
   Tracers(Tracer first) {
-    all.add(new Entry(first));
+    entries.add(new Entry(first));
   }
 
   Subscription add(Tracer tracer) {
     Entry added = new Entry(tracer);
-    all.add(added);
+    entries.add(added);
     return () -> {
       added.closed = true;
-      all.remove(added);
+      entries.remove(added);
     };
   }
 
   @Override
   public void trace(long nowNanos, TraceEvent event) {
     TraceEvent.Level level = event.level();
-    for (Entry each : all) {
+    for (Entry each : entries) {
       try {
         if (each.tracer.wants(level) && !each.closed) {
           each.tracer.trace(nowNanos, event);
@@ -65,7 +65,7 @@ final class Tracers implements Tracer {
 
   @Override
   public boolean wants(TraceEvent.Level level) {
-    for (Entry each : all) {
+    for (Entry each : entries) {
       try {
         if (each.tracer.wants(level)) {
           return true;

@@ -1,8 +1,12 @@
-/// All that a feature knows of its node: [dev.dcore.node.context.NodeContext] is the bridge to the
-/// node's loop, [dev.dcore.node.context.Scheduler] gives threads and clocks, and
-/// [dev.dcore.node.context.Feature] is how the node starts and stops a feature. Start with these.
+/// The runtime shared by a node's *features*: its components, such as queues. Start with these
+/// types:
 ///
-/// Invariant: this package never runs a user's code on the node's loop, and knows no feature.
+/// - [dev.dcore.node.context.NodeContext] sends requests to the node's event loop.
+/// - [dev.dcore.node.context.Scheduler] provides threads and clocks.
+/// - [dev.dcore.node.context.Feature] has the hooks that start and stop a feature.
+///
+/// Invariant: this package never runs user code on the event loop, and never depends on a
+/// particular feature.
 @NullMarked
 package dev.dcore.node.context;
 

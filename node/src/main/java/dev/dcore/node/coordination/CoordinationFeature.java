@@ -44,7 +44,7 @@ public final class CoordinationFeature implements Feature {
     this.sessions = new Sessions(context.name(), store::connectShared, store::hasConsensus);
   }
 
-  /// This node's sessions in the store that has the shared keys and values.
+  /// Returns this node's sessions in the cluster's shared key-value store.
   public Sessions sessions() {
     return sessions;
   }
@@ -58,8 +58,8 @@ public final class CoordinationFeature implements Feature {
     }
     String key = coordinator.name() + " " + coordinator.where();
     Registry existing = connections.get(key);
-    // share() marks the connection as having several users, and returns false if it is already
-    // closed.
+    // Reuse the connection unless it is closed. Only a LinearizableStore can be closed. Its share()
+    // returns false in that case, and otherwise marks it as having several users.
     if (existing != null && (!(existing instanceof LinearizableStore session) || session.share())) {
       return coordinator.type().cast(existing);
     }
@@ -91,29 +91,29 @@ public final class CoordinationFeature implements Feature {
       // Start revoking the leases before closing, because the revocation may need one of the
       // connections.
       CompletableFuture<?> revoked = store.revokeLeases();
-      close(true);
+      close(/* release= */ true);
       revoked.join();
     } else {
-      close(false);
+      close(/* release= */ false);
     }
   }
 
   @Override
   public void halt() {
-    close(false);
+    close(/* release= */ false);
   }
 
   /// Ends all sessions before closing any connection, because sessions may share a connection.
   private synchronized void close(boolean release) {
     closed = true;
-    List<LinearizableStore> users =
+    List<LinearizableStore> stores =
         connections.values().stream()
             .filter(LinearizableStore.class::isInstance)
             .map(LinearizableStore.class::cast)
             .toList();
     connections.clear();
-    users.forEach(release ? LinearizableStore::closeForAll : LinearizableStore::abandon);
+    stores.forEach(release ? LinearizableStore::closeForAll : LinearizableStore::abandon);
     sessions.close(release);
-    users.forEach(each -> each.store().close());
+    stores.forEach(each -> each.store().close());
   }
 }

@@ -82,14 +82,14 @@ public final class Sessions {
 
   /// Checks that all members share one linearizable store.
   ///
-  /// @param what the feature that needs the shared store, for the error message
+  /// @param feature the feature that needs the shared store, for the error message
   /// @throws IllegalStateException if each member has only a local store
-  public void requireShared(String what) {
+  public void requireShared(String feature) {
     if (!isShared()) {
       throw new IllegalStateException(
           name
               + " shares no store with consensus, which is required for "
-              + what
+              + feature
               + ": use the coordinator raft, etcd or zookeeper");
     }
   }

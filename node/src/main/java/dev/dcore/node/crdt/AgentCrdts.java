@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Gives a client access to CRDTs. Each operation is sent to the agent (server) that the client is
 /// connected to, and runs on that agent's replica.
 ///
+/// @param stop the client's shutdown procedure, which closes the subscriptions
+/// @param order the queue that keeps this client's updates in order
 /// @param explain a function that converts the exception of a failed call into the exception that
 ///   the caller sees
 public record AgentCrdts(
@@ -40,7 +42,7 @@ public record AgentCrdts(
         quorum,
         agents.waiting(quorum.timeout()).timeout(),
         sum ->
-            ask(CrdtApi.ADD, new CrdtApi.Add(counter, sum, level(quorum)), quorum.timeout())
+            callBlocking(CrdtApi.ADD, new CrdtApi.Add(counter, sum, level(quorum)), quorum.timeout())
                 .count());
   }
 
@@ -56,7 +58,7 @@ public record AgentCrdts(
         changes.stream().map(change -> Texts.of(change.key())).toList(),
         agents.waiting(quorum.timeout()).timeout(),
         () -> {
-          var _ = ask(CrdtApi.UPDATE, update, quorum.timeout());
+          var _ = callBlocking(CrdtApi.UPDATE, update, quorum.timeout());
           return null;
         });
   }
@@ -143,11 +145,11 @@ public record AgentCrdts(
 
   private <Q, A, R> CompletableFuture<R> call(
       Endpoint<Q, A> endpoint, Q request, Duration wait, Function<A, R> reader) {
-    return agents.scheduler().supply(() -> reader.apply(ask(endpoint, request, wait)));
+    return agents.scheduler().supply(() -> reader.apply(callBlocking(endpoint, request, wait)));
   }
 
   /// @param wait how long the agent may wait for other replicas
-  private <Q, A> A ask(Endpoint<Q, A> endpoint, Q request, Duration wait) throws DcoreException {
+  private <Q, A> A callBlocking(Endpoint<Q, A> endpoint, Q request, Duration wait) throws DcoreException {
     try {
       return agents.waiting(wait).call(endpoint, request);
     } catch (DcoreException e) {

@@ -23,10 +23,10 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The operations on replicated data types (CRDTs). Values are opaque bytes.
+/// The admin API endpoints for replicated data types (CRDTs). Values are opaque bytes.
 ///
-/// Entry cursors and causal contexts are declared as bytes, because they can exceed the length
-/// limit of a text parameter.
+/// The parameters `from` (a page cursor) and `replaces` (a causal context) hold text. Some requests
+/// declare them as bytes, because they can exceed the length limit of a text parameter.
 @SuppressWarnings("ArrayRecordComponent") // Values are only passed on.
 public final class CrdtApi {
   /// Maximum body size of a batch update. The largest batch fits even if JSON escapes each byte as
@@ -35,9 +35,9 @@ public final class CrdtApi {
 
   static final String KEY = "A map's key or a set's element. Omit it for the other types.";
   static final String FROM = "The `next` value of the previous page.";
-  static final String NEXT = "Pass this as `from` for the next page. Absent on the last.";
+  static final String NEXT = "Pass this as `from` for the next page. Absent on the last page.";
   static final String TTL =
-      "Removes the written entries of a set or map after this time, unless they are written again.";
+      "The time to live of the set or map entries. They expire unless they are written again.";
   static final String REPLACES =
       "The `context` of an earlier read. The write then replaces only the values of that read.";
 
@@ -50,8 +50,7 @@ public final class CrdtApi {
   public static final Endpoint<Put, Written> PUT =
       Endpoint.put(
               "/v1/crdt",
-              "Writes the request body to a register or a map's key, joins it into a custom "
-                  + "object, adds an element to a set, or enables a flag.")
+              "Updates an object according to its type: sets a register or a map's key to the" + " request body, merges the body into a custom object, adds an element to a" + " set, or enables a flag.")
           .takes(Put.class)
           .returns(Written.class)
           .needs(Need.write(VALUES, request -> request.target().name()));
@@ -70,7 +69,7 @@ public final class CrdtApi {
           .needs(Need.write(VALUES, request -> request.target().name()));
 
   public static final Endpoint<Clear, Written> CLEAR =
-      Endpoint.post("/v1/crdt/clear", "Removes all entries of an object that the agent has.")
+      Endpoint.post("/v1/crdt/clear", "Removes all of an object's entries known to this agent.")
           .takes(Clear.class)
           .returns(Written.class)
           .needs(Need.write(VALUES, request -> request.target().name()));
@@ -82,7 +81,7 @@ public final class CrdtApi {
           .needs(Need.read(VALUES, request -> request.target().name()));
 
   public static final Endpoint<Scan, EntryPage> ENTRIES =
-      Endpoint.get("/v1/crdt/entries", "Returns the agent's entries of a set or map, by key.")
+      Endpoint.get("/v1/crdt/entries", "Lists this agent's entries of a set or map, in key order.")
           .takes(Scan.class)
           .returns(EntryPage.class)
           .needs(Need.read(VALUES, request -> request.target().name()));
@@ -94,18 +93,18 @@ public final class CrdtApi {
           .needs(Need.read(VALUES, Target::name));
 
   public static final Endpoint<ListObjects, ObjectPage> LIST =
-      Endpoint.get("/v1/crdt/list", "Lists the replicated objects that the agent has, by name.")
+      Endpoint.get("/v1/crdt/list", "Lists the replicated objects on this agent, in name order.")
           .takes(ListObjects.class)
           .returns(ObjectPage.class)
           .needs(Need.filtered(VALUES));
 
   public static final Endpoint<None, ReplicaStatus> STATUS =
-      Endpoint.get("/v1/crdt/status", "Returns how far the other replicas differ from the agent's.")
+      Endpoint.get("/v1/crdt/status", "Returns the replication lag between this agent and the other replicas.")
           .returns(ReplicaStatus.class)
           .needs(Role.READ);
 
   public static final Endpoint<Forget, Forgotten> FORGET =
-      Endpoint.post("/v1/crdt/forget", "Stops counting a member that is gone as a replica.")
+      Endpoint.post("/v1/crdt/forget", "Removes a permanently lost member from the set of replicas.")
           .takes(Forget.class)
           .returns(Forgotten.class)
           .needs(Role.ADMINISTER)
@@ -141,7 +140,7 @@ public final class CrdtApi {
 
   public record Add(
       String name,
-      @Param(value = "May be negative.", min = Long.MIN_VALUE, orElse = "1") long amount,
+      @Param(value = "The amount to add, which may be negative.", min = Long.MIN_VALUE, orElse = "1") long amount,
       Level level) {}
 
   public record Counted(
@@ -167,7 +166,7 @@ public final class CrdtApi {
 
   public record Edit(
       @Field(value = KEY, optional = true) @Nullable String key,
-      @Field(value = "Absent to remove the key.", optional = true) byte @Nullable [] value,
+      @Field(value = "The new value. Omit it to remove the key.", optional = true) byte @Nullable [] value,
       @Field(value = REPLACES, optional = true) @Nullable String replaces) {}
 
   public record Clear(Target target, Level level) {}
@@ -181,9 +180,9 @@ public final class CrdtApi {
       @Field("Whether the key has a value, the set has the element, or the flag is enabled.")
           boolean exists,
       @Field(value = "A counter's value.", optional = true) @Nullable Long count,
-      @Field("The last writer's value first. Only multi-value and custom types have several.")
+      @Field("The values, newest first. Only multi-value and custom types can have several.")
           List<Value> values,
-      @Field("Identifies these values, for `replaces`.") String context) {
+      @Field("The causal context. Pass it as `replaces` to overwrite exactly these values.") String context) {
     static EntryInfo of(Kind kind, Item item) {
       boolean contextPerValue = kind == Kind.CUSTOM && item.values().size() > 1;
       List<Value> values = new ArrayList<>();
@@ -214,7 +213,7 @@ public final class CrdtApi {
   public record Value(
       byte[] value,
       @Field(
-              value = "Identifies one of several states of a custom type, for `replaces`.",
+              value = "Set if a custom object has several states. Pass it as `replaces` to overwrite" + " only this state.",
               optional = true)
           @Nullable String context) {}
 
@@ -237,14 +236,13 @@ public final class CrdtApi {
   public record Changed(
       @Field(
               value =
-                  "Discard what you know of the object, because all its entries follow. Sent "
-                      + "first, and whenever the client has fallen too far behind.",
+                  "If true, discard your copy of the object; all its entries follow. This happens" + " when the stream starts, and whenever the client falls too far behind.",
               optional = true)
           boolean resync,
       @Field(optional = true) @Nullable EntryInfo entry) {}
 
   public record ListObjects(
-      @Param("Lists only names that begin with this.") @Nullable String prefix,
+      @Param("Lists only names that begin with this prefix.") @Nullable String prefix,
       @Param(FROM) @Nullable String from) {}
 
   public record ObjectPage(
@@ -260,8 +258,8 @@ public final class CrdtApi {
       long objects,
       long entries,
       long bytes,
-      @Field("Equal on replicas that hold the same data.") String digest,
-      @Field("The number of replicas that quorums count.") int configured,
+      @Field("A hash that is equal on replicas with the same data.") String digest,
+      @Field("The number of replicas from which quorum sizes are computed.") int configured,
       List<ReplicaInfo> replicas,
       @Field(value = "The agent's `--crdt-replicas`.", optional = true) @Nullable Integer minimum) {
     static ReplicaStatus of(String agent, Status status) {
@@ -281,8 +279,8 @@ public final class CrdtApi {
   public record ReplicaInfo(
       String member,
       boolean reachable,
-      @Field("The updates that the member lacked when it last reported.") long behind,
-      @Field("The member's updates that the agent lacks.") long ahead,
+      @Field("The number of updates that the member was missing at its last report.") long behind,
+      @Field("The number of the member's updates that this agent is missing.") long ahead,
       @Field(value = "The time since the agent last had all of the member's data.", optional = true)
           @Nullable Duration agreedMillis) {
     static ReplicaInfo of(Status.Peer peer) {

@@ -24,7 +24,7 @@ public final class CrdtNames {
     ObjectId id = new ObjectId(name, kind);
     if (id.equals(GossipStore.MAP)) {
       throw new IllegalArgumentException(
-          describe(id) + " holds the keys of the coordinator gossip: choose another name");
+          describe(id) + " is reserved for the gossip coordinator: choose another name");
     }
     return id;
   }

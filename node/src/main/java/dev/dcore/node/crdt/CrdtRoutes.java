@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the HTTP endpoints of [CrdtApi] from this node's replica of the CRDTs.
 record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
-  /// A page ends once its keys and values exceed this size.
+  /// The size limit of a page. No more entries are added once its keys and values exceed it.
   private static final int PAGE_BYTES = 256 << 10;
 
   /// The memory reserved for the JSON of one page.
@@ -54,7 +54,7 @@ record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
     server.serve(CrdtApi.LIST, this::list);
     server.serve(CrdtApi.STATUS, _ -> await(replica.status()));
     server.serve(
-        CrdtApi.FORGET, asked -> new Forgotten(agent, await(replica.forget(asked.member()))));
+        CrdtApi.FORGET, request -> new Forgotten(agent, await(replica.forget(request.member()))));
   }
 
   private Counted add(CrdtApi.Add add) throws RequestRefused {
@@ -87,11 +87,11 @@ record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
   }
 
   private static Change change(Kind kind, Edit edit) throws DcoreException {
-    byte[] key = ReplicatedObject.key(key(kind, edit.key()));
+    byte[] key = ReplicatedObject.encodeKey(key(kind, edit.key()));
     byte[] value = edit.value();
     String replaces = edit.replaces();
     if (value == null) {
-      require(replaces == null, "a removal takes no `replaces`");
+      require(replaces == null, "`replaces` cannot be used with a removal");
       return new Change.Delete(key);
     }
     require(kind != Kind.COUNTER, "a counter cannot be set: add to it");
@@ -121,9 +121,9 @@ record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
     return parameter == null ? null : Texts.of(parameter);
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 

@@ -35,12 +35,12 @@ public record CrdtSession(
         replica, new Merges(replica, scheduler), new LastReads(), payloads, TIMEOUT, true);
   }
 
-  public CrdtSession within(Duration other) {
-    return new CrdtSession(replica, merges, lastReads, payloads, other, keepsUnknownFields);
+  public CrdtSession within(Duration newTimeout) {
+    return new CrdtSession(replica, merges, lastReads, payloads, newTimeout, keepsUnknownFields);
   }
 
-  public CrdtSession with(Payloads other) {
-    return new CrdtSession(replica, merges, lastReads, other, timeout, keepsUnknownFields);
+  public CrdtSession with(Payloads newPayloads) {
+    return new CrdtSession(replica, merges, lastReads, newPayloads, timeout, keepsUnknownFields);
   }
 
   CrdtSession discardingUnknownFields() {

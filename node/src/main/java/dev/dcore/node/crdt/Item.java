@@ -42,15 +42,17 @@ public record Item(
         visibleSiblings.stream().map(Sibling::dot).toList());
   }
 
-  Dot dotOf(int value) throws DcoreException {
+  /// Returns the dot of the value at this index. An update needs it to leave a value with unknown
+  /// fields in place. Older agents do not send a dot for each value.
+  Dot dotOf(int index) throws DcoreException {
     if (dots.size() == 1) {
       return dots.getFirst();
     } else if (valueDots.isEmpty()) {
       throw new DcoreException(
           ErrorCode.UNSUPPORTED,
-          "the state has fields that this program's class lacks, and its agent is too old to keep them: upgrade the agent");
+          "the stored state has fields that this program's class lacks, and the agent is too old" + " to preserve them: upgrade the agent");
     }
-    return valueDots.get(value);
+    return valueDots.get(index);
   }
 
   public boolean exists() {

@@ -46,6 +46,7 @@ final class ItemWatch implements Watch<Notice> {
   // Scanned items that have not been returned yet. This field and the next two are confined to the
   // polling thread.
   private final Queue<Item> scanned = new ArrayDeque<>();
+  /// The cursor of the next page to scan, or null if no scan is in progress.
   private byte @Nullable [] scanFrom;
   private final Backoff backoff;
 
@@ -69,12 +70,12 @@ final class ItemWatch implements Watch<Notice> {
   /// @throws IllegalStateException if the node is stopped or overloaded
   void open() {
     if (!context.tell(subscription, _ -> {})) {
-      throw refuse();
+      throw closeAsRejected();
     }
   }
 
   /// Closes a watch whose subscription the node rejected, and returns the exception to throw.
-  IllegalStateException refuse() {
+  IllegalStateException closeAsRejected() {
     close();
     return context.isStopped()
         ? new IllegalStateException("the node is stopped")
@@ -145,6 +146,7 @@ final class ItemWatch implements Watch<Notice> {
       Page<Item> page = replica.scan(object, from, ReplicatedObject.PAGE_ITEMS).get();
       scanned.addAll(page.items());
       scanFrom = page.next();
+      // An object without keys, such as a counter, has one item. Report it even if it is unset.
       if (!object.kind().keyed()) {
         scanFrom = null;
         if (scanned.isEmpty()) {

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 /// Gives a member access to CRDTs. Each operation is sent as a request (a *question*) to the local
 /// replica, which runs on the member's event loop.
 final class LocalCrdts implements CrdtPort {
-  /// The minimum time that a stopping node gets to hand its CRDT updates over to other replicas. A
-  /// minimum is needed because applications and resources stop first, and may use up the whole stop
-  /// timeout. In that case this time is taken from [OrderlyStop#CLEANUP].
+  /// The minimum time that a stopping node gets to send its CRDT updates to other replicas. Other
+  /// components stop first, and may use up the whole stop timeout. The handover then runs during
+  /// the grace period that follows the timeout, [OrderlyStop#CLEANUP].
   private static final long HAND_OVER_NANOS_MIN = OrderlyStop.CLEANUP.toNanos() / 3;
 
   /// Maximum number of objects per page of a listing, which is at most about 200 KB of JSON.
@@ -43,7 +43,7 @@ final class LocalCrdts implements CrdtPort {
 
   private final NodeContext context;
   private final Set<ItemWatch> watches = new OrderedSet<>();
-  private final AtomicBoolean awaitsStop = new AtomicBoolean();
+  private final AtomicBoolean stopListenerRegistered = new AtomicBoolean();
 
   /// Why the replica has stopped. Tracked only after the first watch is opened.
   private volatile @Nullable String stopReason;
@@ -79,11 +79,11 @@ final class LocalCrdts implements CrdtPort {
     var update =
         new Questions.Update(
             object, changes, quorum.level(), quorum.timeout().toNanos(), caller, ttlMillis);
-    return ask(update, reader, LocalCrdts::ofWrite);
+    return ask(update, reader, LocalCrdts::writeFailure);
   }
 
-  private static Throwable ofWrite(Throwable cause) {
-    return Failures.ofWrite(cause, why -> new DcoreException(ErrorCode.INDETERMINATE, why));
+  private static Throwable writeFailure(Throwable cause) {
+    return Failures.ofWrite(cause, reason -> new DcoreException(ErrorCode.INDETERMINATE, reason));
   }
 
   @Override
@@ -128,15 +128,15 @@ final class LocalCrdts implements CrdtPort {
 
   @Override
   public CompletableFuture<Boolean> forget(String member) {
-    return ask(new Questions.Forget(member), enrolled -> enrolled, LocalCrdts::ofWrite);
+    return ask(new Questions.Forget(member), wasReplica -> wasReplica, LocalCrdts::writeFailure);
   }
 
   @Override
   public Subscription subscribe(ObjectId object, Consumer<Notice> listener) {
     ItemWatch watch = watch(object);
-    String why = stopReason;
-    if (why != null) {
-      endWatches(why);
+    String reason = stopReason;
+    if (reason != null) {
+      endWatches(reason);
     }
     return context.subscribe(watch, listener);
   }
@@ -148,9 +148,9 @@ final class LocalCrdts implements CrdtPort {
     ItemWatch watch = new ItemWatch(context, this, object, watches::remove);
     watches.add(watch);
     watch.open();
-    if (!awaitsStop.getAndSet(true) && !context.tell(new Questions.AwaitStop(), this::onStopped)) {
-      awaitsStop.set(false);
-      throw watch.refuse();
+    if (!stopListenerRegistered.getAndSet(true) && !context.tell(new Questions.AwaitStop(), this::onStopped)) {
+      stopListenerRegistered.set(false);
+      throw watch.closeAsRejected();
     }
     return watch;
   }
@@ -159,22 +159,22 @@ final class LocalCrdts implements CrdtPort {
   /// agent.
   ItemWatch watchForClient(ObjectId object) throws DcoreException {
     ItemWatch watch = watch(object);
-    String why = stopReason;
-    if (why != null) {
+    String reason = stopReason;
+    if (reason != null) {
       watch.close();
-      throw new DcoreException(ErrorCode.UNAVAILABLE, why);
+      throw new DcoreException(ErrorCode.UNAVAILABLE, reason);
     }
     return watch;
   }
 
-  private void onStopped(String why) {
-    stopReason = why;
-    context.scheduler().execute(() -> endWatches(why));
+  private void onStopped(String reason) {
+    stopReason = reason;
+    context.scheduler().execute(() -> endWatches(reason));
   }
 
   /// Closes the watches and logs a warning. A member's own listeners cannot fail over, and have no
   /// other way to learn of the failure.
-  private void endWatches(String why) {
+  private void endWatches(String reason) {
     Set<ObjectId> logged = new LinkedHashSet<>();
     for (ItemWatch watch : List.copyOf(watches)) {
       watch.close();
@@ -184,7 +184,7 @@ final class LocalCrdts implements CrdtPort {
                 "Listeners of {} receive no more changes from {}: {}",
                 CrdtNames.describe(watch.object()),
                 context.name(),
-                why);
+                reason);
       }
     }
   }

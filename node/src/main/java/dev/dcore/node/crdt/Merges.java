@@ -50,7 +50,7 @@ public final class Merges {
   /// The identity under which this program updates one object. Only a running [Step] may use it.
   public final class LocalWriter {
     private @Nullable Writer writer;
-    private byte @Nullable [] last;
+    private byte @Nullable [] lastResult;
 
     private LocalWriter() {}
 
@@ -60,9 +60,9 @@ public final class Merges {
     /// deletion or a failover, the state may lack this writer's last update, and a sequence number
     /// would be used twice. In that case, this method switches to a new id.
     public Writer writer(Inclusion state) throws DcoreException {
-      if (writer == null || (last != null && !state.includes(last))) {
+      if (writer == null || (lastResult != null && !state.includes(lastResult))) {
         writer = new Writer(0, 0, scheduler.random().nextLong());
-        last = null;
+        lastResult = null;
       }
       return writer;
     }
@@ -94,7 +94,7 @@ public final class Merges {
     if (updates == null) {
       updates = new ArrayList<>();
       waiting.put(target, updates);
-      scheduler.start("dcore-merge", () -> serve(target));
+      scheduler.start("dcore-merge", () -> processQueue(target));
     } else if (updates.size() >= Limits.PENDING_MAX) {
       throw new DcoreException(
           ErrorCode.OVERLOADED,
@@ -105,7 +105,7 @@ public final class Merges {
     return update.result;
   }
 
-  private void serve(Target target) {
+  private void processQueue(Target target) {
     LocalWriter localWriter = localWriter(target);
     for (List<Update> updates = take(target); !updates.isEmpty(); updates = take(target)) {
       try {
@@ -121,29 +121,32 @@ public final class Merges {
     Quorum quorum = updates.getFirst().quorum;
     Item read = replica.read(target.object, target.key, quorum).join();
     List<byte[]> values = read.values();
-    List<Runnable> answers = new ArrayList<>();
+    List<Runnable> completions = new ArrayList<>();
     long ttlMillis = 0;
     for (Update update : updates) {
       try {
         values = update.step.apply(values, localWriter);
         byte[] result = values.getFirst();
-        localWriter.last = result;
+        localWriter.lastResult = result;
         ttlMillis = update.ttlMillis;
-        answers.add(() -> update.result.complete(result));
+        completions.add(() -> update.result.complete(result));
       } catch (Throwable e) {
         update.result.completeExceptionally(e);
       }
-      boolean _ = Thread.interrupted(); // One caller's interrupt is not meant for the next.
+      // Clear any interrupt that this step left, so that it does not affect the next step.
+      boolean _ = Thread.interrupted();
     }
-    if (!answers.isEmpty()) {
+    if (!completions.isEmpty()) {
       replica.write(target.object, changes(target, read, values), ttlMillis, quorum).join();
-      answers.forEach(Runnable::run);
+      completions.forEach(Runnable::run);
     }
   }
 
-  /// Returns the changes that leave the key with exactly these values. A value that came from the
-  /// read, as recognized by array identity, is not written again. It thus keeps its *dot*, the id
-  /// of the write that created it, so a concurrent write that refers to that dot still replaces it.
+  /// Returns the changes that leave the key with exactly these values.
+  ///
+  /// A value that the updates left untouched (the same array as in `read`) is not written again.
+  /// Rewriting it would give it a new write id (*dot*). A concurrent write that replaces the old
+  /// dot would then fail to remove the value.
   private static List<Change> changes(Target target, Item read, List<byte[]> values)
       throws DcoreException {
     List<Dot> replaced = new ArrayList<>(read.dots());

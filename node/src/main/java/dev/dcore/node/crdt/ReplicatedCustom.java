@@ -45,7 +45,7 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
           // state includes an update if joining the two changes nothing.
           Writer writer = localWriter.writer(earlier -> state.join(decode(earlier)).equals(state));
           byte[] encodedResult = encode(state.join(change.apply(state, writer)));
-          return Stream.concat(Stream.of(encodedResult), values.incomplete(WHOLE, stored).stream())
+          return Stream.concat(Stream.of(encodedResult), values.statesWithUnknownFields(WHOLE, stored).stream())
               .toList();
         };
     return decode(object.merge(WHOLE, step, level));
@@ -74,21 +74,22 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
     return state;
   }
 
-  /// Joins two states in both orders, and keeps the result with more information.
+  /// Joins two states in both orders, and keeps the result that has more of its fields set.
   ///
-  /// A join is normally commutative, but not when programs use different versions of the class. An
-  /// older version drops unknown fields when it copies a register's value or a set's element. The
-  /// join treats that incomplete copy and the original as the same write, and could return either.
-  private T join(T one, T other) throws DcoreException {
-    T forward = one.join(other);
-    T backward = other.join(one);
-    return forward.equals(backward) || information(forward) >= information(backward)
+  /// The order can matter when programs use different versions of the class. Suppose that an older
+  /// program copied a set's element into its own state, and dropped a field that it does not know.
+  /// Both states now hold the same write, so `join` keeps just one copy, and which one depends on
+  /// the order. This method picks the order that keeps the complete copy.
+  private T join(T left, T right) throws DcoreException {
+    T forward = left.join(right);
+    T backward = right.join(left);
+    return forward.equals(backward) || dataScore(forward) >= dataScore(backward)
         ? forward
         : backward;
   }
 
-  private int information(T state) throws DcoreException {
-    return defaults.information(object.encode(state, values.type()));
+  private int dataScore(T state) throws DcoreException {
+    return defaults.dataScore(object.encode(state, values.type()));
   }
 
   private T decode(byte[] stored) throws DcoreException {
@@ -101,7 +102,7 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
 
   private byte[] encode(T state) throws DcoreException {
     try {
-      return ReplicatedObject.value(defaults.withNulls(object.encode(state, values.type())));
+      return ReplicatedObject.requireValueFits(defaults.withNulls(object.encode(state, values.type())));
     } catch (IOException e) {
       throw ReplicatedObject.unencodable(e);
     }

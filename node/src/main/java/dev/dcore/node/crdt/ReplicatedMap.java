@@ -44,7 +44,7 @@ public final class ReplicatedMap<V> extends CrdtMap<V> {
       throws DcoreException, InterruptedException {
     List<Change> changes = new ArrayList<>(entries.size());
     for (Map.Entry<String, V> each : entries.entrySet()) {
-      changes.add(values.putting(each.getKey(), each.getValue()));
+      changes.add(values.buildPut(each.getKey(), each.getValue()));
     }
     object.writeAll(changes, level);
   }

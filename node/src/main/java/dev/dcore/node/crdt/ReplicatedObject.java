@@ -72,7 +72,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
 
   public CompletableFuture<Void> put(String key, byte[] value, Consistency level) {
     try {
-      return write(List.of(putting(key, value)), level);
+      return write(List.of(buildPut(key, value)), level);
     } catch (DcoreException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -81,15 +81,15 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
   public CompletableFuture<Void> remove(String key, Consistency level) {
     try {
       session.lastReads().forget(id, key);
-      return write(List.of(new Change.Delete(key(key))), level);
+      return write(List.of(new Change.Delete(encodeKey(key))), level);
     } catch (DcoreException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
   /// Returns the change that writes a value, after checking the size limits.
-  public Change putting(String key, byte[] value) throws DcoreException {
-    return new Change.Put(key(key), value(value));
+  public Change buildPut(String key, byte[] value) throws DcoreException {
+    return new Change.Put(encodeKey(key), requireValueFits(value));
   }
 
   /// Writes any number of changes, in batches.
@@ -167,7 +167,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
 
   public byte[] merge(String key, Merges.Step step, Consistency level)
       throws DcoreException, InterruptedException {
-    byte[] _ = key(key);
+    byte[] _ = encodeKey(key); // Validates the key.
     return await(session.merges().submit(id, key, ttlMillis, quorum(level), step));
   }
 
@@ -178,7 +178,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
   // --------------------------------------------------------------------------------------- reading
 
   public Item read(String key, Consistency level) throws DcoreException, InterruptedException {
-    byte[] _ = key(key);
+    byte[] _ = encodeKey(key); // Validates the key.
     return await(session.replica().read(id, key, quorum(level)));
   }
 
@@ -259,16 +259,16 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
     return new Quorum(Objects.requireNonNull(level, "the consistency is null"), session.timeout());
   }
 
-  static byte[] key(String key) throws DcoreException {
+  static byte[] encodeKey(String key) throws DcoreException {
     return requireSize(Limits.KEY_BYTES_MAX, "a key or element", Texts.utf8(key));
   }
 
-  static byte[] value(byte[] encoded) throws DcoreException {
+  static byte[] requireValueFits(byte[] encoded) throws DcoreException {
     return requireSize(Limits.VALUE_BYTES_MAX, "a value", encoded);
   }
 
   byte[] encode(Object value, Class<?> type) throws DcoreException {
-    Objects.requireNonNull(value, "the value is null: give an object");
+    Objects.requireNonNull(value, "the value must not be null");
     try {
       return session.payloads().encodeAs(value, type);
     } catch (IOException e) {
@@ -276,16 +276,16 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
     }
   }
 
-  static DcoreException unencodable(IOException why) {
+  static DcoreException unencodable(IOException cause) {
     return new DcoreException(
-        ErrorCode.INVALID_ARGUMENT, "the value cannot be encoded: " + Failures.lineOf(why), why);
+        ErrorCode.INVALID_ARGUMENT, "the value cannot be encoded: " + Failures.lineOf(cause), cause);
   }
 
-  private static byte[] requireSize(int bytesMax, String what, byte[] bytes) throws DcoreException {
+  private static byte[] requireSize(int bytesMax, String description, byte[] bytes) throws DcoreException {
     if (bytes.length > bytesMax) {
       throw new DcoreException(
           ErrorCode.LIMIT_EXCEEDED,
-          what + " may have at most " + bytesMax + " bytes, and this one has " + bytes.length);
+          description + " may have at most " + bytesMax + " bytes, and this one has " + bytes.length);
     }
     return bytes;
   }

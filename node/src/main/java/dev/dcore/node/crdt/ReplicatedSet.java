@@ -38,7 +38,7 @@ public final class ReplicatedSet extends CrdtSet {
       throws DcoreException, InterruptedException {
     List<Change> changes = new ArrayList<>(elements.size());
     for (String each : elements) {
-      changes.add(object.putting(each, PRESENT));
+      changes.add(object.buildPut(each, PRESENT));
     }
     object.writeAll(changes, level);
   }

@@ -83,16 +83,16 @@ public final class SessionCrdts extends Crdts {
 
   @Override
   public List<Summary> list(String prefix) throws DcoreException, InterruptedException {
-    List<Summary> all = new ArrayList<>();
+    List<Summary> summaries = new ArrayList<>();
     for (byte[] from = new byte[0]; from != null; ) {
       Page<Listed> page = await(session.replica().list(Texts.requireEncodable(prefix), from));
       for (Listed each : page.items()) {
         String type = CrdtNames.word(each.object().kind());
-        all.add(new Summary(each.object().name(), type, each.size()));
+        summaries.add(new Summary(each.object().name(), type, each.size()));
       }
       from = page.next();
     }
-    return List.copyOf(all);
+    return List.copyOf(summaries);
   }
 
   @Override

@@ -62,25 +62,25 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
       // Decode a copy, because a merge function may modify the array, and an earlier caller may
       // still be using it.
       V decoded = object.session().payloads().decode(value.clone(), type);
-      return Objects.requireNonNull(decoded, "it is null");
+      return Objects.requireNonNull(decoded, "the decoded value is null");
     } catch (IOException | RuntimeException e) {
       throw unreadable(key, e);
     }
   }
 
-  DcoreException unreadable(String key, Exception why) {
+  DcoreException unreadable(String key, Exception cause) {
     return new DcoreException(
         ErrorCode.FAILED_PRECONDITION,
         "%s cannot be read as %s: %s"
-            .formatted(describe(key), type.getSimpleName(), Failures.lineOf(why)),
-        why);
+            .formatted(describe(key), type.getSimpleName(), Failures.lineOf(cause)),
+        cause);
   }
 
   // --------------------------------------------------------------------------------------- writing
 
   CompletableFuture<Void> put(String key, V value, Consistency level) {
     try {
-      return object.write(List.of(putting(key, value)), level);
+      return object.write(List.of(buildPut(key, value)), level);
     } catch (DcoreException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -88,12 +88,12 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
 
   /// Builds a put without submitting it. The new value inherits any unknown fields from the value
   /// that this program last read for the key.
-  Change putting(String key, V value) throws DcoreException {
-    byte[] name = ReplicatedObject.key(key);
-    List<byte[]> read = object.session().lastReads().values(object.id(), key, type);
-    byte[] encoded = encodeReplacement(key, read, value);
-    onRead(key, read.isEmpty() ? read : List.of(encoded));
-    return new Change.Put(name, encoded);
+  Change buildPut(String key, V value) throws DcoreException {
+    byte[] encodedKey = ReplicatedObject.encodeKey(key);
+    List<byte[]> oldValues = object.session().lastReads().values(object.id(), key, type);
+    byte[] encoded = encodeReplacement(key, oldValues, value);
+    onRead(key, oldValues.isEmpty() ? oldValues : List.of(encoded));
+    return new Change.Put(encodedKey, encoded);
   }
 
   /// Replaces the key's concurrent values with the result of the merge function.
@@ -106,14 +106,13 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
     return decode(key, encoded);
   }
 
-  /// Encodes a value that replaces the values in `read`. Their unknown fields are copied into the
+  /// Encodes a value that replaces the values in `oldValues`. Their unknown fields are copied into the
   /// result, unless the session is set to discard unknown fields.
-  private byte[] encodeReplacement(String key, List<byte[]> read, V value) throws DcoreException {
+  private byte[] encodeReplacement(String key, List<byte[]> oldValues, V value) throws DcoreException {
     byte[] encoded = object.encode(value, type);
     try {
-      return ReplicatedObject.value(
-          object.session().keepsUnknownFields()
-              ? UnknownFields.carry(read, encoded, reencoding())
+      return ReplicatedObject.requireValueFits(object.session().keepsUnknownFields()
+              ? UnknownFields.carry(oldValues, encoded, reencoding())
               : encoded);
     } catch (UnknownFields.WouldBeLost e) {
       throw unwritableError(key, e);
@@ -123,7 +122,7 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
   /// Returns those states of a custom CRDT that have unknown fields, and that this program
   /// therefore cannot decode completely. An update must store these states alongside its result, or
   /// the fields would be lost.
-  List<byte[]> incomplete(String key, List<byte[]> states) throws DcoreException {
+  List<byte[]> statesWithUnknownFields(String key, List<byte[]> states) throws DcoreException {
     List<byte[]> incompleteStates = states.stream().filter(this::hasUnknownFields).toList();
     try {
       for (byte[] state : incompleteStates) {

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// it is sent only after the earlier updates of its keys have completed. Queued additions to the
 /// same counter are combined into one. Thread-safe.
 public final class UpdateOrder {
-  /// How long a client that is closing waits for its pending updates. It waits equally long for its
-  /// pending calls to the store.
+  /// How long a client that is closing waits for its pending updates.
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /// Sends an addition.
@@ -36,15 +35,16 @@ public final class UpdateOrder {
   /// Several additions to one counter, combined into a single request.
   private record Sum(Quorum quorum, AtomicLong amount, CompletableFuture<Long> count) {
     /// Whether an addition can join this sum: it needs the same quorum, and must not overflow.
-    boolean canAdd(long more, Quorum other) {
-      long sum = amount.get() + more;
-      return quorum.equals(other) && !count.isDone() && (sum < amount.get()) == (more < 0);
+    boolean canAdd(long delta, Quorum other) {
+      // Without overflow, the total decreases exactly when `delta` is negative.
+      long sum = amount.get() + delta;
+      return quorum.equals(other) && !count.isDone() && (sum < amount.get()) == (delta < 0);
     }
   }
 
   private final Scheduler scheduler;
 
-  // Guarded by this.
+  // The fields below are guarded by `this`.
 
   /// Maps each key to a future that completes when all pending updates of that key have finished.
   /// These futures never fail.
@@ -87,8 +87,9 @@ public final class UpdateOrder {
             }
             return send.call();
           } finally {
+            // Do this before the caller's callbacks run, because they may update the same key.
             thisUpdateDone.complete(
-                true); // Before the caller's code runs, which may update the key again.
+                true);
           }
         });
   }
@@ -131,11 +132,11 @@ public final class UpdateOrder {
 
   /// Waits for the pending updates, for at most [#CLOSE_TIMEOUT].
   public void drain() {
-    CompletableFuture<?> all;
+    CompletableFuture<?> pending;
     synchronized (this) {
-      all = allOf(completionByKey.values().stream());
+      pending = allOf(completionByKey.values().stream());
     }
-    boolean _ = await(all, CLOSE_TIMEOUT);
+    boolean _ = await(pending, CLOSE_TIMEOUT);
   }
 
   private static CompletableFuture<?> allOf(Stream<CompletableFuture<?>> futures) {

@@ -1,7 +1,9 @@
-/// Replicated data types for members, clients and commands. Start with [ReplicatedObject], which
-/// all public handles use; it reaches a replica through a [CrdtPort].
+/// Replicated data types (CRDTs) for members, clients and the command line. Start with
+/// [ReplicatedObject], on which the public types, such as counters and maps, are built. It accesses
+/// a replica through a [CrdtPort].
 ///
-/// Invariant: this package never runs a user's codec, listener or merge on the node's loop.
+/// Invariant: this package never runs a user's codec, listener or merge function on the node's
+/// event loop.
 @NullMarked
 package dev.dcore.node.crdt;
 

@@ -60,7 +60,7 @@ public final class DashboardApi {
       String coordinator,
       @Field("The holder of the request's token.") String holder,
       @Field("The role of that token.") Role role,
-      @Field("Up to 200 agents.") List<AgentInfo> agents) {}
+      @Field("The status of up to 200 agents.") List<AgentInfo> agents) {}
 
   public record AgentInfo(
       String name,
@@ -71,7 +71,7 @@ public final class DashboardApi {
   public record Details(
       String admin,
       Instant startedAt,
-      @Field("In bytes, like `diskTotal`.") long diskFree,
+      @Field("The free disk space in bytes. `diskTotal` is also in bytes.") long diskFree,
       long diskTotal,
       @Nullable GroupStatus group,
       @Field(value = "Why the replica's status is unavailable.", optional = true)

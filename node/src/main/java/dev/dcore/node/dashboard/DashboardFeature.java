@@ -76,9 +76,10 @@ public final class DashboardFeature implements Feature, Served {
 
   private record Cached(long nanos, List<AgentInfo> agents) {}
 
-  /// The response of an agent that refused a forwarded action.
+  /// The response of an agent that refused a forwarded action. Every response is first decoded as
+  /// this record, to find out whether it is an error.
   ///
-  /// @param refused the HTTP status. It is null if the decoded response is not a refusal.
+  /// @param refused the HTTP error status, or null if the action succeeded
   record Refusal(@Nullable Integer refused, @Nullable String error, @Nullable ErrorCode code) {}
 
   private final NodeContext context;
@@ -114,8 +115,8 @@ public final class DashboardFeature implements Feature, Served {
         DashboardApi.LEAD,
         parameters -> forward(leader(), LEAD, parameters.member(), Leading.class));
     messages.onUnordered(DETAILS, (_, _) -> bytes(details(server.facts())));
-    messages.onUnordered(DRAIN, (on, _) -> outcome(() -> members.drain(text(on).equals("true"))));
-    messages.onUnordered(LEAD, (to, _) -> outcome(() -> lead(text(to))));
+    messages.onUnordered(DRAIN, (on, _) -> runForwarded(() -> members.drain(text(on).equals("true"))));
+    messages.onUnordered(LEAD, (to, _) -> runForwarded(() -> transferLeadership(text(to))));
     if (!context.isStopped()) {
       Subscription _ = context.subscribe(context.memberChanges(), this::remember);
     }
@@ -145,7 +146,7 @@ public final class DashboardFeature implements Feature, Served {
         server.facts().cluster(),
         store.coordinator(),
         client.name(),
-        Objects.requireNonNull(client.role(), "the summary needs a role"),
+        Objects.requireNonNull(client.role(), "a caller of this endpoint must have a role"),
         agents());
   }
 
@@ -179,7 +180,7 @@ public final class DashboardFeature implements Feature, Served {
     } catch (CompletionException e) {
       return new AgentInfo(name, null, String.valueOf(Failures.causeOf(e).getMessage()));
     } catch (IOException _) {
-      return new AgentInfo(name, null, "its response cannot be parsed");
+      return new AgentInfo(name, null, "the agent's response cannot be parsed");
     }
   }
 
@@ -218,7 +219,7 @@ public final class DashboardFeature implements Feature, Served {
     }
   }
 
-  private Leading lead(String to) throws RequestRefused {
+  private Leading transferLeadership(String to) throws RequestRefused {
     Member member =
         context.members().stream()
             .filter(each -> each.name().equals(to))
@@ -246,7 +247,7 @@ public final class DashboardFeature implements Feature, Served {
   }
 
   /// Performs an action that another agent sent through [#forward], and encodes the outcome.
-  private static byte[] outcome(Callable<Record> change) throws Exception {
+  private static byte[] runForwarded(Callable<Record> change) throws Exception {
     try {
       return bytes(change.call());
     } catch (RequestRefused e) {

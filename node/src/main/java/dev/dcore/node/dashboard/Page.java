@@ -45,7 +45,7 @@ final class Page {
 
   static Answer file(String name) throws RequestRefused, IOException {
     if (!name.equals(STYLES) && !SCRIPTS.contains(name)) {
-      throw new RequestRefused(404, "the page has no such file");
+      throw new RequestRefused(404, "the dashboard has no such file");
     }
     return Answer.of(200, name.equals(STYLES) ? "text/css" : "text/javascript", read(name));
   }
@@ -53,7 +53,7 @@ final class Page {
   private static byte[] read(String name) throws IOException {
     try (InputStream in = Page.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IOException("the file " + name + " of the page is missing");
+        throw new IOException("the dashboard resource " + name + " is missing");
       }
       return in.readAllBytes();
     }

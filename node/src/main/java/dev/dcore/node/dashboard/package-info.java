@@ -1,6 +1,6 @@
-/// The page that shows the cluster in a browser, and the operations that only the page needs. Start
-/// at [dev.dcore.node.dashboard.DashboardFeature]; the page's files are resources of this package.
+/// The web dashboard, and the endpoints that only the dashboard uses. Start at
+/// [dev.dcore.node.dashboard.DashboardFeature]. The static files are resources of this package.
 ///
-/// Invariant: the files of the page never hold a secret or any state of the store, since they are
-/// served without a token.
+/// Invariant: the static files never contain secrets or data from the store, because they are
+/// served without authentication.
 package dev.dcore.node.dashboard;

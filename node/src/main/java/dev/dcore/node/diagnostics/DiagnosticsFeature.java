@@ -40,9 +40,9 @@ public final class DiagnosticsFeature implements Feature, Served {
   /// Runs the checks of `dcore doctor`. The method is synchronized, so that concurrent checks
   /// neither overload the disk nor distort each other's timings.
   private synchronized List<Finding> findings() throws InterruptedException {
-    List<Finding> found = new ArrayList<>(MachineChecks.look(context.scheduler()));
-    found.addAll(DiskChecks.look(context.dataDirectory(), context.scheduler()));
-    return found;
+    List<Finding> findings = new ArrayList<>(MachineChecks.run(context.scheduler()));
+    findings.addAll(DiskChecks.run(context.dataDirectory(), context.scheduler()));
+    return findings;
   }
 
   private List<AgentLog.Entry> past(ReadLog request) throws IOException {

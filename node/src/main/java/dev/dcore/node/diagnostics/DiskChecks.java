@@ -26,13 +26,13 @@ public final class DiskChecks {
   private static final Duration SYNC_MAX = Duration.ofSeconds(1);
 
   /// The tolerated clock skew between this machine and its mounted file systems.
-  private static final Duration FUTURE_MAX = Duration.ofMinutes(2);
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(2);
 
   private static final double NANOS_PER_MILLI = 1e6;
 
   private final Path directory;
   private final Scheduler scheduler;
-  private final List<Finding> found = new ArrayList<>();
+  private final List<Finding> findings = new ArrayList<>();
 
   private DiskChecks(Path directory, Scheduler scheduler) {
     this.directory = directory;
@@ -42,14 +42,14 @@ public final class DiskChecks {
   /// Runs all checks, and returns their findings.
   ///
   /// @param directory the data directory, which need not exist yet
-  public static List<Finding> look(Path directory, Scheduler scheduler) {
+  public static List<Finding> run(Path directory, Scheduler scheduler) {
     DiskChecks checks = new DiskChecks(directory, scheduler);
     checks.checkWritable();
     if (Files.isDirectory(directory)) {
       checks.checkPermissions();
       checks.checkFileTimes();
     }
-    return checks.found;
+    return checks.findings;
   }
 
   private void checkWritable() {
@@ -57,7 +57,7 @@ public final class DiskChecks {
     try {
       long nanos = syncOneFile(target);
       String time = String.format(Locale.ROOT, "%.1f ms", nanos / NANOS_PER_MILLI);
-      found.add(
+      findings.add(
           nanos > SYNC_MAX.toNanos()
               ? Finding.wrong(
                   "disk",
@@ -70,9 +70,9 @@ public final class DiskChecks {
     } catch (IOException e) {
       // Suggest no remedy for a full disk here, because the free-space check below does.
       if (Files.isWritable(target) && FileDisk.isFull(target)) {
-        found.add(Finding.wrong("disk", target + " cannot be written, since its disk is full"));
+        findings.add(Finding.wrong("disk", target + " cannot be written, since its disk is full"));
       } else {
-        found.add(
+        findings.add(
             Finding.wrong(
                 "disk", target + " cannot be written: choose another directory with --data-dir"));
       }
@@ -87,13 +87,13 @@ public final class DiskChecks {
     } catch (IOException _) {
       return; // The file system does not report it.
     }
-    String room = (free >> 20) + " MiB are free in " + target;
+    String freeSpace = (free >> 20) + " MiB are free in " + target;
     if (free < FREE_MIN) {
-      found.add(Finding.wrong("disk space", "only " + room + ": free some space"));
+      findings.add(Finding.wrong("disk space", "only " + freeSpace + ": free some space"));
     } else if (free < FREE_WARNING_BYTES) {
-      found.add(Finding.note("disk space", "only " + room + ", which the logs may fill"));
+      findings.add(Finding.note("disk space", "only " + freeSpace + ", which the logs may fill"));
     } else {
-      found.add(Finding.ok("disk space", room));
+      findings.add(Finding.ok("disk space", freeSpace));
     }
   }
 
@@ -123,20 +123,20 @@ public final class DiskChecks {
     try {
       PrivateFiles.requireOwn(directory);
       boolean hasModes = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
-      List<Path> open = PrivateFiles.openToOthers(directory);
-      found.add(
-          open.isEmpty()
+      List<Path> exposed = PrivateFiles.openToOthers(directory);
+      findings.add(
+          exposed.isEmpty()
               ? Finding.ok("privacy", "other users cannot open the files in " + directory)
               : Finding.wrong(
                   "privacy",
                   "other users can open "
-                      + open.getFirst()
-                      + (open.size() == 1 ? "" : " and " + (open.size() - 1) + " more")
+                      + exposed.getFirst()
+                      + (exposed.size() == 1 ? "" : " and " + (exposed.size() - 1) + " more")
                       + ": fix it with "
                       + (hasModes ? "`chmod -R go= " + directory + "`, or with " : "")
                       + "the next `dcore up --detach`"));
     } catch (IOException e) {
-      found.add(Finding.wrong("privacy", String.valueOf(e.getMessage())));
+      findings.add(Finding.wrong("privacy", String.valueOf(e.getMessage())));
     }
   }
 
@@ -144,22 +144,22 @@ public final class DiskChecks {
   private void checkFileTimes() {
     Instant now = scheduler.now();
     try {
-      Optional<Path> ahead =
+      Optional<Path> futureFile =
           PrivateFiles.filesOfNodes(directory, 2).stream()
-              .filter(file -> lastModifiedTime(file).isAfter(now.plus(FUTURE_MAX)))
+              .filter(file -> lastModifiedTime(file).isAfter(now.plus(CLOCK_SKEW_MAX)))
               .findFirst();
-      found.add(
-          ahead.isPresent()
+      findings.add(
+          futureFile.isPresent()
               ? Finding.wrong(
                   "wall clock",
-                  ahead.get()
+                  futureFile.get()
                       + " has the time "
-                      + lastModifiedTime(ahead.get())
+                      + lastModifiedTime(futureFile.get())
                       + ", which is in the future: set this machine's clock")
               : Finding.ok("wall clock", "no file in " + directory + " is from the future"));
     } catch (IOException e) {
-      Object unread = e instanceof AccessDeniedException denied ? denied.getFile() : directory;
-      found.add(Finding.wrong("disk", unread + " cannot be read: run as the user who created it"));
+      Object unreadable = e instanceof AccessDeniedException denied ? denied.getFile() : directory;
+      findings.add(Finding.wrong("disk", unreadable + " cannot be read: run as the user who created it"));
     }
   }
 

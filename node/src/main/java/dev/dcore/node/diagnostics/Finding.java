@@ -13,6 +13,7 @@ public record Finding(
     OK,
     /// Unusual, but not a problem yet.
     NOTE,
+    /// A problem that the operator should fix.
     WRONG;
 
     public String label() {

@@ -40,13 +40,13 @@ public final class MachineChecks {
   private MachineChecks() {}
 
   /// Runs all checks.
-  public static List<Finding> look(Scheduler scheduler) throws InterruptedException {
-    List<Finding> found = new ArrayList<>();
-    found.add(jdk(Runtime.version().feature(), System.getProperty("java.home", "?")));
-    found.add(descriptors(OpenFiles.LIMITS));
-    found.add(clockSource(Path.of("/sys/devices/system/clocksource/clocksource0")));
-    found.add(lateness(schedulingDelayNanos(scheduler)));
-    return found;
+  public static List<Finding> run(Scheduler scheduler) throws InterruptedException {
+    List<Finding> findings = new ArrayList<>();
+    findings.add(jdk(Runtime.version().feature(), System.getProperty("java.home", "?")));
+    findings.add(descriptors(OpenFiles.LIMITS));
+    findings.add(clockSource(Path.of("/sys/devices/system/clocksource/clocksource0")));
+    findings.add(schedulingDelay(schedulingDelayNanos(scheduler)));
+    return findings;
   }
 
   static Finding jdk(int feature, String home) {
@@ -78,7 +78,7 @@ public final class MachineChecks {
     String limit = hardLimit == Long.MAX_VALUE ? "any number of" : Long.toString(hardLimit);
     if (hardLimit < DESCRIPTORS_MIN) {
       return Finding.wrong(
-          check, "only " + limit + " open files are allowed: raise it with `ulimit -Hn 65536`");
+          check, "only " + limit + " open files are allowed: raise the limit with `ulimit -Hn 65536`");
     }
     return hardLimit < DESCRIPTORS_WANTED
         ? Finding.note(
@@ -86,7 +86,7 @@ public final class MachineChecks {
             limit
                 + " open files are allowed, too few for over "
                 + hardLimit / 2
-                + " members: raise it with `ulimit -Hn 65536`")
+                + " members: raise the limit with `ulimit -Hn 65536`")
         : Finding.ok(check, limit + " open files are allowed");
   }
 
@@ -108,37 +108,37 @@ public final class MachineChecks {
     }
   }
 
-  static Finding lateness(long lateNanos) {
-    String late = String.format(Locale.ROOT, "%.1f ms", lateNanos / NANOS_PER_MILLI);
+  static Finding schedulingDelay(long delayNanos) {
+    String delay = String.format(Locale.ROOT, "%.1f ms", delayNanos / NANOS_PER_MILLI);
     String check = "scheduling";
-    if (lateNanos > DELAY_ERROR_THRESHOLD.toNanos()) {
+    if (delayNanos > DELAY_ERROR_THRESHOLD.toNanos()) {
       return Finding.wrong(
           check,
           "a process waited "
-              + late
+              + delay
               + " for the processor, so other members may declare this machine's agents dead: "
               + "stop other programs, or use a machine with more processors");
     }
-    return lateNanos > DELAY_NOTE_THRESHOLD.toNanos()
+    return delayNanos > DELAY_NOTE_THRESHOLD.toNanos()
         ? Finding.note(
-            check, "a process waited " + late + " for the processor: this machine is busy")
-        : Finding.ok(check, "the scheduling delay is at most " + late);
+            check, "a process waited " + delay + " for the processor: this machine is busy")
+        : Finding.ok(check, "the scheduling delay is at most " + delay);
   }
 
   /// Measures the scheduling delay. It sleeps briefly several times, and returns the longest time
   /// that it overslept, ignoring the worst [#OUTLIERS] samples.
   private static long schedulingDelayNanos(Scheduler scheduler) throws InterruptedException {
-    long[] late = new long[SLEEPS];
+    long[] delay = new long[SLEEPS];
     for (int i = 0; i < SLEEPS; i++) {
       long startNanos = scheduler.nanoTime();
       scheduler.sleep(SLEEP);
-      late[i] = Math.max(0, scheduler.nanoTime() - startNanos - SLEEP.toNanos());
+      delay[i] = Math.max(0, scheduler.nanoTime() - startNanos - SLEEP.toNanos());
     }
-    return usual(late);
+    return maxWithoutOutliers(delay);
   }
 
   /// Returns the largest delay after discarding the worst [#OUTLIERS].
-  static long usual(long... lateNanos) {
-    return LongStream.of(lateNanos).sorted().toArray()[lateNanos.length - 1 - OUTLIERS];
+  static long maxWithoutOutliers(long... delayNanos) {
+    return LongStream.of(delayNanos).sorted().toArray()[delayNanos.length - 1 - OUTLIERS];
   }
 }

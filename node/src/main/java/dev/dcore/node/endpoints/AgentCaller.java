@@ -21,9 +21,9 @@ record AgentCaller(AdminClient agent) implements Caller {
   }
 
   @Override
-  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> withdrawn)
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> cancelled)
       throws IOException {
-    return read(endpoint, agent.postUntil(withdrawn, endpoint.target(request)));
+    return read(endpoint, agent.postUntil(cancelled, endpoint.target(request)));
   }
 
   private static <A> A read(Endpoint<?, A> endpoint, Object answer) throws IOException {

@@ -29,9 +29,9 @@ public record AllowedPage<T, C>(List<T> items, @Nullable C next) {
 
   /// Reads the next page of items that the current caller ([Pass#current]) may see.
   ///
-  /// A cursor reveals the name of an item next to the page boundary. This method therefore keeps
-  /// reading source pages until the caller may see the items on both sides of a boundary, or until
-  /// the list ends.
+  /// The returned cursor must not leak a name that the caller may not read. A cursor contains the
+  /// name of either the last item of its page or the first item of the next. This method therefore
+  /// keeps appending source pages until the caller may read both of those items, or the list ends.
   public static <T, C> AllowedPage<T, C> read(
       Kind kind, Function<T, String> name, C cursor, Source<T, C> source) throws RequestRefused {
     Rights rights = Pass.current().rights();
@@ -47,9 +47,9 @@ public record AllowedPage<T, C>(List<T> items, @Nullable C next) {
       if (next == null) {
         return new AllowedPage<>(items, null);
       }
-      boolean endsAllowed = !page.items.isEmpty() && allowed.test(page.items.getLast());
+      boolean lastItemAllowed = !page.items.isEmpty() && allowed.test(page.items.getLast());
       page = source.from(next);
-      if (endsAllowed && !page.items.isEmpty() && allowed.test(page.items.getFirst())) {
+      if (lastItemAllowed && !page.items.isEmpty() && allowed.test(page.items.getFirst())) {
         return new AllowedPage<>(items, next);
       }
     }

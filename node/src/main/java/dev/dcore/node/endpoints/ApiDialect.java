@@ -69,7 +69,7 @@ final class ApiDialect implements Dialect {
   }
 
   @Override
-  @SuppressWarnings("IfChainToSwitch") // It takes a command milliseconds to link one.
+  @SuppressWarnings("IfChainToSwitch") // Linking a pattern switch slows CLI startup.
   public Object write(Object scalar, String where) {
     if (scalar instanceof Number) {
       return scalar;

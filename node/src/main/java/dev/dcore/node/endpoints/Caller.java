@@ -19,10 +19,10 @@ public interface Caller {
     return call(endpoint, None.NONE);
   }
 
-  /// Calls a long-polling endpoint. To cancel the call, complete `withdrawn`; the agent then stops
+  /// Calls a long-polling endpoint. To cancel the call, complete `cancelled`; the agent then stops
   /// waiting and sends no response. If the agent has already sent its response, that response is
   /// still returned.
-  <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> withdrawn)
+  <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> cancelled)
       throws IOException;
 
   <Q, E> Events<E> stream(Endpoint<Q, Events<E>> endpoint, Q request) throws IOException;

@@ -127,7 +127,7 @@ public final class Endpoint<Q, A> {
     return retyped();
   }
 
-  @SuppressWarnings("unchecked") // The types only describe the fields `request` and `answer`.
+  @SuppressWarnings("unchecked") // Q and A merely mirror the fields `request` and `answer`.
   private <R, B> Endpoint<R, B> retyped() {
     return (Endpoint<R, B>) this;
   }
@@ -224,7 +224,7 @@ public final class Endpoint<Q, A> {
 
   /// Returns whether the endpoint declares the permission that it requires. A test checks that all
   /// endpoints do.
-  public boolean namesItsNeed() {
+  public boolean declaresPermission() {
     return need != null;
   }
 
@@ -267,11 +267,11 @@ public final class Endpoint<Q, A> {
 
   /// The body's size limit, or 0 if the operation takes no body.
   public int bodyBytesMax() {
-    int most = 0;
+    int max = 0;
     for (Parameter parameter : Query.parameters(request)) {
-      most = Math.max(most, parameter.bodyBytesMax);
+      max = Math.max(max, parameter.bodyBytesMax);
     }
-    return most;
+    return max;
   }
 
   /// The path and query that a client sends.
@@ -297,11 +297,11 @@ public final class Endpoint<Q, A> {
 
   @SuppressWarnings("unchecked") // See `returns` and `returnsList`.
   A read(Object json) throws IOException {
-    if (!(json instanceof List<?> all)) {
+    if (!(json instanceof List<?> items)) {
       return (A) Json.read(answer, json);
     }
-    List<Object> list = new ArrayList<>(all.size());
-    for (Object each : all) {
+    List<Object> list = new ArrayList<>(items.size());
+    for (Object each : items) {
       list.add(Json.read(answer, each));
     }
     return (A) list;

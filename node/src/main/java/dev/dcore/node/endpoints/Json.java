@@ -54,8 +54,8 @@ public final class Json {
   @SuppressWarnings("ReferenceEquality")
   private static Object escaped(Object value) {
     if (value instanceof String text) {
-      String shown = ShownText.of(text);
-      return shown.equals(text) ? text : shown;
+      String safe = ShownText.of(text);
+      return safe.equals(text) ? text : safe;
     }
     List<@Nullable Object> parts = new ArrayList<>();
     if (value instanceof Record) {
@@ -71,18 +71,19 @@ public final class Json {
     boolean changed = false;
     for (int i = 0; i < parts.size(); i++) {
       Object part = parts.get(i);
-      Object shown = part == null ? null : escaped(part);
-      changed |= shown != part;
-      parts.set(i, shown);
+      Object safe = part == null ? null : escaped(part);
+      changed |= safe != part;
+      parts.set(i, safe);
     }
     if (!changed) {
       return value;
     } else if (value instanceof Map<?, ?> map) {
-      Map<@Nullable Object, @Nullable Object> shown = new LinkedHashMap<>();
+      Map<@Nullable Object, @Nullable Object> safe = new LinkedHashMap<>();
       for (int i = 0; i < map.size(); i++) {
-        shown.put(parts.get(i), parts.get(map.size() + i));
+        // `parts` holds all the keys, followed by all the values.
+        safe.put(parts.get(i), parts.get(map.size() + i));
       }
-      return shown;
+      return safe;
     }
     return value instanceof Record ? Shape.of(value.getClass()).make(parts.toArray()) : parts;
   }

@@ -68,9 +68,12 @@ public record Need<Q>(Role role, @Nullable ByName<Q> byName, boolean confirms) {
   }
 
   /// Returns a copy that also asks the store, before the handler runs, whether the caller's access
-  /// was revoked. Use it for linearizable operations whose handler shares one store session among
-  /// all callers. The store normally checks for revocation with each request ([Pass#call]), but it
-  /// cannot tell the callers of a shared session apart.
+  /// was revoked.
+  ///
+  /// Normally this is unnecessary, because each request to the store identifies the caller, and the
+  /// store checks for revocation ([Pass#call]). Requests from a store session that all callers
+  /// share do not identify the caller. Use this method for linearizable operations that use such a
+  /// session.
   public Need<Q> confirmed() {
     return new Need<>(role, byName, true);
   }

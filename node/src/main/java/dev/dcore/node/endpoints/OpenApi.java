@@ -18,8 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Generates the OpenAPI document of the admin API from its [Endpoint]s. It uses OpenAPI 3.0, the
-/// version that most client generators support. The `sentence` of a parameter or field becomes its
-/// OpenAPI description.
+/// version that most client generators support.
 public final class OpenApi {
   public static final Endpoint<None, Media> DOCUMENT =
       Endpoint.get("/v1/openapi.json", "Returns the OpenAPI 3 description of this API.")
@@ -32,7 +31,7 @@ public final class OpenApi {
   private static final String SCHEME = "token";
 
   private final Map<String, JsonObject> schemas = new TreeMap<>();
-  private final Map<String, Class<?>> named = new TreeMap<>();
+  private final Map<String, Class<?>> typesBySchemaName = new TreeMap<>();
 
   private OpenApi() {}
 
@@ -156,7 +155,7 @@ public final class OpenApi {
     if (parameter.type == byte[].class) {
       content.putAll(content("application/octet-stream", binary()));
     }
-    return withDescription(objectOf("x-bytes-max", parameter.bodyBytesMax), parameter.sentence)
+    return withDescription(objectOf("x-bytes-max", parameter.bodyBytesMax), parameter.description)
         .with("content", content);
   }
 
@@ -167,7 +166,7 @@ public final class OpenApi {
     if (time) {
       schema = schema(long.class).with("x-unit", "milliseconds since 1970");
     }
-    String fallback = Query.fallback(parameter);
+    String defaultText = Query.defaultText(parameter);
     if ("integer".equals(schema.get("type"))) {
       if (parameter.min != Long.MIN_VALUE) {
         schema.put("minimum", parameter.min);
@@ -177,15 +176,15 @@ public final class OpenApi {
       }
       // Publish the default only if it is within the bounds. Otherwise it is an internal marker for
       // "not given", which a client must not send.
-      long number = fallback.isEmpty() ? 0 : Long.parseLong(fallback);
-      if (!fallback.isEmpty() && number >= parameter.min && number <= parameter.max) {
+      long number = defaultText.isEmpty() ? 0 : Long.parseLong(defaultText);
+      if (!defaultText.isEmpty() && number >= parameter.min && number <= parameter.max) {
         schema.put("default", number);
       }
-    } else if (!fallback.isEmpty()) {
+    } else if (!defaultText.isEmpty()) {
       boolean flag = "boolean".equals(schema.get("type"));
-      schema.put("default", flag ? (Object) Boolean.valueOf(fallback) : fallback);
+      schema.put("default", flag ? (Object) Boolean.valueOf(defaultText) : defaultText);
     }
-    return withDescription(objectOf("name", parameter.name), parameter.sentence)
+    return withDescription(objectOf("name", parameter.name), parameter.description)
         .with("in", inPath ? "path" : "query")
         .with("required", inPath || Query.isRequired(parameter))
         .with("schema", schema);
@@ -232,7 +231,7 @@ public final class OpenApi {
     String prefix = outer == type ? "" : outer.getSimpleName().replaceFirst("Api$", "");
     String simpleName = type.getSimpleName();
     String name = simpleName.startsWith(prefix) ? simpleName : prefix + simpleName;
-    Class<?> earlier = named.putIfAbsent(name, type);
+    Class<?> earlier = typesBySchemaName.putIfAbsent(name, type);
     if (earlier == null) {
       JsonObject properties = new JsonObject();
       List<String> required = new ArrayList<>();

@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 /// One parameter of an admin API request. Requests are Java records, so this describes a record
 /// component and the settings of its [Param] annotation.
 final class Parameter {
-  private static final ClassValue<List<Parameter>> ALL =
+  private static final ClassValue<List<Parameter>> BY_REQUEST_TYPE =
       new ClassValue<>() {
         @Override
         protected List<Parameter> computeValue(Class<?> request) {
-          List<Parameter> all = new ArrayList<>();
+          List<Parameter> parameters = new ArrayList<>();
           for (Part part : Shape.of(request).parts) {
-            all.add(new Parameter(part));
+            parameters.add(new Parameter(part));
           }
-          return all;
+          return parameters;
         }
       };
 
@@ -26,7 +26,7 @@ final class Parameter {
   final Class<?> type;
 
   /// The description for the API reference.
-  final @Nullable String sentence;
+  final @Nullable String description;
 
   final long min;
   final long max;
@@ -48,7 +48,7 @@ final class Parameter {
     Param param = part.component.getAnnotation(Param.class);
     name = param == null || param.name().isEmpty() ? part.name : param.name();
     type = part.type;
-    sentence = param == null ? part.sentence : Part.given(param.value());
+    description = param == null ? part.sentence : Part.given(param.value());
     min = param == null ? 0 : param.min();
     max = param == null ? Long.MAX_VALUE : param.max();
     orElse = param == null ? null : Part.given(param.orElse());
@@ -59,6 +59,6 @@ final class Parameter {
 
   /// Returns the parameters of a request type, in declaration order.
   static List<Parameter> of(Class<?> request) {
-    return ALL.get(request);
+    return BY_REQUEST_TYPE.get(request);
   }
 }

@@ -45,13 +45,13 @@ final class Query {
   }
 
   static boolean isRequired(Parameter parameter) {
-    return fallback(parameter).isEmpty()
+    return defaultText(parameter).isEmpty()
         && parameter.type != List.class
         && !parameter.part.isNullable();
   }
 
   /// Returns the default of a parameter as text, or empty if it has none.
-  static String fallback(Parameter parameter) {
+  static String defaultText(Parameter parameter) {
     return parameter.orElse != null
         ? parameter.orElse
         : parameter.type == boolean.class ? "false" : "";
@@ -85,9 +85,9 @@ final class Query {
       } else if (parameter.name.equals(pathVariable)) {
         path.append(encoded(value).replace("+", "%20"));
       } else {
-        for (Object each : value instanceof List<?> all ? all : List.of(value)) {
+        for (Object each : value instanceof List<?> list ? list : List.of(value)) {
           String text = encoded(each);
-          if (text.isEmpty() || !text.equals(fallback(parameter))) {
+          if (text.isEmpty() || !text.equals(defaultText(parameter))) {
             query
                 .append(query.isEmpty() ? '?' : '&')
                 .append(parameter.name)
@@ -174,20 +174,20 @@ final class Query {
     if (parameter.type == List.class) {
       return request.texts(parameter.name);
     }
-    Object given =
+    Object value =
         parameter.type == byte[].class
             ? request.bytesOrNull(parameter.name)
             : request.textOrNull(parameter.name);
-    if (given != null) {
-      return given instanceof String text ? parse(parameter, text) : given;
+    if (value != null) {
+      return value instanceof String text ? parse(parameter, text) : value;
     }
     if (isRequired(parameter)) {
       throw new RequestRefused(BAD_REQUEST, "the parameter " + parameter.name + " is missing");
     }
-    String fallback = fallback(parameter);
-    return fallback.isEmpty()
+    String defaultText = defaultText(parameter);
+    return defaultText.isEmpty()
         ? null
-        : convert(parameter.type, fallback, Long.MIN_VALUE, Long.MAX_VALUE);
+        : convert(parameter.type, defaultText, Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
   private static Object parse(Parameter parameter, String text) throws RequestRefused {

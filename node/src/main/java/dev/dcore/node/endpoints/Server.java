@@ -35,17 +35,17 @@ import java.util.function.Function;
 ///   means that the outcome is unknown.
 /// - A failed call to the node is translated in the same way as by [Routes#await].
 public final class Server {
-  private static final int CITED_CHARS_MAX = 200;
+  private static final int QUOTED_CHARS_MAX = 200;
 
   private final Routes routes;
-  private final BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> table;
+  private final BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> register;
   private final Gate gate;
 
-  /// @param table a callback that registers an endpoint's handler in `routes`
-  public Server(Routes routes, BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> table, Gate gate) {
+  /// @param register a callback that registers an endpoint's handler in `routes`
+  public Server(Routes routes, BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> register, Gate gate) {
     this.gate = gate;
     this.routes = routes;
-    this.table = table;
+    this.register = register;
   }
 
   /// Checks the token of a request.
@@ -83,9 +83,10 @@ public final class Server {
 
   /// Serves an endpoint that streams the events of a watch; see [Routes#stream].
   ///
-  /// @param open opens the watch for a request
-  /// @param first returns the initial events, which are sent before those of the watch
-  /// @param event converts each item of the watch to an event
+  /// @param open a handler that opens the watch for a request
+  /// @param first a function that returns the initial events, which are sent before those of the
+  ///   watch
+  /// @param event a function that converts each item of the watch to an event
   public <Q, E extends Record, T, W extends Watch<T>> void stream(
       Endpoint<Q, Events<E>> endpoint,
       Handler<Q, W> open,
@@ -104,12 +105,12 @@ public final class Server {
         endpoint,
         (arguments, request) ->
             routes.<T, W>stream(
-                () -> opened(each -> open.answer(each, request), arguments),
+                () -> openWatch(each -> open.answer(each, request), arguments),
                 watch -> first.apply(watch).stream().map(Json::object).toList(),
                 next -> Json.object(event.apply(next))));
   }
 
-  private static <Q, W> W opened(Handler<Q, W> open, Q arguments) throws RequestRefused {
+  private static <Q, W> W openWatch(Handler<Q, W> open, Q arguments) throws RequestRefused {
     try {
       return open.answer(arguments);
     } catch (InterruptedException e) {
@@ -124,7 +125,7 @@ public final class Server {
   /// status.
   @SuppressWarnings("unchecked") // The endpoint's request is of the class Q.
   public <Q> void respond(Endpoint<Q, ?> endpoint, HttpHandler<Q, Answer> handler) {
-    table.accept(
+    register.accept(
         endpoint,
         (request, body) -> {
           try {
@@ -166,7 +167,8 @@ public final class Server {
                 new DcoreException(ErrorCode.PERMISSION_DENIED, AccessMachine.WITHDRAWN));
     try (Subscription _ = pass.onEnded(clock, end)) {
       T result = Routes.await(wait);
-      if (!pass.isValid(clock)) { // The wall clock may have jumped.
+      // Check again, because the wall clock may have jumped past the expiry before the timer fired.
+      if (!pass.isValid(clock)) {
         throw new RequestRefused(403, AccessMachine.WITHDRAWN);
       }
       return result;
@@ -176,11 +178,12 @@ public final class Server {
   private static RequestRefused refusal(Exception failure) throws RequestRefused {
     return switch (failure) {
       case RequestRefused refused -> refused;
-      case IllegalArgumentException wrong ->
-          new RequestRefused(400, String.valueOf(wrong.getMessage()));
+      case IllegalArgumentException invalid ->
+          new RequestRefused(400, String.valueOf(invalid.getMessage()));
       case IllegalStateException stopped when !(stopped instanceof Coded) ->
           new Unfinished(stopped);
       case RuntimeException bug when !(bug instanceof IllegalStateException) -> throw bug;
+      // Reuse the translation in Routes.await, which throws a RequestRefused for a failed future.
       default -> Routes.await(CompletableFuture.<RequestRefused>failedFuture(failure));
     };
   }
@@ -222,8 +225,8 @@ public final class Server {
 
   /// Truncates text from a client, so that it can be quoted in an error message.
   public static String cut(String text) {
-    return text.length() <= CITED_CHARS_MAX
+    return text.length() <= QUOTED_CHARS_MAX
         ? text
-        : text.substring(0, text.offsetByCodePoints(0, CITED_CHARS_MAX / 2)) + "…";
+        : text.substring(0, text.offsetByCodePoints(0, QUOTED_CHARS_MAX / 2)) + "…";
   }
 }

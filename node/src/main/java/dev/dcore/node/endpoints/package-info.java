@@ -1,7 +1,8 @@
-/// How an operation of the admin API is declared, served and called. Start at [Endpoint]: the
-/// server, the client, the OpenAPI document and the manual's reference all come from it.
+/// The framework for declaring, serving and calling the operations of the admin API. Start at
+/// [Endpoint]. The server, the client, the OpenAPI document and the API reference are all derived
+/// from these declarations.
 ///
-/// Invariant: this package never names a feature.
+/// Invariant: this package never depends on a particular feature of the node, such as queues.
 @NullMarked
 package dev.dcore.node.endpoints;
 

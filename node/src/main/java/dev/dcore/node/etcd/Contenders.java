@@ -37,9 +37,9 @@ final class Contenders {
 
   /// A contender's place in the queue.
   ///
-  /// @param created the create revision of the contender's key, which orders the queue
+  /// @param createRevision the create revision of the contender's key, which orders the queue
   /// @param revision the store revision at which the key was found to be first in the queue
-  record Turn(long revision, byte[] key, long created, long lease) {}
+  record Position(long revision, byte[] key, long createRevision, long lease) {}
 
   private final EtcdCalls calls;
   private final KvStore watches;
@@ -49,7 +49,7 @@ final class Contenders {
   /// failures, it leaves the contender's key in the queue.
   private final EtcdFailed resumableFailure = new EtcdFailed(EtcdError.TIMEOUT);
 
-  private volatile boolean endsWaits;
+  private volatile boolean rejectsWaits;
 
   Contenders(EtcdCalls calls, KvStore watches) {
     this.calls = calls;
@@ -64,10 +64,10 @@ final class Contenders {
   /// client that the call may have had an effect.
   ///
   /// @param value the key's value, or null to keep the value of an existing key
-  /// @param gone the error to report instead of a timeout if the key is deleted during the wait
+  /// @param keyDeletedError the error to report instead of a timeout if the key is deleted during the wait
   <T> CompletableFuture<T> contend(
-      byte[] name, long lease, byte @Nullable [] value, EtcdError gone, Function<Turn, T> result) {
-    Contender<T> contender = new Contender<>(name, lease != 0, value, gone, result);
+      byte[] name, long lease, byte @Nullable [] value, EtcdError keyDeletedError, Function<Position, T> result) {
+    Contender<T> contender = new Contender<>(name, lease != 0, value, keyDeletedError, result);
     if (lease == 0) {
       contender.then(calls.grant(0, TTL_SECONDS), granted -> contender.join(granted.id()));
     } else {
@@ -82,15 +82,15 @@ final class Contenders {
   }
 
   /// Returns a transaction that runs a step only if the key still has this create revision.
-  static Txn ifCreatedAt(byte[] key, long created, Op step) {
-    return new Txn(List.of(createdAt(key, created)), List.of(step), List.of());
+  static Txn ifCreatedAt(byte[] key, long createRevision, Op step) {
+    return new Txn(List.of(createdAt(key, createRevision)), List.of(step), List.of());
   }
 
   static KeyRange queue(byte[] name) {
     return KeyRange.ofPrefix(Bytes.joined(name, new byte[] {'/'}));
   }
 
-  static KeyRange only(byte[] key) {
+  static KeyRange singleKey(byte[] key) {
     return EtcdKeys.range(key, new byte[0]);
   }
 
@@ -110,14 +110,14 @@ final class Contenders {
   }
 
   /// Returns a future like `call` whose failures are converted to etcd's errors.
-  static <T> CompletableFuture<T> reported(CompletableFuture<T> call) {
+  static <T> CompletableFuture<T> withEtcdErrors(CompletableFuture<T> call) {
     return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(failure(failure)));
   }
 
   /// Fails all calls that are waiting in a queue, and any later call that would have to wait. See
   /// [EtcdService#endWaits].
   void endWaits() {
-    endsWaits = true;
+    rejectsWaits = true;
     waiting.forEach(Contender::endWait);
   }
 
@@ -150,7 +150,7 @@ final class Contenders {
         new EtcdRequest.Filter(0, 0, 0, createdMax));
   }
 
-  private static List<KeyValue> found(EtcdResponse.Txn response, int step) {
+  private static List<KeyValue> rangeResult(EtcdResponse.Txn response, int step) {
     return ((EtcdResponse.Range) response.responses().get(step)).kvs();
   }
 
@@ -163,16 +163,17 @@ final class Contenders {
     private final boolean resumable;
 
     private final byte @Nullable [] value;
-    private final EtcdError gone;
-    private final Function<Turn, T> result;
+    private final EtcdError keyDeletedError;
+    private final Function<Position, T> result;
     private volatile KvStore.@Nullable Batches<KvUpdate> watch;
 
-    /// The revision of the last watch update.
+    /// The revision of the last watch update, which is the lowest starting point for the next
+    /// watch.
     ///
-    /// After each update, the contender reads the queue and starts a new watch. The revision that
-    /// the read reports may already be compacted, and a watch from there would end immediately. The
-    /// new watch therefore starts after the higher of the two revisions. No change is missed,
-    /// because the read ran after the update.
+    /// After each update, the contender rereads the queue, and normally watches from the revision
+    /// that the read reports. That revision may be older than the update and already compacted,
+    /// which would end the watch at once. Skipping ahead to the update misses nothing, because the
+    /// read ran later.
     private volatile long lastUpdateRevision;
 
     /// The transaction that removes this contender from the queue if the call fails. It becomes
@@ -183,12 +184,12 @@ final class Contenders {
         byte[] name,
         boolean resumable,
         byte @Nullable [] value,
-        EtcdError gone,
-        Function<Turn, T> result) {
+        EtcdError keyDeletedError,
+        Function<Position, T> result) {
       this.name = name;
       this.resumable = resumable;
       this.value = value;
-      this.gone = gone;
+      this.keyDeletedError = keyDeletedError;
       this.result = result;
       waiting.add(this);
       var _ =
@@ -200,7 +201,7 @@ final class Contenders {
       byte[] key = Bytes.joined(queue(name).from(), Bytes.utf8(Long.toString(lease, 16)));
       byte[] valueToWrite = value == null ? new byte[0] : value;
       // This put keeps the key's lease, and also its value if no new value was given.
-      Op takeOver = new EtcdRequest.Put(key, valueToWrite, 0, false, value == null, true);
+      boolean keepValue = value == null; Op takeOver = new EtcdRequest.Put(key, valueToWrite, 0, false, keepValue, true);
       Txn join =
           new Txn(
               List.of(createdAt(key, 0)),
@@ -211,25 +212,26 @@ final class Contenders {
 
     private void onJoined(byte[] key, long lease, EtcdResponse.Txn response) {
       long joined = response.revision();
-      long created = response.succeeded() ? joined : found(response, 2).getFirst().createRevision();
-      Turn turn = new Turn(joined, key, created, lease);
-      leaveTxn.complete(leave(turn, joined));
-      if (found(response, 1).getFirst().createRevision() == created) {
-        outcome.complete(result.apply(turn));
+      long createRevision = response.succeeded() ? joined : rangeResult(response, 2).getFirst().createRevision();
+      Position position = new Position(joined, key, createRevision, lease);
+      leaveTxn.complete(leave(position, joined));
+      if (rangeResult(response, 1).getFirst().createRevision() == createRevision) {
+        outcome.complete(result.apply(position));
       } else {
-        findPredecessor(turn);
+        findPredecessor(position);
       }
     }
 
-    /// Builds the transaction that deletes this contender's key. The transaction may reach the
-    /// store long after the client has retried and acquired the lock, so it spares the key in two
-    /// cases:
+    /// Builds the transaction that deletes this contender's key.
     ///
-    /// - A later call has taken the key over.
-    /// - This call took the key over from an earlier call, and the key is first in the queue. The
-    ///   earlier call may hold the lock.
-    private Txn leave(Turn turn, long joined) {
-      Op delete = EtcdRequest.DeleteRange.of(turn.key);
+    /// The transaction must not release a lock that another call with the same lease holds. For
+    /// example, it may reach the store long after the client has retried and acquired the lock. It
+    /// therefore leaves the key in place in two cases:
+    ///
+    /// - A later call has taken the key over, which changed its mod revision.
+    /// - An earlier call created the key, and the key is first in the queue.
+    private Txn leave(Position position, long joined) {
+      Op delete = EtcdRequest.DeleteRange.of(position.key);
       KeyRange queue = queue(name);
       Compare isFirst =
           new Compare(
@@ -237,40 +239,40 @@ final class Contenders {
               Objects.requireNonNull(queue.to()),
               Compare.Target.CREATE,
               Compare.Result.GREATER,
-              turn.created - 1,
+              position.createRevision - 1,
               new byte[0]);
       Op step =
-          turn.created == joined ? delete : new Txn(List.of(isFirst), List.of(), List.of(delete));
+          position.createRevision == joined ? delete : new Txn(List.of(isFirst), List.of(), List.of(delete));
       return new Txn(
-          List.of(Compare.equal(turn.key, Compare.Target.MOD, joined)), List.of(step), List.of());
+          List.of(Compare.equal(position.key, Compare.Target.MOD, joined)), List.of(step), List.of());
     }
 
-    private void findPredecessor(Turn turn) {
+    private void findPredecessor(Position position) {
       if (!outcome.isDone()) {
-        Range predecessor = byCreation(name, SortOrder.DESCEND, turn.created - 1);
+        Range predecessor = byCreation(name, SortOrder.DESCEND, position.createRevision - 1);
         then(
-            calls.txn(ifCreatedAt(turn.key, turn.created, predecessor)),
-            lookup -> onPredecessor(turn, lookup));
+            calls.txn(ifCreatedAt(position.key, position.createRevision, predecessor)),
+            lookup -> onPredecessor(position, lookup));
       }
     }
 
-    private void onPredecessor(Turn turn, EtcdResponse.Txn lookup) {
+    private void onPredecessor(Position position, EtcdResponse.Txn lookup) {
       if (!lookup.succeeded()) {
-        outcome.completeExceptionally(new EtcdFailed(gone));
-      } else if (found(lookup, 0).isEmpty()) {
+        outcome.completeExceptionally(new EtcdFailed(keyDeletedError));
+      } else if (rangeResult(lookup, 0).isEmpty()) {
         outcome.complete(
-            result.apply(new Turn(lookup.revision(), turn.key, turn.created, turn.lease)));
+            result.apply(new Position(lookup.revision(), position.key, position.createRevision, position.lease)));
       } else {
-        KeyRange predecessor = only(found(lookup, 0).getFirst().key());
+        KeyRange predecessor = singleKey(rangeResult(lookup, 0).getFirst().key());
         then(
             watch(predecessor, Math.max(lookup.revision(), lastUpdateRevision)),
-            notices -> onWatching(turn, notices));
+            notices -> onWatching(position, notices));
       }
     }
 
-    private void onWatching(Turn turn, KvStore.Batches<KvUpdate> notices) {
+    private void onWatching(Position position, KvStore.Batches<KvUpdate> notices) {
       watch = notices;
-      if (endsWaits) {
+      if (rejectsWaits) {
         endWait();
       }
       if (outcome.isDone()) {
@@ -279,10 +281,10 @@ final class Contenders {
       }
       then(
           notices.next(),
-          all -> {
-            all.forEach(each -> lastUpdateRevision = each.revision());
+          updates -> {
+            updates.forEach(each -> lastUpdateRevision = each.revision());
             notices.end();
-            findPredecessor(turn);
+            findPredecessor(position);
           });
     }
 

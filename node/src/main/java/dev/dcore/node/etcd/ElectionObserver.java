@@ -26,8 +26,8 @@ public final class ElectionObserver implements AutoCloseable {
   private final Contenders contenders;
   private final byte[] name;
 
-  // The results that [#next] has not returned yet. The non-volatile mutable state is guarded by
-  // this, and only one read or watch request is in flight at a time.
+  // The results that [#next] has not returned yet. This field and the non-volatile ones below are
+  // guarded by `this`.
   private final Deque<Leader> unread = new ArrayDeque<>();
   private CompletableFuture<Leader> pending = new CompletableFuture<>();
 
@@ -38,10 +38,12 @@ public final class ElectionObserver implements AutoCloseable {
   /// The leader's key, taken from the watch's first event.
   private byte @Nullable [] leaderKey;
 
-  /// The revision at which the last watch reported a gap in its events. After a gap, the observer
-  /// rereads the queue and starts a new watch. The read's revision may be older than this one, and
-  /// already compacted, so the new watch starts after the higher of the two. No change is missed,
-  /// because the read ran after the gap.
+  /// The revision at which the last watch reported a gap in its events. The next watch must not
+  /// start earlier.
+  ///
+  /// After a gap, the observer rereads the queue, and normally watches from the revision that the
+  /// read reports. That revision may be older than the gap and already compacted. Skipping ahead to
+  /// the gap misses nothing, because the read ran later.
   private volatile long gapRevision;
 
   private byte[] reportedKey = {};
@@ -99,7 +101,7 @@ public final class ElectionObserver implements AutoCloseable {
     } else if (leader != null) {
       next.complete(leader);
     } else if (currentWatch != null) {
-      advanceAfter(currentWatch.next(), this::onNotices, next);
+      advanceAfter(currentWatch.next(), this::onUpdates, next);
     } else {
       advanceAfter(
           calls.range(Contenders.first(name)).thenCompose(this::onRead), this::onWatching, next);
@@ -113,20 +115,20 @@ public final class ElectionObserver implements AutoCloseable {
     }
     KeyValue leader = found.kvs().getFirst();
     report(new Leader(found.revision(), leader));
-    return contenders.watch(Contenders.only(leader.key()), after);
+    return contenders.watch(Contenders.singleKey(leader.key()), after);
   }
 
-  private synchronized void onWatching(KvStore.Batches<KvUpdate> notices) {
-    watch = notices;
+  private synchronized void onWatching(KvStore.Batches<KvUpdate> updates) {
+    watch = updates;
   }
 
   /// Processes a batch of watch updates. The watch's first event always identifies the leader's
   /// key: either the watch covers only that key, or the queue was empty and the first key to be put
   /// becomes the leader.
-  private void onNotices(List<KvUpdate> notices) {
-    for (KvUpdate notice : notices) {
-      if (!(notice instanceof KvUpdate.Changes(long revision, List<KvChange> events))) {
-        gapRevision = notice.revision();
+  private void onUpdates(List<KvUpdate> updates) {
+    for (KvUpdate update : updates) {
+      if (!(update instanceof KvUpdate.Changes(long revision, List<KvChange> events))) {
+        gapRevision = update.revision();
         endWatch();
         return;
       }

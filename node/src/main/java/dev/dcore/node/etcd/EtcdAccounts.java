@@ -69,28 +69,31 @@ public final class EtcdAccounts implements AutoCloseable {
     return new Premise(AccessMachine.ACCOUNTS, copy.version());
   }
 
-  /// Updates the copy with every change that was acknowledged before this call. Do not call it
-  /// within [Pass#call]: that pass may be outdated, and the store would reject the read.
+  /// Updates the copy with every change that was acknowledged before this call.
+  ///
+  /// Do not call this method on behalf of a client (within [Pass#call]). The client's rights may
+  /// stem from the outdated copy, and the store would then reject the read.
   public CompletableFuture<Stored> refresh() {
     return calls
         .supported()
-        .thenCompose(_ -> gathered())
-        .thenCompose(_ -> unlessCurrent(() -> reads.run(() -> false, this::readUnlessCurrent)))
+        .thenCompose(_ -> whenAccountsRestored())
+        .thenCompose(_ -> cachedOrElse(() -> reads.run(() -> false, this::reloadIfOutdated)))
         .exceptionallyCompose(EtcdCalls::failedBeforeSending);
   }
 
-  /// After a restore, delays the first read until members have written back the accounts that they
-  /// saved before the restore.
-  private CompletableFuture<?> gathered() {
+  /// Returns a future that the first read must wait for. A store that was just restored from a
+  /// backup may hold outdated accounts. Members keep their own copies, and the future completes
+  /// once they have written those copies back to the store.
+  private CompletableFuture<?> whenAccountsRestored() {
     return copy == null ? store.keptAccess().gathered() : CompletableFuture.completedFuture(null);
   }
 
-  private CompletableFuture<Stored> readUnlessCurrent() {
-    return unlessCurrent(() -> read(ReadLevel.FOLLOWER));
+  private CompletableFuture<Stored> reloadIfOutdated() {
+    return cachedOrElse(() -> read(ReadLevel.FOLLOWER));
   }
 
   /// Returns the cached copy if the store confirms that it is up to date. Otherwise calls `read`.
-  private CompletableFuture<Stored> unlessCurrent(Supplier<CompletableFuture<Stored>> read) {
+  private CompletableFuture<Stored> cachedOrElse(Supplier<CompletableFuture<Stored>> read) {
     Stored cached = copy;
     if (cached == null) {
       return read.get();
@@ -103,14 +106,14 @@ public final class EtcdAccounts implements AutoCloseable {
   }
 
   private CompletableFuture<Stored> read(ReadLevel level) {
-    return ask(level).thenApply(this::adopt);
+    return ask(level).thenApply(this::cacheIfNewer);
   }
 
   private CompletableFuture<Stored> ask(ReadLevel level) {
     return replica.ask(READ, level, calls.timeout(), Stored::decode, EtcdCalls::failure);
   }
 
-  private Stored adopt(Stored read) {
+  private Stored cacheIfNewer(Stored read) {
     synchronized (this) {
       Stored cached = copy;
       if (cached != null && cached.version() >= read.version()) {
@@ -142,14 +145,14 @@ public final class EtcdAccounts implements AutoCloseable {
         .thenCompose(
             stored ->
                 stored.isPresent()
-                    ? CompletableFuture.completedFuture(adopt(stored.get()))
+                    ? CompletableFuture.completedFuture(cacheIfNewer(stored.get()))
                     : change(pass, change, attempts - 1));
   }
 
   /// Applies the change with a compare-and-set.
   ///
   /// @return empty if the accounts have changed since `old` was read
-  @SuppressWarnings("ReferenceEquality") // A change that does nothing returns its argument.
+  @SuppressWarnings("ReferenceEquality") // A no-op change returns the same instance.
   private CompletableFuture<Optional<Stored>> replace(Pass pass, Stored old, AccountChange change) {
     Accounts next;
     try {
@@ -178,7 +181,8 @@ public final class EtcdAccounts implements AutoCloseable {
         EtcdCalls::failure);
   }
 
-  /// Keeps the copy up to date until this is closed or the node stops.
+  /// Restarts the watch that keeps the copy up to date. If this object is closed or the node has
+  /// stopped, it only ends the current watch.
   synchronized void follow() {
     if (notices != null) {
       notices.close();

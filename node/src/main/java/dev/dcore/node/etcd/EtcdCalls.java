@@ -109,7 +109,7 @@ final class EtcdCalls {
   CompletableFuture<EtcdResponse.Txn> txn(EtcdRequest.Txn txn) {
     try {
       EtcdRequest.Txn sent = validated(txn);
-      if (LongTxn.is(txn, limits)) {
+      if (LongTxn.needsNesting(txn, limits)) {
         return write(sent, EtcdResponse.Txn.class).thenApply(LongTxn::flattened);
       }
     } catch (EtcdFailed e) {
@@ -127,7 +127,7 @@ final class EtcdCalls {
 
   /// Checks a transaction, and returns the form in which it is sent.
   private EtcdRequest.Txn validated(EtcdRequest.Txn txn) throws EtcdFailed {
-    if (LongTxn.is(txn, limits)) {
+    if (LongTxn.needsNesting(txn, limits)) {
       return LongTxn.nested(txn);
     }
     EtcdRules.check(txn, limits); // First, because it bounds the recursion depth.
@@ -221,8 +221,7 @@ final class EtcdCalls {
                     : CompletableFuture.failedFuture(
                         refused(
                             EtcdError.Code.FAILED_PRECONDITION,
-                            "it exceeds etcd's default limits, which agents of an earlier release"
-                                + " do not support; upgrade all agents")));
+                            "the request exceeds etcd's default limits, and agents of an earlier" + " release cannot apply it; upgrade all agents")));
   }
 
   private CompletableFuture<EtcdResponse> executeOrdinary(
@@ -231,7 +230,7 @@ final class EtcdCalls {
         command instanceof EtcdRequest.Txn
             || (command instanceof EtcdRequest.Put put && put.prevKv())
             || (command instanceof EtcdRequest.DeleteRange delete && delete.prevKv());
-    return returnsValues ? withinMemory(writes, body, abandoned, this::submit) : submit(body);
+    return returnsValues ? sendWithinBudget(writes, body, abandoned, this::submit) : submit(body);
   }
 
   private CompletableFuture<EtcdResponse> submit(byte[] command) {
@@ -241,7 +240,7 @@ final class EtcdCalls {
         timeout(),
         body -> {
           EtcdResponse response = decode(body);
-          if (hasOwnRevision(response)) {
+          if (changedAKey(response)) {
             ended.accept(response.revision());
           }
           return response;
@@ -261,13 +260,13 @@ final class EtcdCalls {
         : failure(failure);
   }
 
-  /// Returns whether the write changed a key. Only then is the response's revision the write's log
-  /// position, which tracing needs.
-  private static boolean hasOwnRevision(EtcdResponse response) {
+  /// Returns whether the write changed a key. Tracing identifies a write by its log position, and
+  /// the response's revision equals that position only if a key changed.
+  private static boolean changedAKey(EtcdResponse response) {
     return response instanceof EtcdResponse.Put
         || (response instanceof EtcdResponse.DeleteRange delete && delete.deleted() > 0)
         || (response instanceof EtcdResponse.Txn txn
-            && txn.responses().stream().anyMatch(EtcdCalls::hasOwnRevision));
+            && txn.responses().stream().anyMatch(EtcdCalls::changedAKey));
   }
 
   <T extends EtcdResponse> CompletableFuture<T> read(
@@ -278,7 +277,7 @@ final class EtcdCalls {
   private CompletableFuture<EtcdResponse> answer(
       EtcdRequest.Query query, ReadLevel level, BooleanSupplier abandoned) {
     byte[] body = EtcdMessages.QUERIES.encode(query);
-    return withinMemory(reads, body, abandoned, each -> askAt(each, level))
+    return sendWithinBudget(reads, body, abandoned, each -> askAt(each, level))
         .thenCompose(
             response ->
                 isTooLarge(response)
@@ -316,14 +315,14 @@ final class EtcdCalls {
   /// If no permit is free, the request is first sent in *brief* mode, in which the store rejects it
   /// without effect if the response would be large. A rejected request then waits for a permit and
   /// is sent again.
-  private static CompletableFuture<EtcdResponse> withinMemory(
+  private static CompletableFuture<EtcdResponse> sendWithinBudget(
       Turns permits,
       byte[] request,
       BooleanSupplier abandoned,
       Function<byte[], CompletableFuture<EtcdResponse>> send) {
-    CompletableFuture<EtcdResponse> atOnce = permits.tryRun(() -> send.apply(request));
-    if (atOnce != null) {
-      return atOnce;
+    CompletableFuture<EtcdResponse> started = permits.tryRun(() -> send.apply(request));
+    if (started != null) {
+      return started;
     }
     return send.apply(EtcdMessages.brief(request))
         .thenCompose(
@@ -342,11 +341,11 @@ final class EtcdCalls {
   /// too old, this method repeats the read after catching up with the leader. If that fails, it
   /// returns the old result.
   private CompletableFuture<EtcdResponse> askLocally(byte[] query) {
-    long answered = revision.get();
+    long highestRevisionSent = revision.get();
     return ask(query, ReadLevel.LOCAL)
         .thenCompose(
             local ->
-                local.revision() >= answered
+                local.revision() >= highestRevisionSent
                     ? CompletableFuture.completedFuture(local)
                     : ask(query, ReadLevel.FOLLOWER).exceptionally(_ -> local));
   }
@@ -457,7 +456,7 @@ final class EtcdCalls {
     return false;
   }
 
-  private CompletableFuture<Boolean> probe(int left) {
+  private CompletableFuture<Boolean> probe(int retriesLeft) {
     return ask(EtcdMessages.QUERIES.encode(new EtcdRequest.Supported()), ReadLevel.FOLLOWER)
         .thenCompose(
             response ->
@@ -471,10 +470,10 @@ final class EtcdCalls {
                 supported = true;
                 return CompletableFuture.completedFuture(true);
               }
-              if (left == 0) {
+              if (retriesLeft == 0) {
                 return failed(EtcdError.NOT_UPGRADED);
               }
-              return afterPause().thenCompose(_ -> probe(left - 1));
+              return afterPause().thenCompose(_ -> probe(retriesLeft - 1));
             });
   }
 
@@ -534,14 +533,14 @@ final class EtcdCalls {
     };
   }
 
-  private static EtcdFailed failure(ErrorCode code, String sentence) {
+  private static EtcdFailed failure(ErrorCode code, String message) {
     return switch (code) {
       case INDETERMINATE, TIMEOUT -> new EtcdFailed(EtcdError.TIMEOUT);
       case UNAVAILABLE -> new EtcdFailed(EtcdError.NO_LEADER);
       case STORE_FULL -> new EtcdFailed(EtcdError.NO_SPACE);
       case OVERLOADED -> new EtcdFailed(EtcdError.TOO_MANY_REQUESTS);
       case PERMISSION_DENIED -> new EtcdFailed(EtcdError.AUTH_OLD_REVISION);
-      case LIMIT_EXCEEDED -> refused(EtcdError.Code.RESOURCE_EXHAUSTED, sentence);
+      case LIMIT_EXCEEDED -> refused(EtcdError.Code.RESOURCE_EXHAUSTED, message);
       case INVALID_ARGUMENT,
           UNAUTHENTICATED,
           NOT_FOUND,
@@ -549,11 +548,11 @@ final class EtcdCalls {
           FAILED_PRECONDITION,
           COMPACTED,
           UNSUPPORTED ->
-          refused(EtcdError.REFUSED.code(), sentence);
+          refused(EtcdError.REFUSED.code(), message);
     };
   }
 
-  private static EtcdFailed refused(EtcdError.Code code, String sentence) {
-    return new EtcdFailed(EtcdError.REFUSED, code, EtcdError.REFUSED.text() + ": " + sentence);
+  private static EtcdFailed refused(EtcdError.Code code, String message) {
+    return new EtcdFailed(EtcdError.REFUSED, code, EtcdError.REFUSED.text() + ": " + message);
   }
 }

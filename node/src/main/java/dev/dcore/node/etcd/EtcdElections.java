@@ -42,7 +42,7 @@ public final class EtcdElections {
         winner ->
             new Elected(
                 winner.revision(),
-                new LeaderKey(name, winner.key(), winner.created(), winner.lease())));
+                new LeaderKey(name, winner.key(), winner.createRevision(), winner.lease())));
   }
 
   /// Changes the value that the leader publishes.
@@ -89,6 +89,6 @@ public final class EtcdElections {
   }
 
   private CompletableFuture<EtcdResponse.Txn> ifLeader(LeaderKey leader, EtcdRequest.Op step) {
-    return Contenders.reported(calls.txn(Contenders.ifCreatedAt(leader.key, leader.rev, step)));
+    return Contenders.withEtcdErrors(calls.txn(Contenders.ifCreatedAt(leader.key, leader.rev, step)));
   }
 }

@@ -36,7 +36,7 @@ public final class EtcdLocks {
 
   public CompletableFuture<EtcdResponse.Done> unlock(byte[] key) {
     // Delete the lock's key, and give any failure the gRPC status that etcd would use.
-    return Contenders.reported(
+    return Contenders.withEtcdErrors(
         calls
             .write(EtcdRequest.DeleteRange.of(key), EtcdResponse.DeleteRange.class)
             .thenApply(deleted -> new EtcdResponse.Done(deleted.revision())));

@@ -62,12 +62,13 @@ public final class EtcdMembers {
 
   /// One entry of the member list.
   ///
-  /// @param name empty for a voter that this node has not heard of
-  /// @param clientUrls empty for a member that does not serve etcd's API
+  /// @param name the member's name, or an empty string for a voter that this node has not
+  ///   discovered
+  /// @param clientUrls the URLs at which the member serves etcd's API, if any
   public record Entry(
       long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {}
 
-  /// @param members in the order of their ids
+  /// The member list, sorted by ID.
   public record Listed(long revision, List<Entry> members) {}
 
   /// The active alarms.
@@ -89,7 +90,8 @@ public final class EtcdMembers {
 
   private final ReplicaClient replica;
 
-  /// A hash of the cluster's label. Stores that have run release 0.3 report it as their cluster ID.
+  /// A hash of the cluster's label (its name). Release 0.3 used it as the cluster ID, so stores
+  /// that have run that release keep reporting it.
   private final long labelId;
 
   private final NodeId self;

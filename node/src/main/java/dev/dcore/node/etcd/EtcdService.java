@@ -39,7 +39,7 @@ public final class EtcdService implements AutoCloseable {
 
   /// The header of a response.
   ///
-  /// @param clusterId 0 while this node does not know it yet
+  /// @param clusterId the cluster's ID, or 0 if this node does not know it yet
   public record Header(long clusterId, long memberId, long revision, long raftTerm) {}
 
   private EtcdService(StoreFeature store, String label, EtcdLimits limits) {
@@ -153,7 +153,7 @@ public final class EtcdService implements AutoCloseable {
         .thenApply(leases -> leases.ids().size());
   }
 
-  // -------------------------------------------------------------------------------------- the rest
+  // -------------------------------------------------------------------------------- other services
 
   /// Opens a stream of the Watch service. The caller closes it.
   public EtcdWatchStream watch(EtcdWatchStream.Sink sink) {
@@ -187,7 +187,7 @@ public final class EtcdService implements AutoCloseable {
 
   /// Opens a continuously updated copy of etcd's users and roles. The caller closes it.
   ///
-  /// @param onChange runs after the copy has changed, and must not block
+  /// @param onChange an action that runs after the copy has changed. It must not block
   public EtcdAccounts accounts(Runnable onChange) {
     EtcdAccounts accounts = new EtcdAccounts(store, calls, onChange);
     accounts.follow();
@@ -234,9 +234,11 @@ public final class EtcdService implements AutoCloseable {
                     : CompletableFuture.completedFuture(null));
   }
 
-  /// Returns whether an error in [#caughtUp] means that the replica is still opening or catching
-  /// up. `TIMEOUT` means that the local read in [#live] timed out. `NO_LEADER` despite a known
-  /// leader means that [EtcdCalls#supported()] timed out.
+  /// Returns whether an error in [#caughtUp] means that the replica needs more time:
+  ///
+  /// - `TIMEOUT` comes from the local read in [#live], so the replica is still opening its files.
+  /// - `NO_LEADER` is how [EtcdCalls#supported()] reports a timeout. If there is in fact a leader,
+  ///   the replica is still catching up with it.
   private boolean isBehind(EtcdError error) {
     return error == EtcdError.TIMEOUT || (error == EtcdError.NO_LEADER && hasLeader());
   }
@@ -247,8 +249,8 @@ public final class EtcdService implements AutoCloseable {
     return calls.readClusterId();
   }
 
-  /// Stops letting calls wait for a lock or an election. From now on such calls fail as described
-  /// in [#close]. All other calls are still served.
+  /// Fails all current and future calls that wait for a lock or an election, as described in
+  /// [#close]. All other calls are still served.
   public void endWaits() {
     contenders.endWaits();
   }

@@ -103,7 +103,7 @@ public final class EtcdWatchStream implements AutoCloseable {
       Sink sink) {
     EtcdWatchStream stream =
         new EtcdWatchStream(replica, calls::revision, events, totalWatches, progressInterval, sink);
-    stream.when(calls.supported().thenCompose(_ -> ChangeFeed.open(replica)), stream::onOpened);
+    stream.whenDone(calls.supported().thenCompose(_ -> ChangeFeed.open(replica)), stream::onOpened);
     return stream;
   }
 
@@ -122,6 +122,7 @@ public final class EtcdWatchStream implements AutoCloseable {
 
   /// Tells the stream that its sink is ready again.
   public void resume() {
+    // Every task is followed by advance(), so an empty one is enough.
     run(() -> {});
   }
 
@@ -135,7 +136,7 @@ public final class EtcdWatchStream implements AutoCloseable {
     feed = opened;
   }
 
-  private void onTaken(List<Notice> notices) {
+  private void onPolled(List<Notice> notices) {
     pollInFlight = false;
     watches.onNotices(notices);
   }
@@ -149,7 +150,7 @@ public final class EtcdWatchStream implements AutoCloseable {
     if (!closed) {
       closed = true;
       Throwable cause = Failures.causeOf(failure);
-      LOG.debug("a watch stream ends: {}", Failures.lineOf(cause));
+      LOG.debug("a watch stream ended: {}", Failures.lineOf(cause));
       // Clients resume a watch after STOPPED, but give up after most other errors.
       sink.fail(cause instanceof EtcdFailed refused ? refused : new EtcdFailed(EtcdError.STOPPED));
     }
@@ -160,7 +161,7 @@ public final class EtcdWatchStream implements AutoCloseable {
     run(() -> onFailed(bug));
   }
 
-  private <T> void when(CompletableFuture<T> answer, Consumer<T> handler) {
+  private <T> void whenDone(CompletableFuture<T> answer, Consumer<T> handler) {
     var _ =
         answer.whenComplete(
             (value, failure) ->
@@ -171,29 +172,29 @@ public final class EtcdWatchStream implements AutoCloseable {
     mailbox.execute(
         () -> {
           event.run();
-          count(); // Before the client learns of a new watch.
+          updateWatchCount(); // Count a new watch before the client learns of it.
           advance();
         });
   }
 
-  private void count() {
+  private void updateWatchCount() {
     int now = closed ? 0 : watches.count();
     totalWatches.add(now - counted);
     counted = now;
   }
 
   private void advance() {
-    ChangeFeed open = feed;
+    ChangeFeed openFeed = feed;
     if (closed) {
       memory.close();
       requests.clear();
       responses.clear();
       feed = null;
-      if (open != null) {
-        open.close();
+      if (openFeed != null) {
+        openFeed.close();
       }
-    } else if (open != null && flush()) {
-      read(open);
+    } else if (openFeed != null && flush()) {
+      read(openFeed);
     }
     while (!waitingForRoom.isEmpty() && requests.size() < REQUESTS_MAX) {
       waitingForRoom.remove().complete(null);
@@ -214,22 +215,22 @@ public final class EtcdWatchStream implements AutoCloseable {
 
   /// Passes added and cancelled watches (an adjustment) to the replica's change feed, polls the
   /// feed, and schedules the next progress notification.
-  private void read(ChangeFeed open) {
+  private void read(ChangeFeed openFeed) {
     if (!watches.isAdjusting()) {
       for (int i = 0; i < REQUESTS_MAX && !requests.isEmpty(); i++) {
         watches.onRequest(requests.remove());
       }
       StreamWatches.Adjustment next = watches.nextAdjustment();
       if (next != null) {
-        when(
-            open.adjustEtcd(
+        whenDone(
+            openFeed.adjustEtcd(
                 next.serial(), next.joins(), next.ignoringPuts(), next.leaves(), next.awaited()),
             _ -> {});
       }
     }
     if (!pollInFlight) {
       pollInFlight = true;
-      when(open.take(), this::onTaken);
+      whenDone(openFeed.take(), this::onPolled);
     }
     if (!timerStarted && watches.wantsIntervals()) {
       timerStarted = true;

@@ -18,9 +18,7 @@ import java.util.function.BooleanSupplier;
 /// The reads run one at a time, so they pin only one snapshot and leave the other cores to small
 /// requests. Thread-safe.
 final class LargeReads {
-  /// The heap size is divided by this number to get the maximum response size. A response is also
-  /// limited to half of the memory budget for etcd's clients, because encoding doubles its
-  /// footprint.
+  /// A response may use at most `1 / HEAP_DIVISOR` of the heap.
   private static final int HEAP_DIVISOR = 6;
 
   /// The absolute maximum response size, safely below gRPC's limit of 2 GiB per message.
@@ -50,20 +48,21 @@ final class LargeReads {
         () ->
             replica
                 .request(new GroupRequest.TakeSnapshot(), GroupAnswer.Snapshot.class)
-                .exceptionallyCompose(LargeReads::withoutSnapshot)
+                .exceptionallyCompose(LargeReads::snapshotFailure)
                 .thenApply(snapshot -> answer(query, snapshot.view())));
   }
 
   /// Converts a failure to take a snapshot into an etcd error. Such a failure means either that the
   /// node is overloaded or that its replica has stopped. In the second case, `STOPPED` makes the
   /// client try another member.
-  private static <T> CompletableFuture<T> withoutSnapshot(Throwable failure) {
+  private static <T> CompletableFuture<T> snapshotFailure(Throwable failure) {
     boolean busy = EtcdCalls.failure(failure).error() == EtcdError.TOO_MANY_REQUESTS;
     return EtcdCalls.failed(busy ? EtcdError.TOO_MANY_REQUESTS : EtcdError.STOPPED);
   }
 
   private EtcdResponse answer(EtcdRequest.Query query, StateView snapshot) {
     try (snapshot) {
+      // Use at most half of the clients' memory budget, because encoding copies the response.
       long budget = Math.max(BUDGET_BYTES_MIN, memory.bytesMax(ClientMemory.Use.ETCD) / 2);
       return EtcdQueries.answer(query, snapshot, Math.min(bytesMax, budget));
     }

@@ -29,7 +29,7 @@ final class LongTxn {
   private LongTxn() {}
 
   /// Returns whether the transaction exceeds the default limit and qualifies for rewriting.
-  static boolean is(Txn txn, EtcdLimits limits) {
+  static boolean needsNesting(Txn txn, EtcdLimits limits) {
     List<Op> steps = txn.success();
     return steps.size() > EtcdRules.OPERATIONS_MAX
         && txn.compares().isEmpty()
@@ -42,9 +42,10 @@ final class LongTxn {
   /// Validates a long transaction, and returns a tree with the same steps in the same order.
   static Txn nested(Txn txn) throws EtcdFailed {
     EtcdRules.require(txn.success().size() <= STEPS_MAX, EtcdError.TOO_MANY_KEYS);
-    Txn nested = of(wrapInTransactions(wrapInTransactions(txn.success())));
+    Txn nested = unconditional(wrapInTransactions(wrapInTransactions(txn.success())));
     EtcdRules.check(nested, EtcdLimits.DEFAULT);
-    EtcdRules.checkDuplicates(txn); // The rule for nested transactions is more lenient.
+    // Check the flat form for duplicate keys, because the check is more lenient for nested ones.
+    EtcdRules.checkDuplicates(txn);
     return nested;
   }
 
@@ -56,10 +57,10 @@ final class LongTxn {
   }
 
   private static List<Op> wrapInTransactions(List<Op> steps) {
-    return steps.stream().gather(Gatherers.windowFixed(WIDTH)).<Op>map(LongTxn::of).toList();
+    return steps.stream().gather(Gatherers.windowFixed(WIDTH)).<Op>map(LongTxn::unconditional).toList();
   }
 
-  private static Txn of(List<Op> steps) {
+  private static Txn unconditional(List<Op> steps) {
     return new Txn(List.of(), steps, List.of());
   }
 

@@ -49,7 +49,7 @@ final class StreamWatches {
   private static final int KEY_COPIES = 6;
 
   private final ClientMemory.Claim memory;
-  private final LongSupplier answered;
+  private final LongSupplier highestRevisionSent;
   private final WatchEvents.Shared events;
   private final Consumer<WatchResponse> out;
 
@@ -69,7 +69,7 @@ final class StreamWatches {
   private boolean adjustmentDue;
 
   /// Callbacks that respond to the adjustment's requests, given the revision for the header.
-  private final List<LongConsumer> answers = new ArrayList<>();
+  private final List<LongConsumer> responders = new ArrayList<>();
 
   private long serial;
   private boolean adjusting;
@@ -88,8 +88,13 @@ final class StreamWatches {
   /// after the next adjustment.
   private boolean intervalEnded;
 
-  /// A request to add and remove watchers of the feed. [FeedMessages.AdjustEtcd] describes the
-  /// components.
+  /// A request to add and remove watchers of the feed; see [FeedMessages.AdjustEtcd].
+  ///
+  /// @param serial a sequence number, which the feed echoes once it has applied the adjustment
+  /// @param joins the watchers to add
+  /// @param ignoringPuts the IDs of the added watchers that want only deletions
+  /// @param leaves the IDs of the watchers to remove
+  /// @param awaited the revision at which the feed must send a notice, or 0 for none
   record Adjustment(
       long serial, List<Join> joins, List<Long> ignoringPuts, List<Long> leaves, long awaited) {}
 
@@ -115,17 +120,17 @@ final class StreamWatches {
     }
   }
 
-  /// @param answered a supplier of the highest revision that the service has sent in any response.
+  /// @param highestRevisionSent a supplier of the highest revision that the service has sent in any response.
   ///   New watches must not appear to start before that revision. The replica's own revision may be
   ///   lower, because a follower acknowledges a write before it applies the write
   StreamWatches(
       ClientMemory.Claim memory,
-      LongSupplier answered,
+      LongSupplier highestRevisionSent,
       WatchEvents.Shared events,
       Consumer<WatchResponse> out) {
     this.events = events;
     this.memory = memory;
-    this.answered = answered;
+    this.highestRevisionSent = highestRevisionSent;
     this.out = out;
   }
 
@@ -145,7 +150,7 @@ final class StreamWatches {
   }
 
   void onRequest(WatchRequest request) {
-    Invariant.check(!adjusting, "requests wait for the last adjustment");
+    Invariant.check(!adjusting, "a request arrived while an adjustment was in flight");
     adjustmentDue = true;
     switch (request) {
       case Create create -> onCreate(create);
@@ -153,7 +158,7 @@ final class StreamWatches {
       case WatchRequest.Cancel(long id) -> onCancel(id);
       case WatchRequest.Progress _ -> {
         progressRequests = Math.min(progressRequests + 1, EtcdWatchStream.REQUESTS_MAX);
-        progressFloor = answered.getAsLong();
+        progressFloor = highestRevisionSent.getAsLong();
       }
     }
   }
@@ -170,12 +175,12 @@ final class StreamWatches {
     live.put(watch.watcher, watch);
     // Treat a negative start revision as the oldest possible one.
     KvWatch kvWatch = new KvWatch(range, create.startRevision() < 0 ? 1 : create.startRevision());
-    joins.add(new Join(watch.watcher, kvWatch, create.prevKv(), answered.getAsLong()));
-    answers.add(revision -> answerCreate(watch, revision));
+    joins.add(new Join(watch.watcher, kvWatch, create.prevKv(), highestRevisionSent.getAsLong()));
+    responders.add(revision -> answerCreate(watch, revision));
   }
 
   private void refuse(String reason) {
-    answers.add(revision -> out.accept(WatchResponse.refused(revision, reason)));
+    responders.add(revision -> out.accept(WatchResponse.refused(revision, reason)));
   }
 
   /// Validates a new watch and reserves its memory, or returns why it is refused.
@@ -236,7 +241,7 @@ final class StreamWatches {
     if (watch != null) {
       memory.add(-bytes(watch.request));
       leaves.add(watch.watcher);
-      answers.add(revision -> answerCancel(watch, revision));
+      responders.add(revision -> answerCancel(watch, revision));
     }
   }
 
@@ -278,11 +283,11 @@ final class StreamWatches {
   /// resumes all its watches after the reported revision, so that revision must not precede the
   /// start of any watch.
   private long progressRevisionMin() {
-    long least = progressFloor;
+    long minRevision = progressFloor;
     for (Watch watch : live.values()) {
-      least = Math.max(least, watch.start);
+      minRevision = Math.max(minRevision, watch.start);
     }
-    return least;
+    return minRevision;
   }
 
   /// Turns one batch of the feed's notices into responses.
@@ -297,6 +302,7 @@ final class StreamWatches {
       next = onAdjusted(notices, reached);
     }
     for (; next < notices.size() - 1; next++) {
+      // A Receivers notice lists the watchers that receive the next `count` notices.
       if (notices.get(next) instanceof FeedMessages.Receivers(List<Long> watchers, int count)) {
         onChanges(watchers, events.of(notices.subList(next + 1, next + 1 + count)));
         next += count;
@@ -329,15 +335,15 @@ final class StreamWatches {
       }
       count++;
     }
-    long revision = Math.max(reached.revision(), answered.getAsLong());
-    answers.forEach(answer -> answer.accept(revision));
-    answers.clear();
+    long revision = Math.max(reached.revision(), highestRevisionSent.getAsLong());
+    responders.forEach(answer -> answer.accept(revision));
+    responders.clear();
     adjusting = false;
     return count;
   }
 
   private Watch joining(long watcher) {
-    return Invariant.present(live.get(watcher), "a watch is live until its join is answered");
+    return Invariant.present(live.get(watcher), "a watch ended before the feed had added it");
   }
 
   private void onChanges(List<Long> watchers, WatchEvents changes) {
@@ -381,9 +387,10 @@ final class StreamWatches {
   }
 
   private void answerProgress(long revision) {
-    long least = progressRevisionMin();
-    if (revision < least) {
-      adjustmentDue |= least != awaited;
+    long minRevision = progressRevisionMin();
+    if (revision < minRevision) {
+      // Too early to respond. Ask the feed for a notice at that revision, unless already asked.
+      adjustmentDue |= minRevision != awaited;
       return;
     }
     for (; progressRequests > 0; progressRequests--) {

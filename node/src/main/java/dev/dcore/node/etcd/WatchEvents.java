@@ -34,7 +34,7 @@ final class WatchEvents {
     /// @param revisions one [FeedMessages.Changed] notice per revision
     WatchEvents of(List<FeedMessages.Notice> revisions) {
       WatchEvents previous = last.get();
-      if (previous.isOf(revisions)) {
+      if (previous.wasBuiltFrom(revisions)) {
         return previous;
       }
       WatchEvents events = new WatchEvents(revisions);
@@ -43,7 +43,7 @@ final class WatchEvents {
   }
 
   private final List<FeedMessages.Notice> revisions;
-  private final List<WatchEvent> all = new ArrayList<>();
+  private final List<WatchEvent> allEvents = new ArrayList<>();
   private final Map<Options, List<List<WatchEvent>>> byOptions = new ConcurrentHashMap<>(2);
 
   /// The estimated size of all retained changes in bytes, including changes to reserved keys.
@@ -59,14 +59,14 @@ final class WatchEvents {
         WatchEvent event = new WatchEvent(keyValue(change.item()), previous);
         heldBytes += bytes(event);
         if (!EtcdKeys.isReserved(change.item().key())) {
-          all.add(event);
+          allEvents.add(event);
         }
       }
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // Comparing the changes would cost as much as converting.
-  private boolean isOf(List<FeedMessages.Notice> others) {
+  private boolean wasBuiltFrom(List<FeedMessages.Notice> others) {
     boolean same = others.size() == revisions.size();
     for (int i = 0; same && i < others.size(); i++) {
       same = others.get(i) == revisions.get(i);
@@ -86,7 +86,7 @@ final class WatchEvents {
     List<List<WatchEvent>> responses = new ArrayList<>(1);
     List<WatchEvent> events = new ArrayList<>();
     long bytes = 0;
-    for (WatchEvent event : all) {
+    for (WatchEvent event : allEvents) {
       if (event.deleted() ? options.noDelete : options.noPut) {
         continue;
       }

@@ -18,7 +18,8 @@ import java.util.Set;
 /// Comparing all pairs would take seconds for a long list, so elements are indexed by the fields
 /// that the round trip preserves.
 final class Counterparts {
-  /// The paths of the fields that have the same values in both lists.
+  /// The paths of the fields that the round trip preserves. Such a field has the same values,
+  /// equally often, in the stored list and in the re-encoded list.
   private final Set<String> preserved = new HashSet<>();
 
   /// The re-encoded elements that are still unmatched, grouped by the values of their preserved
@@ -109,24 +110,24 @@ final class Counterparts {
     return best;
   }
 
-  private static long countEqualFields(Tree one, Tree other) {
-    return one instanceof Fields(Map<String, Tree> a)
-            && other instanceof Fields(Map<String, Tree> b)
+  private static long countEqualFields(Tree left, Tree right) {
+    return left instanceof Fields(Map<String, Tree> a)
+            && right instanceof Fields(Map<String, Tree> b)
         ? a.entrySet().stream().filter(b.entrySet()::contains).count()
         : 0;
   }
 
   /// Returns whether two trees are equal, ignoring list order and fields that only one of them has.
-  private static boolean agree(Tree one, Tree other) {
-    if (one instanceof Fields(Map<String, Tree> a)
-        && other instanceof Fields(Map<String, Tree> b)) {
+  private static boolean agree(Tree left, Tree right) {
+    if (left instanceof Fields(Map<String, Tree> a)
+        && right instanceof Fields(Map<String, Tree> b)) {
       return a.entrySet().stream()
           .allMatch(each -> agree(each.getValue(), b.getOrDefault(each.getKey(), each.getValue())));
-    } else if (one instanceof Items(List<Tree> a) && other instanceof Items(List<Tree> b)) {
+    } else if (left instanceof Items(List<Tree> a) && right instanceof Items(List<Tree> b)) {
       return a.equals(b)
           || (a.size() == b.size()
               && a.stream().allMatch(each -> b.stream().anyMatch(it -> agree(each, it))));
     }
-    return one.equals(other);
+    return left.equals(right);
   }
 }

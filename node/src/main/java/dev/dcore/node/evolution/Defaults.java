@@ -56,7 +56,7 @@ public final class Defaults {
     try {
       return value instanceof Record ? Shape.plain(value.getClass()).parts : List.of();
     } catch (InaccessibleObjectException _) {
-      return List.of(); // Its module is open only to the user's codec.
+      return List.of(); // The record's module does not allow reflection from this one.
     }
   }
 
@@ -94,27 +94,28 @@ public final class Defaults {
     }
     missing.forEach(each -> Objects.requireNonNull(owner(tree, each)).put(each.name, Trees.NULL));
     byte[] explicit = Trees.print(tree, Gzip.isPacked(written));
+    // Keep the nulls only if they do not change how the state decodes.
     boolean same = Objects.equals(Trees.parse(reencoding.attempt(explicit)), Trees.parse(written));
     return same ? explicit : written;
   }
 
   /// Estimates how much data a state holds. Counts its list elements, and the scalars that differ
   /// from their initial value (or from zero, if they have none).
-  public int information(byte[] encoded) {
+  public int dataScore(byte[] encoded) {
     Tree tree = Trees.parse(encoded);
-    return tree == null ? encoded.length : information(tree, initial);
+    return tree == null ? encoded.length : dataScore(tree, initial);
   }
 
-  private static int information(Tree tree, @Nullable Tree initial) {
+  private static int dataScore(Tree tree, @Nullable Tree initial) {
     return switch (tree) {
       case Fields(Map<String, Tree> fields) -> {
-        Map<String, Tree> initials = initial instanceof Fields of ? of.byName() : Map.of();
+        Map<String, Tree> initials = initial instanceof Fields object ? object.byName() : Map.of();
         yield fields.entrySet().stream()
-            .mapToInt(each -> information(each.getValue(), initials.get(each.getKey())))
+            .mapToInt(each -> dataScore(each.getValue(), initials.get(each.getKey())))
             .sum();
       }
       case Items(List<Tree> items) ->
-          items.size() + items.stream().mapToInt(each -> information(each, null)).sum();
+          items.size() + items.stream().mapToInt(each -> dataScore(each, null)).sum();
       case Text _, Literal _ -> (initial == null ? isZero(tree) : tree.equals(initial)) ? 0 : 1;
     };
   }

@@ -25,27 +25,27 @@ import org.jspecify.annotations.Nullable;
 /// such as a default for an unknown enum constant. `Substitutes` tells such replacements from
 /// harmless reformatting.
 ///
-/// @param known the JSON after the round trip; null if no comparison was needed or possible
-/// @param unknown the fields that the round trip loses
+/// @param afterRoundTrip the JSON after the round trip; null if no comparison was needed or possible
+/// @param lostFields the fields that the round trip loses
 /// @param opaque true if the round trip loses data, but the fields cannot be identified because the
 ///   value is not JSON
-record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) {
+record StoredValue(@Nullable Tree afterRoundTrip, List<LostField> lostFields, boolean opaque) {
   private static final StoredValue COMPLETE = new StoredValue(null, List.of(), false);
 
   /// One step of the path to a nested object.
   ///
   /// @param name the field name or map key; null for an element of a list
   /// @param equalsBefore the number of equal elements earlier in the list, to tell duplicates apart
-  /// @param known the nested value after the round trip
-  record Step(@Nullable String name, int equalsBefore, Tree known) {}
+  /// @param afterRoundTrip the nested value after the round trip
+  record Step(@Nullable String name, int equalsBefore, Tree afterRoundTrip) {}
 
   /// A stored field that the class drops, or reads as a different value.
   ///
-  /// @param path the path to `owner`, starting at the wrapper that [Trees#holder] puts around the
+  /// @param path the path to `owner`, starting at the wrapper that [Trees#wrap] puts around the
   ///   root
   /// @param owner the stored object that has the field
   /// @param substitute the field's value after the round trip; null if the field is dropped
-  record Unknown(
+  record LostField(
       List<Step> path, Fields owner, String name, Tree value, @Nullable Tree substitute) {
     boolean isNull() {
       return value.equals(Trees.NULL);
@@ -62,36 +62,38 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
       return new StoredValue(
           null, List.of(), shrinks(stored, roundTripped, reencoding.attempt(roundTripped)));
     }
-    Tree known = Trees.parse(roundTripped);
-    if (known == null) {
+    Tree afterRoundTrip = Trees.parse(roundTripped);
+    if (afterRoundTrip == null) {
       return COMPLETE;
     }
-    Fields holder = Trees.holder(tree);
+    Fields wrapper = Trees.wrap(tree);
     boolean gzipped = Gzip.isPacked(stored);
-    Walk walk = new Walk(new Substitutes(known, () -> roundTrip(holder, gzipped, reencoding)));
-    boolean _ = walk.losesKey(holder, Trees.holder(known).byName(), List.of());
+    Walk walk = new Walk(new Substitutes(afterRoundTrip, () -> roundTrip(wrapper, gzipped, reencoding)));
+    boolean _ = walk.losesKey(wrapper, Trees.wrap(afterRoundTrip).byName(), List.of());
     walk.replaced.addAll(findIgnoredFields(walk.dropped, tree, gzipped, reencoding));
     walk.replaced.addAll(findIgnoredFields(walk.nulls, tree, gzipped, reencoding));
-    return new StoredValue(known, walk.replaced, false);
+    return new StoredValue(afterRoundTrip, walk.replaced, false);
   }
 
-  private static @Nullable Tree roundTrip(Fields holder, boolean gzipped, Reencoding reencoding) {
+  private static @Nullable Tree roundTrip(Fields wrapper, boolean gzipped, Reencoding reencoding) {
     try {
-      return Trees.parse(reencoding.attempt(Trees.print(Trees.held(holder), gzipped)));
+      return Trees.parse(reencoding.attempt(Trees.print(Trees.unwrap(wrapper), gzipped)));
     } catch (IOException _) {
       return null;
     }
   }
 
   boolean isComplete() {
-    return unknown.isEmpty() && !opaque;
+    return lostFields.isEmpty() && !opaque;
   }
 
-  /// Guesses whether a round trip loses data from a value that is not JSON. It assumes so if the
-  /// first round trip shortens the value and a second one leaves the length unchanged. Only lengths
-  /// are compared, because the bytes may differ each time, for example with encryption. If the
-  /// first byte changes, the value was converted from an older format, which does not count as a
-  /// loss.
+  /// Guesses whether a round trip loses data from a value that is not JSON. Only lengths are
+  /// compared, because the bytes may differ each time, for example with encryption. Data counts as
+  /// lost if all of the following hold:
+  ///
+  /// - The first round trip shortens the value.
+  /// - The first byte is unchanged. A change there indicates a conversion from an older format.
+  /// - A second round trip leaves the length unchanged.
   private static boolean shrinks(byte[] stored, byte[] once, byte @Nullable [] twice) {
     try {
       byte[] before = Gzip.unpack(stored);
@@ -105,29 +107,35 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
     }
   }
 
-  /// Compares a value with its round trip. A lost list element or map key counts as a loss of the
-  /// enclosing field.
+  /// Walks a stored value and its round trip in parallel, and collects the fields that differ. If a
+  /// list loses an element or a map loses a key, the field that holds the list or map counts as
+  /// replaced.
   private static final class Walk {
-    final List<Unknown> dropped = new ArrayList<>();
-    final List<Unknown> nulls = new ArrayList<>();
-    final List<Unknown> replaced = new ArrayList<>();
+    /// The non-null fields that are missing after the round trip.
+    final List<LostField> dropped = new ArrayList<>();
+    /// The null fields that are missing after the round trip.
+    final List<LostField> nulls = new ArrayList<>();
+    /// The fields whose values were replaced with substitutes.
+    final List<LostField> replaced = new ArrayList<>();
     private final Substitutes substitutes;
 
     Walk(Substitutes substitutes) {
       this.substitutes = substitutes;
     }
 
-    private boolean loses(Tree stored, Tree known, List<Step> path, Place place) {
-      if (stored.equals(known)) {
+    /// Returns whether this value is lost as a whole. Losses of single fields inside it are
+    /// recorded instead.
+    private boolean loses(Tree stored, Tree afterRoundTrip, List<Step> path, Place place) {
+      if (stored.equals(afterRoundTrip)) {
         return false;
       } else if (stored instanceof Fields owner
-          && known instanceof Fields(Map<String, Tree> reencoded)) {
+          && afterRoundTrip instanceof Fields(Map<String, Tree> reencoded)) {
         return losesKey(owner, reencoded, path);
       } else if (stored instanceof Items(List<Tree> items)
-          && known instanceof Items(List<Tree> reencoded)) {
+          && afterRoundTrip instanceof Items(List<Tree> reencoded)) {
         return losesElement(items, reencoded, path, place.field());
       }
-      return substitutes.replace(stored, List.of(known), place);
+      return substitutes.isSubstituted(stored, List.of(afterRoundTrip), place);
     }
 
     /// Records the object's dropped and replaced fields. Returns true if the object is a map that
@@ -140,27 +148,29 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
       boolean dropsFields = !reencoded.keySet().containsAll(names);
       for (String name : names) {
         Tree value = fields.getOrDefault(name, Trees.NULL);
-        Tree inner = reencoded.get(name);
+        Tree counterpart = reencoded.get(name);
         // Whether this field could be a type tag, which selects the class of the object.
-        boolean mayNameType = inner != null && (dropsFields || name.equals(names.getFirst()));
+        boolean mayNameType = counterpart != null && (dropsFields || name.equals(names.getFirst()));
         Place place =
             new Place(path.size() + ":" + name, mayNameType, other -> fields.put(name, other));
-        Unknown field = new Unknown(path, owner, name, value, inner);
-        if (inner != null) {
-          if (loses(value, inner, with(path, new Step(name, 0, inner)), place)) {
+        LostField field = new LostField(path, owner, name, value, counterpart);
+        if (counterpart != null) {
+          if (loses(value, counterpart, append(path, new Step(name, 0, counterpart)), place)) {
             replaced.add(field);
           }
         } else if (field.isNull()) {
           nulls.add(field);
         } else {
-          if (substitutes.reads(value, place)
-              && substitutes.replaceKey(owner, name, List.copyOf(added.keySet()))) {
+          // The name has disappeared. It is either a map key that the class does not understand, a
+          // field whose substitute is omitted or written under another name, or a dropped field.
+          if (substitutes.classReads(value, place)
+              && substitutes.isKeyLost(owner, name, List.copyOf(added.keySet()))) {
             return true;
           }
-          boolean omitted =
+          boolean substituted =
               value instanceof Text
-                  && substitutes.replace(value, List.copyOf(added.values()), place);
-          (omitted ? replaced : dropped).add(field);
+                  && substitutes.isSubstituted(value, List.copyOf(added.values()), place);
+          (substituted ? replaced : dropped).add(field);
         }
       }
       return false;
@@ -169,14 +179,14 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
     /// Returns whether the round trip drops or replaces an element of the list.
     private boolean losesElement(
         List<Tree> items, List<Tree> reencoded, List<Step> path, String field) {
-      Set<Tree> all = new HashSet<>(items);
+      Set<Tree> storedItems = new HashSet<>(items);
       Set<Tree> reencodedItems = new HashSet<>(reencoded);
-      List<Tree> added = reencoded.stream().filter(each -> !all.contains(each)).distinct().toList();
+      List<Tree> added = reencoded.stream().filter(each -> !storedItems.contains(each)).distinct().toList();
       Counterparts unpaired =
           new Counterparts(items, reencoded.stream().filter(StoredValue::isNested).toList());
-      // An element is lost if the stored list has more objects and lists than the round trip can
-      // account for, even if some of them were turned into strings.
-      if (all.stream().filter(StoredValue::isNested).count()
+      // Each distinct object or list among the stored elements must reappear, either as an object
+      // or list or as a new string. If there are too few of those, an element was lost.
+      if (storedItems.stream().filter(StoredValue::isNested).count()
           > unpaired.size() + added.stream().filter(Text.class::isInstance).count()) {
         return true;
       }
@@ -186,13 +196,13 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
         Tree item = items.get(i);
         Place place = new Place(field, false, other -> items.set(index, other));
         if (isNested(item) && unpaired.size() > 0) {
-          Tree inner = unpaired.take(item);
-          int equalsBefore = paired.merge(inner, 1, Integer::sum) - 1;
-          if (loses(item, inner, with(path, new Step(null, equalsBefore, inner)), place)) {
+          Tree counterpart = unpaired.take(item);
+          int equalsBefore = paired.merge(counterpart, 1, Integer::sum) - 1;
+          if (loses(item, counterpart, append(path, new Step(null, equalsBefore, counterpart)), place)) {
             return true;
           }
         } else if (!reencodedItems.contains(item)
-            && substitutes.replace(item, item instanceof Text ? added : reencoded, place)) {
+            && substitutes.isSubstituted(item, item instanceof Text ? added : reencoded, place)) {
           return true;
         }
       }
@@ -204,7 +214,7 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
     return tree instanceof Fields || tree instanceof Items;
   }
 
-  private static List<Step> with(List<Step> path, Step step) {
+  private static List<Step> append(List<Step> path, Step step) {
     return Stream.concat(path.stream(), Stream.of(step)).toList();
   }
 
@@ -212,12 +222,12 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
   /// that the class does read, such as a field stored under a former name. To tell the two kinds
   /// apart, each field is set to an invalid value: if decoding still succeeds, the class ignores
   /// the field.
-  private static List<Unknown> findIgnoredFields(
-      List<Unknown> dropped, Tree stored, boolean gzipped, Reencoding reencoding) {
+  private static List<LostField> findIgnoredFields(
+      List<LostField> dropped, Tree stored, boolean gzipped, Reencoding reencoding) {
     if (dropped.isEmpty() || ignores(dropped, stored, gzipped, reencoding)) {
       return dropped;
     }
-    Map<String, List<Unknown>> byName = new LinkedHashMap<>();
+    Map<String, List<LostField>> byName = new LinkedHashMap<>();
     dropped.forEach(each -> byName.computeIfAbsent(each.name, _ -> new ArrayList<>()).add(each));
     return byName.values().stream()
         .filter(fields -> ignores(fields, stored, gzipped, reencoding))
@@ -226,7 +236,7 @@ record StoredValue(@Nullable Tree known, List<Unknown> unknown, boolean opaque) 
   }
 
   private static boolean ignores(
-      List<Unknown> fields, Tree stored, boolean gzipped, Reencoding reencoding) {
+      List<LostField> fields, Tree stored, boolean gzipped, Reencoding reencoding) {
     fields.forEach(each -> each.owner.byName().put(each.name, Substitutes.PROBE));
     try {
       return reencoding.attempt(Trees.print(stored, gzipped)) != null;

@@ -52,7 +52,8 @@ final class Substitutes {
   private final Tree baseline;
   private final Supplier<@Nullable Tree> roundTrip;
 
-  // Probe results are cached per field, so that a long list does not need a probe per element.
+  // Whether the class reads each field. This cache and the three below avoid a probe for each
+  // element of a long list.
   private final Map<String, Boolean> isRead = new HashMap<>();
   private final Set<String> fieldsWithoutSubstitute = new HashSet<>();
   private final Map<List<Object>, Boolean> isLost = new HashMap<>();
@@ -72,11 +73,12 @@ final class Substitutes {
   /// Stored nulls and zeros never count as lost, because classes replace them to apply defaults.
   ///
   /// @param candidates the values that the stored value may have become in the round trip
-  boolean replace(Tree stored, List<Tree> candidates, Place place) {
+  boolean isSubstituted(Tree stored, List<Tree> candidates, Place place) {
     if (Defaults.isZero(stored) || stored.equals(new Text(""))) {
       return false;
     }
     if (stored instanceof Fields || stored instanceof Items) {
+      // An object or list is lost if it had content and became null.
       return candidates.equals(List.of(Trees.NULL)) && !stored.children().isEmpty();
     }
     if (stored instanceof Literal(String text)
@@ -85,9 +87,11 @@ final class Substitutes {
     }
     if (stored instanceof Literal
         || candidates.stream().anyMatch(each -> truncates(each, stored))) {
-      return reads(stored, place);
+      // A number, boolean or timestamp has changed. That is a loss unless the class computes it.
+      return classReads(stored, place);
     }
-    return (place.mayNameType || reads(stored, place))
+    // A string has changed. Probe to find out whether it was substituted or only reformatted.
+    return (place.mayNameType || classReads(stored, place))
         && !fieldsWithoutSubstitute.contains(place.field)
         && isLost.computeIfAbsent(
             List.of(place.field, stored), _ -> isLost(stored, candidates, place));
@@ -95,7 +99,7 @@ final class Substitutes {
 
   /// Returns whether the class reads the field, instead of computing or ignoring it. A class that
   /// reads the field fails to decode a value of the wrong type, so that is what this method tests.
-  boolean reads(Tree stored, Place place) {
+  boolean classReads(Tree stored, Place place) {
     return isRead.computeIfAbsent(
         place.field, _ -> probes >= PROBES_MAX || probe(place, PROBE, stored) == null);
   }
@@ -105,10 +109,11 @@ final class Substitutes {
       return true;
     }
     Tree probed = probe(place, NONSENSE, stored);
-    if (!readsAlike(probed, List.of())) {
+    if (!treatsNonsenseAlike(probed, List.of())) {
+      // The class rejected the nonsense or kept it, so it never substitutes values in this field.
       fieldsWithoutSubstitute.add(place.field);
     }
-    return readsAlike(probed, candidates);
+    return treatsNonsenseAlike(probed, candidates);
   }
 
   /// Returns whether the class drops or replaces a map key because it does not understand the key.
@@ -116,7 +121,7 @@ final class Substitutes {
   /// read that object as a map.
   ///
   /// @param added the keys that appear in `owner` only after the round trip
-  boolean replaceKey(Fields owner, String key, List<String> added) {
+  boolean isKeyLost(Fields owner, String key, List<String> added) {
     Map<String, Tree> entries = owner.byName();
     if (understoodKeys.contains(key)
         || probes >= PROBES_MAX
@@ -125,8 +130,10 @@ final class Substitutes {
     }
     Map<String, Tree> before = new LinkedHashMap<>(entries);
     try {
+      // Rename the key to nonsense. If that makes no difference, the class ignores its meaning.
       entries.put(NONSENSE.text(), Objects.requireNonNull(entries.remove(key)));
-      if (readsAlike(probe(), added.stream().<Tree>map(Text::new).toList())) {
+      if (treatsNonsenseAlike(probe(), added.stream().<Tree>map(Text::new).toList())) {
+        // Tell a map from a record: only a map decodes, and so rejects, an unknown key's value.
         entries.put(NONSENSE.text(), PROBE);
         if (probe() == null) {
           return true;
@@ -140,13 +147,16 @@ final class Substitutes {
     }
   }
 
-  /// Returns whether the class treated the nonsense the same way as the original value. It did if
-  /// the nonsense is gone from the probe's result, and each value in `candidates` occurs there at
-  /// least as often as in an unmodified round trip.
+  /// Returns whether the class treated the nonsense the same way as the original value. Two
+  /// conditions must hold for `probed`, the result of the round trip with the nonsense:
+  ///
+  /// - The nonsense does not appear in it.
+  /// - No value in `candidates` has become rarer than in the baseline, so the class has produced
+  ///   the same substitute again.
   ///
   /// This counts leaves instead of comparing whole trees, because a set may change its order and a
   /// default may be random.
-  private boolean readsAlike(@Nullable Tree probed, List<Tree> candidates) {
+  private boolean treatsNonsenseAlike(@Nullable Tree probed, List<Tree> candidates) {
     if (probed == null) {
       return false;
     }
@@ -188,8 +198,8 @@ final class Substitutes {
   }
 
   /// Whether a timestamp has lost precision, as in a `Date`, which holds only milliseconds.
-  private static boolean truncates(Tree candidates, Tree stored) {
-    if (!(stored instanceof Text(String exact) && candidates instanceof Text(String rounded))
+  private static boolean truncates(Tree candidate, Tree stored) {
+    if (!(stored instanceof Text(String exact) && candidate instanceof Text(String rounded))
         || !rounded.regionMatches(0, exact, 0, "2000-01-01T00:00:00.000".length())) {
       return false;
     }
@@ -200,12 +210,12 @@ final class Substitutes {
     }
   }
 
-  /// Returns whether `candidates` represents the same value as the stored literal, such as `1.0`
+  /// Returns whether `candidate` represents the same value as the stored literal, such as `1.0`
   /// for `1`. A number that became a string or an object is assumed to be a lossless conversion,
   /// such as from a timestamp to a date.
-  private static boolean isEquivalent(Tree candidates, String literal) {
+  private static boolean isEquivalent(Tree candidate, String literal) {
     try {
-      return !(candidates instanceof Literal(String text))
+      return !(candidate instanceof Literal(String text))
           || new BigDecimal(text).compareTo(new BigDecimal(literal)) == 0;
     } catch (NumberFormatException _) {
       return false;

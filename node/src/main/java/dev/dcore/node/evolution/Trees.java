@@ -27,6 +27,7 @@ final class Trees {
     }
   }
 
+  /// A JSON object.
   record Fields(Map<String, Tree> byName) implements Tree {
     @Override
     public Collection<Tree> children() {
@@ -34,6 +35,7 @@ final class Trees {
     }
   }
 
+  /// A JSON array.
   record Items(List<Tree> children) implements Tree {}
 
   record Text(String text) implements Tree {}
@@ -59,13 +61,13 @@ final class Trees {
   }
 
   /// Wraps a root value in an object with a single field, so that the root can be replaced like any
-  /// other field. [#held] unwraps it.
-  static Fields holder(Tree value) {
+  /// other field. [#unwrap] unwraps it.
+  static Fields wrap(Tree value) {
     return new Fields(new LinkedHashMap<>(Map.of("value", value)));
   }
 
-  static Tree held(Fields holder) {
-    return holder.children().iterator().next();
+  static Tree unwrap(Fields wrapper) {
+    return wrapper.children().iterator().next();
   }
 
   private static Tree read(JsonParser parser) throws IOException {

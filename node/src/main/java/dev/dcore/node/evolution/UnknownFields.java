@@ -2,7 +2,7 @@ package dev.dcore.node.evolution;
 
 import dev.dcore.node.base.Gzip;
 import dev.dcore.node.evolution.StoredValue.Step;
-import dev.dcore.node.evolution.StoredValue.Unknown;
+import dev.dcore.node.evolution.StoredValue.LostField;
 import dev.dcore.node.evolution.Trees.Fields;
 import dev.dcore.node.evolution.Trees.Items;
 import dev.dcore.node.evolution.Trees.Tree;
@@ -37,16 +37,18 @@ public final class UnknownFields {
   public static final class WouldBeLost extends Exception {
     private static final long serialVersionUID = 1;
 
-    private WouldBeLost(String why) {
-      super(why);
+    private WouldBeLost(String message) {
+      super(message);
     }
   }
 
+  /// The new value, wrapped so that its root can be treated as a field.
   private final Fields written;
-  private final Map<Tree, List<Tree>> inWritten;
+  /// All objects and lists in the new value, indexed by content.
+  private final Map<Tree, List<Tree>> writtenIndex;
 
   /// All objects and lists in the values that were read, indexed by content.
-  private final Map<Tree, List<Tree>> inRead = new HashMap<>();
+  private final Map<Tree, List<Tree>> readIndex = new HashMap<>();
 
   /// The fields to add to each object. They are added only at the end, because objects are matched
   /// by content, and adding a field earlier would break later matches.
@@ -55,8 +57,8 @@ public final class UnknownFields {
   private final IdentityHashMap<Fields, List<String>> nulls = new IdentityHashMap<>();
 
   private UnknownFields(Tree written) {
-    this.written = Trees.holder(written);
-    this.inWritten = index(written, new HashMap<>());
+    this.written = Trees.wrap(written);
+    this.writtenIndex = index(written, new HashMap<>());
   }
 
   /// Returns whether a stored value has unknown fields.
@@ -67,11 +69,13 @@ public final class UnknownFields {
     return !StoredValue.of(stored, reencoding).isComplete();
   }
 
-  /// Throws if decoding the value replaces any field with a substitute. When a CRDT merges this
-  /// program's copy with the original, it can recognize a missing field, but could mistake a
-  /// substitute for the real value.
+  /// Throws if decoding the value replaces any field with a substitute other than null or zero.
+  ///
+  /// Custom CRDTs need this check, because they later merge this program's copy of a value with the
+  /// original. If the copy merely lacks a field, the merge prefers the original. A substitute,
+  /// however, looks like real data, and could win.
   public static void requireNoSubstitute(byte[] stored, Reencoding reencoding) throws WouldBeLost {
-    for (Unknown field : StoredValue.of(stored, reencoding).unknown()) {
+    for (LostField field : StoredValue.of(stored, reencoding).lostFields()) {
       if (!Defaults.isZero(field.substitute())) {
         throw lost(field, "it has");
       }
@@ -95,23 +99,23 @@ public final class UnknownFields {
     }
     UnknownFields fields = new UnknownFields(tree);
     for (int i = 0; i < read.size(); i++) {
-      Tree known = values.get(i).known();
-      index(known != null ? known : Trees.parse(reencoding.attempt(read.get(i))), fields.inRead);
+      Tree afterRoundTrip = values.get(i).afterRoundTrip();
+      index(afterRoundTrip != null ? afterRoundTrip : Trees.parse(reencoding.attempt(read.get(i))), fields.readIndex);
     }
     for (StoredValue value : values) {
-      Map<Tree, List<Tree>> inValue = index(value.known(), new HashMap<>());
-      for (Unknown field : value.unknown()) {
+      Map<Tree, List<Tree>> valueIndex = index(value.afterRoundTrip(), new HashMap<>());
+      for (LostField field : value.lostFields()) {
         if (field.isNull()) {
-          fields.addNull(field, inValue);
+          fields.addNull(field, valueIndex);
         } else {
-          fields.add(field, inValue);
+          fields.add(field, valueIndex);
         }
       }
     }
-    boolean packed = Gzip.isPacked(written) || read.stream().anyMatch(Gzip::isPacked);
+    boolean gzipped = Gzip.isPacked(written) || read.stream().anyMatch(Gzip::isPacked);
     byte[] carried =
-        fields.additions.isEmpty() ? written : fields.print(written, packed, reencoding);
-    return fields.nulls.isEmpty() ? carried : fields.printWithNulls(carried, packed, reencoding);
+        fields.additions.isEmpty() ? written : fields.print(written, gzipped, reencoding);
+    return fields.nulls.isEmpty() ? carried : fields.printWithNulls(carried, gzipped, reencoding);
   }
 
   private static Map<Tree, List<Tree>> index(@Nullable Tree tree, Map<Tree, List<Tree>> index) {
@@ -122,8 +126,8 @@ public final class UnknownFields {
     return index;
   }
 
-  private void add(Unknown field, Map<Tree, List<Tree>> inValue) throws WouldBeLost {
-    if (owner(field, inValue) instanceof Fields owner && isUntouched(field, owner)) {
+  private void add(LostField field, Map<Tree, List<Tree>> valueIndex) throws WouldBeLost {
+    if (owner(field, valueIndex) instanceof Fields owner && isUntouched(field, owner)) {
       Tree other =
           additions
               .computeIfAbsent(owner, _ -> new LinkedHashMap<>())
@@ -134,9 +138,9 @@ public final class UnknownFields {
     }
   }
 
-  private void addNull(Unknown field, Map<Tree, List<Tree>> inValue) {
+  private void addNull(LostField field, Map<Tree, List<Tree>> valueIndex) {
     try {
-      if (owner(field, inValue) instanceof Fields owner) {
+      if (owner(field, valueIndex) instanceof Fields owner) {
         nulls.computeIfAbsent(owner, _ -> new ArrayList<>()).add(field.name());
       }
     } catch (WouldBeLost _) {
@@ -145,14 +149,17 @@ public final class UnknownFields {
     }
   }
 
-  /// Whether the program writes the field back unchanged.
-  private static boolean isUntouched(Unknown field, Fields owner) throws WouldBeLost {
-    Tree now = owner.byName().get(field.name());
+  /// Returns whether the program writes the field back as it read it, in which case the stored
+  /// value can be restored.
+  ///
+  /// @throws WouldBeLost if the program has edited a list or map that it could read only in part
+  private static boolean isUntouched(LostField field, Fields owner) throws WouldBeLost {
+    Tree writtenValue = owner.byName().get(field.name());
     Tree read = field.substitute();
-    if (Objects.equals(now, read)) {
+    if (Objects.equals(writtenValue, read)) {
       return true;
-    } else if (now != null
-        && !now.children().isEmpty()
+    } else if (writtenValue != null
+        && !writtenValue.children().isEmpty()
         && (read instanceof Items || read instanceof Fields)) {
       throw lost(field, "the write changes");
     }
@@ -162,13 +169,14 @@ public final class UnknownFields {
   /// Finds the object in the written value to which an unknown field belongs.
   ///
   /// @return null if the program has removed that object
-  private @Nullable Tree owner(Unknown field, Map<Tree, List<Tree>> inValue) throws WouldBeLost {
+  private @Nullable Tree owner(LostField field, Map<Tree, List<Tree>> valueIndex) throws WouldBeLost {
     Tree at = written;
     boolean ambiguous = false;
     for (Step step : field.path()) {
       Tree next = child(at, step);
-      if (next == null && isUnique(step.known(), inValue) && isUnique(step.known(), inWritten)) {
-        next = inWritten.getOrDefault(step.known(), List.of()).getFirst();
+      // If the object is no longer in its old place, look for it elsewhere by its content.
+      if (next == null && isUnique(step.afterRoundTrip(), valueIndex) && isUnique(step.afterRoundTrip(), writtenIndex)) {
+        next = writtenIndex.getOrDefault(step.afterRoundTrip(), List.of()).getFirst();
       }
       // If the element is gone and the list has a new one, the program may have either edited or
       // replaced the element, so the match is ambiguous.
@@ -187,7 +195,7 @@ public final class UnknownFields {
       return Trees.NULL.equals(child) ? null : child;
     } else if (parent instanceof Items(List<Tree> items) && step.name() == null) {
       return items.stream()
-          .filter(step.known()::equals)
+          .filter(step.afterRoundTrip()::equals)
           .skip(step.equalsBefore())
           .findFirst()
           .orElse(null);
@@ -201,17 +209,19 @@ public final class UnknownFields {
 
   private boolean hasNewElement(@Nullable Tree list) {
     return list instanceof Items(List<Tree> items)
-        && items.stream().anyMatch(each -> count(each, inWritten) > count(each, inRead));
+        && items.stream().anyMatch(each -> count(each, writtenIndex) > count(each, readIndex));
   }
 
   private static int count(Tree content, Map<Tree, List<Tree>> index) {
     return index.getOrDefault(content, List.of()).size();
   }
 
-  private byte[] print(byte[] plain, boolean packed, Reencoding reencoding) throws WouldBeLost {
+  /// Adds the unknown fields, and encodes the result. The fields must not change what this program
+  /// decodes, so the result is checked against `plain`, the value without them.
+  private byte[] print(byte[] plain, boolean gzipped, Reencoding reencoding) throws WouldBeLost {
     additions.forEach((owner, fields) -> fields.forEach(owner.byName()::put));
     try {
-      byte[] carried = Trees.print(Trees.held(written), packed);
+      byte[] carried = Trees.print(Trees.unwrap(written), gzipped);
       if (Objects.equals(Trees.parse(reencoding.of(carried)), Trees.parse(reencoding.of(plain)))) {
         return carried;
       }
@@ -220,23 +230,23 @@ public final class UnknownFields {
       // subtype, which reads one of the copied fields.
     }
     throw new WouldBeLost(
-        "it has fields that this program's class lacks, and the new value cannot hold");
+        "it has fields that this program's class lacks, and the new value cannot hold them");
   }
 
-  private byte[] printWithNulls(byte[] carried, boolean packed, Reencoding reencoding) {
+  private byte[] printWithNulls(byte[] carried, boolean gzipped, Reencoding reencoding) {
     nulls.forEach(
         (owner, names) -> names.forEach(it -> owner.byName().putIfAbsent(it, Trees.NULL)));
     try {
-      return print(carried, packed, reencoding);
+      return print(carried, gzipped, reencoding);
     } catch (WouldBeLost _) {
       return carried;
     }
   }
 
-  private static WouldBeLost lost(Unknown field, String why) {
+  private static WouldBeLost lost(LostField field, String messageStart) {
     return new WouldBeLost(
         "%s the field \"%s\", which this program's class %s"
             .formatted(
-                why, field.name(), field.substitute() == null ? "lacks" : "cannot read in full"));
+                messageStart, field.name(), field.substitute() == null ? "lacks" : "cannot read in full"));
   }
 }

@@ -22,7 +22,7 @@ class SettingStateTest {
     SettingState<Integer> limit =
         new SettingState<>(Runnable::run, "k", new SettingValues<>(Integer.class, 9), _ -> "");
     assertFalse(limit.known());
-    assertTrue(limit.problem().startsWith("its value is not known yet"), limit.problem());
+    assertTrue(limit.problem().startsWith("the value is not known yet"), limit.problem());
 
     boolean _ = limit.apply(null);
 

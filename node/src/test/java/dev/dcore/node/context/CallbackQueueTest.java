@@ -27,7 +27,7 @@ class CallbackQueueTest {
             end.join();
           });
     }
-    queue.release();
+    queue.scheduleDrain();
     try {
       assertTrue(begun.await(1, TimeUnit.MINUTES), begun.getCount() + " have not begun");
     } finally {
@@ -47,7 +47,7 @@ class CallbackQueueTest {
             ended.countDown();
           });
       if (i % 5 == 0) {
-        queue.release();
+        queue.scheduleDrain();
       }
     }
     assertTrue(ended.await(1, TimeUnit.MINUTES), ended.getCount() + " have not run");

@@ -49,14 +49,14 @@ class MachineChecksTest {
     assertEquals(
         List.of(Finding.Level.OK, Finding.Level.NOTE, Finding.Level.WRONG),
         List.of(1L, 50L, 400L).stream()
-            .map(millis -> MachineChecks.lateness(Duration.ofMillis(millis).toNanos()).level())
+            .map(millis -> MachineChecks.schedulingDelay(Duration.ofMillis(millis).toNanos()).level())
             .toList());
   }
 
   @Test
   void aHiccupOrTwoDoNotMakeAMachineBusy() {
-    assertEquals(3, MachineChecks.usual(1, 400, 3, 300, 2));
-    assertEquals(200, MachineChecks.usual(200, 400, 3, 300, 2));
+    assertEquals(3, MachineChecks.maxWithoutOutliers(1, 400, 3, 300, 2));
+    assertEquals(200, MachineChecks.maxWithoutOutliers(200, 400, 3, 300, 2));
   }
 
   private Finding openFiles(String limits) throws Exception {

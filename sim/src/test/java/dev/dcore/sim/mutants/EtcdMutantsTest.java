@@ -30,7 +30,7 @@ class EtcdMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "reports-progress-before-the-start-of-a-watch",
               ETCD + "StreamWatches.java",
-              "least = Math.max(least, watch.start);",
+              "minRevision = Math.max(minRevision, watch.start);",
               "",
               2),
           new Mutant(

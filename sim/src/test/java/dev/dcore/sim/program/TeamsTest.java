@@ -207,7 +207,7 @@ final class TeamsTest {
 
   @Test
   void everyOperationNamesTheRightThatItNeeds() {
-    assertEquals(List.of(), endpoints.stream().filter(each -> !each.namesItsNeed()).toList());
+    assertEquals(List.of(), endpoints.stream().filter(each -> !each.declaresPermission()).toList());
   }
 
   @Test
