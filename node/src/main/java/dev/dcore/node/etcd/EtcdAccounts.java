@@ -40,7 +40,7 @@ public final class EtcdAccounts implements AutoCloseable {
 
   /// Serializes reloads. After a change, every call in flight finds the copy outdated, but only one
   /// needs to reload it.
-  private final Turns reads;
+  private final AsyncSemaphore reads;
 
   // The cached accounts. Written only while holding this object's lock.
   private volatile @Nullable Stored copy;
@@ -52,7 +52,7 @@ public final class EtcdAccounts implements AutoCloseable {
     this.replica = store.homeReplica();
     this.calls = calls;
     this.onChange = onChange;
-    this.reads = new Turns(1, replica.context().scheduler());
+    this.reads = new AsyncSemaphore(1, replica.context().scheduler());
   }
 
   /// Returns the cached accounts, or null until the replica has caught up. Each change produces a

@@ -60,8 +60,8 @@ final class EtcdCalls {
   private final ReplicaClient replica;
   private final BooleanSupplier hasLeader;
   private final EtcdLimits limits;
-  private final Turns reads;
-  private final Turns writes;
+  private final AsyncSemaphore reads;
+  private final AsyncSemaphore writes;
   private final LargeReads large;
   private final AtomicLong revision = new AtomicLong();
 
@@ -82,10 +82,10 @@ final class EtcdCalls {
     this.hasLeader = hasLeader;
     this.replica = replica;
     this.reads =
-        new Turns(
+        new AsyncSemaphore(
             Math.clamp(Platform.current().memoryMax() / HEAP_BYTES_PER_PERMIT, 2, READ_PERMITS_MAX),
             replica.context().scheduler());
-    this.writes = new Turns(WRITE_PERMITS, replica.context().scheduler());
+    this.writes = new AsyncSemaphore(WRITE_PERMITS, replica.context().scheduler());
     this.large = new LargeReads(replica);
   }
 
@@ -316,7 +316,7 @@ final class EtcdCalls {
   /// without effect if the response would be large. A rejected request then waits for a permit and
   /// is sent again.
   private static CompletableFuture<EtcdResponse> sendWithinBudget(
-      Turns permits,
+      AsyncSemaphore permits,
       byte[] request,
       BooleanSupplier abandoned,
       Function<byte[], CompletableFuture<EtcdResponse>> send) {

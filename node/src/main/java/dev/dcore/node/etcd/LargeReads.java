@@ -31,12 +31,12 @@ final class LargeReads {
   private final ReplicaClient replica;
   private final long bytesMax;
   private final ClientMemory memory = ClientMemory.current();
-  private final Turns permits;
+  private final AsyncSemaphore permits;
 
   LargeReads(ReplicaClient replica) {
     this.replica = replica;
     this.bytesMax = Math.min(Platform.current().memoryMax() / HEAP_DIVISOR, RESPONSE_BYTES_MAX);
-    this.permits = new Turns(1, replica.context().scheduler());
+    this.permits = new AsyncSemaphore(1, replica.context().scheduler());
   }
 
   /// Runs a query on a new snapshot, once the earlier large reads have finished.

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class TurnsTest {
-  private final Turns turns = new Turns(2, Runnable::run);
+class AsyncSemaphoreTest {
+  private final AsyncSemaphore turns = new AsyncSemaphore(2, Runnable::run);
   private final List<CompletableFuture<String>> started = new ArrayList<>();
 
   @Test

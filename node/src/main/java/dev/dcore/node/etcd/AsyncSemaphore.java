@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An asynchronous semaphore that limits how many memory-intensive etcd requests run concurrently.
 /// Other requests wait in a FIFO queue. Thread-safe.
-final class Turns {
+final class AsyncSemaphore {
   /// The maximum number of waiting requests. It is enough for every controller of a Kubernetes
   /// cluster to list its objects at the same time.
   private static final int WAITING_MAX = 4_096;
@@ -22,7 +22,7 @@ final class Turns {
   private final Deque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
   private int freePermits;
 
-  Turns(int runningMax, Executor executor) {
+  AsyncSemaphore(int runningMax, Executor executor) {
     this.freePermits = runningMax;
     this.executor = executor;
   }
