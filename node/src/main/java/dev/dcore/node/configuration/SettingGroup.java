@@ -90,7 +90,7 @@ final class SettingGroup {
     run(() -> callback.accept(runValidators(proposed, typedByHand)));
   }
 
-  /// Like [#validateAsync], but waits for the result and returns it. It is safe to call from a listener of
+  /// Like [#validateAsync], but waits for the result. It is safe to call from a listener of
   /// this key.
   Refusal validate(byte[] proposed, boolean typedByHand, Duration maxWait)
       throws InterruptedException {

@@ -73,7 +73,7 @@ record SettingValues<T>(Class<T> type, T initial) {
 
   /// Parses a value.
   ///
-  /// @param ignoreUnknown a test that receives the name of an unknown field, and returns true to ignore
+  /// @param ignoreUnknown a test that receives an unknown field's name, and returns true to ignore
   ///   the field or false to reject it
   /// @throws IOException if the bytes are not a valid value of this type
   T read(byte[] bytes, Predicate<String> ignoreUnknown) throws IOException {
@@ -84,7 +84,7 @@ record SettingValues<T>(Class<T> type, T initial) {
     if (type == String.class) {
       return type.cast(text.replaceFirst("\\R\\z", ""));
     }
-    String trimmed = TypedText.trimmed(text);
+    String trimmed = TypedText.word(text);
     if (trimmed.isEmpty()) {
       throw new IOException("it is empty, and not of the type " + type.getSimpleName());
     }

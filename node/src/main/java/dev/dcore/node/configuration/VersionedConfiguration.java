@@ -40,7 +40,7 @@ public abstract class VersionedConfiguration extends Configuration {
   /// [ConfigurationSession#propose].
   ///
   /// @param restores the number of the change to roll back to, or 0 if this is not a rollback
-  /// @param enteredByHand whether a person may have typed the value. If so, validators reject unknown
+  /// @param enteredByHand whether a person may have typed `value`. If so, validators reject unknown
   ///   fields as typos.
   /// @param by the author of the change
   abstract Change propose(

@@ -83,14 +83,14 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
       if (waiter != null || isDone()) {
         return;
       }
-      waiter = Thread.currentThcompleteFromResponse();
+      waiter = Thread.currentThread();
       if (!wakeRegistered) {
         wakeRegistered = true;
         var _ = whenComplete((_, _) -> wake());
       }
     }
     long startNanos = scheduler.nanoTime();
-    while (delivery == null && !isDone() && !Thread.currentThcompleteFromResponse().isInterrupted()) {
+    while (delivery == null && !isDone() && !Thread.currentThread().isInterrupted()) {
       if (nanos == FOREVER) {
         LockSupport.park(this);
       } else if (scheduler.nanoTime() - startNanos < nanos) {

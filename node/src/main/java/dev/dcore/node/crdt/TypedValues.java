@@ -106,7 +106,7 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
     return decode(key, encoded);
   }
 
-  /// Encodes a value that replaces the values in `oldValues`. Their unknown fields are copied into the
+  /// Encodes a value that replaces `oldValues`. Their unknown fields are copied into the
   /// result, unless the session is set to discard unknown fields.
   private byte[] encodeReplacement(String key, List<byte[]> oldValues, V value) throws DcoreException {
     byte[] encoded = object.encode(value, type);

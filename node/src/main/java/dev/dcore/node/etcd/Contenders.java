@@ -64,7 +64,7 @@ final class Contenders {
   /// client that the call may have had an effect.
   ///
   /// @param value the key's value, or null to keep the value of an existing key
-  /// @param keyDeletedError the error to report instead of a timeout if the key is deleted during the wait
+  /// @param keyDeletedError the error to report if the key is deleted during the wait
   <T> CompletableFuture<T> contend(
       byte[] name, long lease, byte @Nullable [] value, EtcdError keyDeletedError, Function<Position, T> result) {
     Contender<T> contender = new Contender<>(name, lease != 0, value, keyDeletedError, result);

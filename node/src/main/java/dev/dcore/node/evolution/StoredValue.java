@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// such as a default for an unknown enum constant. `Substitutes` tells such replacements from
 /// harmless reformatting.
 ///
-/// @param afterRoundTrip the JSON after the round trip; null if no comparison was needed or possible
+/// @param afterRoundTrip the JSON after the round trip; null if it was not compared
 /// @param lostFields the fields that the round trip loses
 /// @param opaque true if the round trip loses data, but the fields cannot be identified because the
 ///   value is not JSON

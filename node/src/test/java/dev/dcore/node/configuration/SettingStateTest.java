@@ -57,7 +57,7 @@ class SettingStateTest {
 
     limit.onChange(heard::add).close();
     pending.forEach(Runnable::run);
-    limit.announce();
+    limit.notifyListeners();
 
     assertEquals(List.of(), heard);
   }

@@ -169,7 +169,7 @@ class UnknownFieldsTest {
     Reencoding parcels = new Payloads(Codec.JSON_RECORDS).reencoding(Parcel[].class);
 
     assertEquals(
-        20_000, StoredValue.of(bytes(items.toList().toString()), parcels).unknown().size());
+        20_000, StoredValue.of(bytes(items.toList().toString()), parcels).lostFields().size());
   }
 
   @Test
