@@ -32,7 +32,7 @@ class DataDirectoryTest {
     }
 
     try (Node node = builder().voters().start()) {
-      assertFailed("a store of the node's own", node.whenDown());
+      assertFailed("a standalone store", node.whenDown());
     }
 
     try (Node node = builder().start()) {

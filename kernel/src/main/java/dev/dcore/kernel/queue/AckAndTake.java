@@ -8,10 +8,11 @@ import java.util.Optional;
 
 /// A queue command that acknowledges a worker's previous job and takes new jobs, in one log entry.
 ///
-/// For compatibility, it is encoded as a [QueueCommand.Take] with extra fields. Agents (servers)
-/// that run release 0.4 or earlier therefore handle it as an ordinary `Take`: they check its
-/// permissions, and undo it if it commits too late. While any replica runs such a release, all
-/// replicas ignore the acknowledgement, and [Answer#combines] is false.
+/// It is encoded as a [QueueCommand.Take] with extra fields, so that agents (servers) that run
+/// release 0.4 or earlier can handle it as an ordinary `Take`. For example, they still check its
+/// permissions, and still return the jobs to the queue if the command commits too late. While any
+/// replica runs such a release, all replicas ignore the acknowledgement, and [Answer#combines] is
+/// false.
 ///
 /// @param number the number of the job to acknowledge, or 0 for none
 /// @param taken the id of the log entry that gave that job to the worker
@@ -32,9 +33,9 @@ public record AckAndTake(QueueCommand.Take take, long number, long taken, boolea
               2,
               AckAndTake.class,
               RecordCodec.<AckAndTake>of("take")
-                  .text(1, both -> both.take.queue())
-                  .number(2, both -> both.take.max())
-                  .number(3, both -> both.take.nanos())
+                  .text(1, combined -> combined.take.queue())
+                  .number(2, combined -> combined.take.max())
+                  .number(3, combined -> combined.take.nanos())
                   .number(4, AckAndTake::number)
                   .number(5, AckAndTake::taken)
                   .flag(6, AckAndTake::needsAudit)
@@ -75,7 +76,7 @@ public record AckAndTake(QueueCommand.Take take, long number, long taken, boolea
   /// unchanged.
   public static byte[] audited(byte[] command) {
     return decode(command)
-        .map(both -> COMMANDS.encode(new AckAndTake(both.take, both.number, both.taken, false)))
+        .map(combined -> COMMANDS.encode(new AckAndTake(combined.take, combined.number, combined.taken, false)))
         .orElse(command);
   }
 

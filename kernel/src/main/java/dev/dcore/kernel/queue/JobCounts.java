@@ -21,7 +21,7 @@ final class JobCounts {
   private boolean partial;
 
   /// A range of one queue's index that has not been counted yet.
-  private record Rest(JobCounts counts, KeyRange range) {}
+  private record PendingRange(JobCounts counts, KeyRange range) {}
 
   private JobCounts(String queue) {
     this.queue = queue;
@@ -33,24 +33,24 @@ final class JobCounts {
   /// @param max the maximum number of jobs to count across all queues
   static List<QueueAnswer.Counts> of(
       List<String> queues, StateHistory state, long nowNanos, int max) {
-    List<JobCounts> all = queues.stream().map(JobCounts::new).toList();
-    List<Rest> uncounted = new ArrayList<>();
-    for (JobCounts each : all) {
+    List<JobCounts> countsByQueue = queues.stream().map(JobCounts::new).toList();
+    List<PendingRange> uncounted = new ArrayList<>();
+    for (JobCounts counts : countsByQueue) {
       for (boolean noAttemptsLeft : List.of(false, true)) {
-        uncounted.add(new Rest(each, QueueState.due(each.queue, noAttemptsLeft, nowNanos)));
-        uncounted.add(new Rest(each, QueueState.notDue(each.queue, noAttemptsLeft, nowNanos)));
+        uncounted.add(new PendingRange(counts, QueueState.due(counts.queue, noAttemptsLeft, nowNanos)));
+        uncounted.add(new PendingRange(counts, QueueState.notDue(counts.queue, noAttemptsLeft, nowNanos)));
       }
     }
     for (int budget = max; !uncounted.isEmpty() && budget >= uncounted.size(); ) {
       int limitPerRange = budget / uncounted.size();
-      List<Rest> remainders = new ArrayList<>();
-      for (Rest rest : uncounted) {
-        budget -= count(rest, limitPerRange, state, nowNanos, remainders);
+      List<PendingRange> remainders = new ArrayList<>();
+      for (PendingRange pending : uncounted) {
+        budget -= count(pending, limitPerRange, state, nowNanos, remainders);
       }
       uncounted = remainders;
     }
-    uncounted.forEach(rest -> rest.counts().partial = true);
-    return all.stream().map(JobCounts::counts).toList();
+    uncounted.forEach(pending -> pending.counts().partial = true);
+    return countsByQueue.stream().map(JobCounts::counts).toList();
   }
 
   /// Counts up to `max` jobs from the start of a range.
@@ -58,19 +58,19 @@ final class JobCounts {
   /// @param remainders the list to which the rest of the range is added, if it has more jobs
   /// @return the number of jobs counted
   private static int count(
-      Rest rest, int max, StateHistory state, long nowNanos, List<Rest> remainders) {
+      PendingRange pending, int max, StateHistory state, long nowNanos, List<PendingRange> remainders) {
     int[] counted = {0};
     state.walk(
-        rest.range(),
+        pending.range(),
         Order.ASCENDING,
         1,
         entry -> {
           if (counted[0] == max) {
-            remainders.add(new Rest(rest.counts(), new KeyRange(entry.key(), rest.range().to())));
+            remainders.add(new PendingRange(pending.counts(), new KeyRange(entry.key(), pending.range().to())));
             return false;
           }
           counted[0]++;
-          rest.counts().byState.merge(QueueState.stateOf(entry, nowNanos), 1, Integer::sum);
+          pending.counts().byState.merge(QueueState.stateOf(entry, nowNanos), 1, Integer::sum);
           return true;
         });
     return counted[0];

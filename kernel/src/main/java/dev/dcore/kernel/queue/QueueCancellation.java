@@ -19,7 +19,7 @@ public sealed interface QueueCancellation {
   /// Deletes jobs in any state, oldest first. One command deletes only a limited number of jobs, so
   /// the caller repeats it until none is left.
   ///
-  /// @param putUntilNanos the cutoff time. Jobs added later are kept, so that the caller finishes
-  ///   even if producers keep adding jobs.
+  /// @param putUntilNanos the cutoff time. Jobs that were added after it are not deleted, so that
+  ///   the caller finishes even if producers keep adding jobs.
   record Clear(String queue, long putUntilNanos) implements QueueCancellation {}
 }

@@ -7,9 +7,9 @@ import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.store.WakingCompanion;
 
-/// Does the work for the [QueueMachine] that is local to one replica and not replicated. When a job
-/// may have become due, it wakes the workers that are watching the job's queue through this
-/// replica.
+/// Wakes waiting workers and answers the leader's queries for the [QueueMachine]. This work is
+/// local to one replica, and is not replicated. Workers watch a queue through this replica, and are
+/// woken when a job in that queue may have become due.
 ///
 /// The replicated clock advances only when a log entry is applied. When the leader answers a query,
 /// this class therefore adds the time elapsed since the last entry. Otherwise a job whose
@@ -25,10 +25,10 @@ final class QueueCompanion extends WakingCompanion {
   }
 
   @Override
-  protected long dueNanos(Entry order) {
-    QueueState.Place place = QueueState.Place.of(order.key());
+  protected long dueNanos(Entry indexEntry) {
+    QueueState.Place place = QueueState.Place.of(indexEntry.key());
     // A job that has had its last attempt is never delivered again.
-    return place.last() ? NEVER : place.dueNanos();
+    return place.noAttemptsLeft() ? NEVER : place.dueNanos();
   }
 
   /// Called when this replica becomes the leader.

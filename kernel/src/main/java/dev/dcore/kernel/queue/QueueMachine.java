@@ -31,10 +31,12 @@ import java.util.Optional;
 /// [QueueAnswer]s. [QueueMessages] encodes them all.
 @Internal
 public final class QueueMachine implements StateMachine, Metered {
-  /// The leading dot avoids a clash with users' state machines, whose names cannot have one.
+  /// The name of this state machine. Users' state machines cannot have names that start with a dot,
+  /// so the name cannot clash with theirs.
   public static final String NAME = ".queue";
 
-  /// The largest job body. All replicas store it, so a job should only refer to larger data.
+  /// The maximum size of a job's body. Every replica stores the body, so larger data should be
+  /// stored elsewhere and referenced from the job.
   public static final int BODY_BYTES_MAX = 256 << 10;
 
   /// The maximum number of jobs that a worker can take with one command.
@@ -78,19 +80,19 @@ public final class QueueMachine implements StateMachine, Metered {
     return new byte[] {QueueState.JOB, QueueState.FAILURE};
   }
 
-  /// Returns the bytes that a record counts towards its quota. A job is charged for its body, its
-  /// index entry and its deduplication id. Ids of finished jobs are free, because their number is
-  /// bounded store-wide and users cannot delete them.
+  /// Returns how many bytes a stored record counts towards the storage quota. A job is charged for
+  /// its body, its index entry and its deduplication id. The ids of finished jobs are not charged,
+  /// because the store limits their number and users cannot delete them.
   @Override
   public long meteredBytes(Entry record) {
     if (record.key()[0] != QueueState.JOB) {
       return record.value().length;
     }
     QueuedJob job = QueueMessages.JOB.decodeOwn(record.value(), "a job");
-    long place = record.key().length + (long) StoreLimits.KEY_OVERHEAD_BYTES;
+    long indexEntryBytes = record.key().length + (long) StoreLimits.KEY_OVERHEAD_BYTES;
     return job.body().length
-        + place
-        + (job.id().isEmpty() ? 0 : place + 2L * Bytes.utf8(job.id()).length);
+        + indexEntryBytes
+        + (job.id().isEmpty() ? 0 : indexEntryBytes + 2L * Bytes.utf8(job.id()).length);
   }
 
   private static boolean isCancellation(byte[] command) {
@@ -105,21 +107,21 @@ public final class QueueMachine implements StateMachine, Metered {
       return QueueMessages.ANSWERS.encode(
           switch (QueueMessages.CANCELLATIONS.decodeOrThrow(
               command, COMMAND, UnknownCommand::new)) {
-            case QueueCancellation.GiveBack back -> queues.giveBack(back);
+            case QueueCancellation.GiveBack giveBack -> queues.giveBack(giveBack);
             case QueueCancellation.Clear clear -> queues.clear(clear);
           });
     }
     // A take can also acknowledge the worker's previous job. That acknowledgement is ignored while
     // any replica runs release 0.4 or earlier, or if it has bypassed the audit log.
-    Optional<AckAndTake> both = AckAndTake.decode(command);
+    Optional<AckAndTake> combined = AckAndTake.decode(command);
     QueueCommand decoded =
-        both.isPresent()
-            ? both.get().take()
+        combined.isPresent()
+            ? combined.get().take()
             : QueueMessages.COMMANDS.decodeOrThrow(command, COMMAND, UnknownCommand::new);
     if (decoded instanceof QueueCommand.Take take
         && NamedMachines.replicasAreAfter04(state)
-        && both.filter(AckAndTake::needsAudit).isEmpty()) {
-      both.flatMap(AckAndTake::ack).ifPresent(queues::ack);
+        && combined.filter(AckAndTake::needsAudit).isEmpty()) {
+      combined.flatMap(AckAndTake::ack).ifPresent(queues::ack);
       return AckAndTake.ANSWERS.encode(new AckAndTake.Answer(queues.take(take), true));
     }
     return QueueMessages.ANSWERS.encode(
@@ -143,10 +145,10 @@ public final class QueueMachine implements StateMachine, Metered {
   }
 
   static byte[] answer(byte[] question, StateHistory state, long nowNanos) throws UnknownQuery {
-    QueueQuestion asked =
+    QueueQuestion decoded =
         QueueMessages.QUESTIONS.decodeOrThrow(
             question, "a question about queues", UnknownQuery::new);
-    return switch (asked) {
+    return switch (decoded) {
       case QueueQuestion.Jobs jobs -> QueueMessages.ANSWERS.encode(jobs(jobs, state, nowNanos));
       case QueueQuestion.Queues queues ->
           QueueMessages.ANSWERS.encode(queues(queues, state, nowNanos));
@@ -156,7 +158,7 @@ public final class QueueMachine implements StateMachine, Metered {
   }
 
   /// Validates the queue name in a query, and returns it.
-  private static String asked(String queue) throws UnknownQuery {
+  private static String validQueueName(String queue) throws UnknownQuery {
     String refusal = NamedRules.name("a queue's name", queue);
     if (!refusal.isEmpty()) {
       throw new UnknownQuery(refusal);
@@ -166,7 +168,7 @@ public final class QueueMachine implements StateMachine, Metered {
 
   private static JobFailures failures(
       QueueQuestion.Failures question, StateHistory state, long nowNanos) throws UnknownQuery {
-    String queue = asked(question.queue());
+    String queue = validQueueName(question.queue());
     return new JobFailures(
         question.jobs().stream()
             .limit(JOBS_PER_PAGE)
@@ -179,12 +181,12 @@ public final class QueueMachine implements StateMachine, Metered {
 
   private static QueueAnswer jobs(QueueQuestion.Jobs question, StateHistory state, long nowNanos)
       throws UnknownQuery {
-    String queue = asked(question.queue());
-    byte[] all = NamedRules.keys(QueueState.ORDER, queue);
+    String queue = validQueueName(question.queue());
+    byte[] prefix = NamedRules.keys(QueueState.ORDER, queue);
     KeyRange range =
-        question.dead() ? QueueState.due(queue, true, nowNanos) : KeyRange.ofPrefix(all);
+        question.dead() ? QueueState.due(queue, true, nowNanos) : KeyRange.ofPrefix(prefix);
     if (question.after().length > 0) {
-      range = range.after(Bytes.joined(all, question.after()));
+      range = range.after(Bytes.joined(prefix, question.after()));
     }
     int limit = Math.clamp(question.limit(), 1, JOBS_PER_PAGE);
     List<Entry> found = state.list(range, limit + 1, Order.ASCENDING);
@@ -216,9 +218,9 @@ public final class QueueMachine implements StateMachine, Metered {
         JobCounts.of(queues, state, nowNanos, COUNTED_MAX), !first.isEmpty());
   }
 
-  private static KeyRange after(String queue, KeyRange all) {
+  private static KeyRange after(String queue, KeyRange range) {
     byte[] from = KeyRange.ofPrefix(NamedRules.keys(QueueState.ORDER, queue)).to();
-    return from == null ? all : new KeyRange(from, all.to());
+    return from == null ? range : new KeyRange(from, range.to());
   }
 
   // -------------------------------------------------------------------------------------- refusals
@@ -243,16 +245,16 @@ public final class QueueMachine implements StateMachine, Metered {
     if (!NamedMachines.replicasAreUpgraded(state)) {
       return NOT_UPGRADED;
     }
-    Refusal name = invalid(NamedRules.name("a queue's name", decoded.queue()));
-    return name.isEmpty() && decoded instanceof QueueCancellation.GiveBack back
-        ? invalid(NamedRules.time("a delay", 0, back.delayNanos()))
-        : name;
+    Refusal nameRefusal = invalid(NamedRules.name("a queue's name", decoded.queue()));
+    return nameRefusal.isEmpty() && decoded instanceof QueueCancellation.GiveBack giveBack
+        ? invalid(NamedRules.time("a delay", 0, giveBack.delayNanos()))
+        : nameRefusal;
   }
 
   private static Refusal refusalOf(QueueCommand decoded, StateReader state) {
-    Refusal name = invalid(NamedRules.name("a queue's name", decoded.queue()));
-    if (!name.isEmpty()) {
-      return name;
+    Refusal nameRefusal = invalid(NamedRules.name("a queue's name", decoded.queue()));
+    if (!nameRefusal.isEmpty()) {
+      return nameRefusal;
     }
     return switch (decoded) {
       case QueueCommand.Put put -> refusal(put, state);
@@ -285,7 +287,7 @@ public final class QueueMachine implements StateMachine, Metered {
     }
     // A duplicate put adds nothing, so it needs no space. The space check returns an empty message,
     // which means no refusal, if the job fits.
-    return refusal.isEmpty() && !QueueState.knows(state, put)
+    return refusal.isEmpty() && !QueueState.isDuplicate(state, put)
         ? new Refusal(
             ErrorCode.STORE_FULL,
             NamedRules.room(
@@ -305,7 +307,7 @@ public final class QueueMachine implements StateMachine, Metered {
     if (bytes > FAILURE_BYTES_MAX) {
       return new Refusal(
           ErrorCode.LIMIT_EXCEEDED,
-          "the failure has " + bytes + " bytes; the limit is " + FAILURE_BYTES_MAX);
+          "the failure text has " + bytes + " bytes; the limit is " + FAILURE_BYTES_MAX);
     }
     Refusal delay = invalid(NamedRules.time("a delay", 0, fail.delayNanos()));
     return delay.isEmpty()
@@ -316,8 +318,8 @@ public final class QueueMachine implements StateMachine, Metered {
 
   /// Wraps the result of a validation. An empty message means that the command is valid, and gives
   /// an empty refusal.
-  private static Refusal invalid(String sentence) {
-    return new Refusal(ErrorCode.INVALID_ARGUMENT, sentence);
+  private static Refusal invalid(String message) {
+    return new Refusal(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   @Override

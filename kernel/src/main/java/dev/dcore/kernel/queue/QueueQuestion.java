@@ -8,8 +8,9 @@ import java.util.List;
 public sealed interface QueueQuestion {
   /// Lists a queue's jobs by due time. Jobs with no attempts left come last.
   ///
-  /// @param dead whether to list only dead jobs
-  /// @param after the previous page's [QueueAnswer.Jobs#last]; empty for the first page
+  /// @param dead whether to list only dead jobs, which have failed all their attempts
+  /// @param after the cursor returned with the previous page ([QueueAnswer.Jobs#last]); empty for
+  ///   the first page
   /// @param limit the maximum number of jobs
   record Jobs(String queue, boolean dead, byte[] after, int limit) implements QueueQuestion {}
 
@@ -19,7 +20,8 @@ public sealed interface QueueQuestion {
   /// @param limit the maximum number of queues
   record Queues(String after, int limit) implements QueueQuestion {}
 
-  /// Asks for the last failure of each of these jobs. One query covers at most one page of jobs.
+  /// Asks for the last failure of each of these jobs, which are given by number. Jobs beyond the
+  /// maximum page size of a [Jobs] query are ignored.
   record Failures(String queue, List<Long> jobs) implements QueueQuestion {
     public Failures {
       jobs = List.copyOf(jobs);

@@ -96,14 +96,14 @@ final class QueueState {
   }
 
   private static byte[] order(String queue, QueuedJob job) {
-    return order(queue, job.isLast(), job.dueNanos(), job.number());
+    return order(queue, job.hasNoAttemptsLeft(), job.dueNanos(), job.number());
   }
 
-  private static byte[] order(String queue, boolean last, long dueNanos, long number) {
+  private static byte[] order(String queue, boolean noAttemptsLeft, long dueNanos, long number) {
     byte[] keys = NamedRules.keys(ORDER, queue);
     return ByteBuffer.allocate(keys.length + PLACE_BYTES)
         .put(keys)
-        .put((byte) (last ? 1 : 0))
+        .put((byte) (noAttemptsLeft ? 1 : 0))
         .putLong(dueNanos)
         .putLong(number)
         .array();
@@ -122,8 +122,8 @@ final class QueueState {
   }
 
   /// A job's position in its queue's order index.
-  record Place(boolean last, long dueNanos, long number) {
-    /// @param order a key of the order index
+  record Place(boolean noAttemptsLeft, long dueNanos, long number) {
+    /// Decodes the position from a key of the order index.
     static Place of(byte[] order) {
       int at = order.length - PLACE_BYTES;
       return new Place(
@@ -142,7 +142,7 @@ final class QueueState {
   // ----------------------------------------------------------------------------------------- reads
 
   /// Whether the put is a duplicate, and so adds nothing.
-  static boolean knows(StateReader state, QueueCommand.Put put) {
+  static boolean isDuplicate(StateReader state, QueueCommand.Put put) {
     return !put.id().isEmpty() && state.get(id(put.queue(), put.id())) != null;
   }
 
@@ -173,18 +173,18 @@ final class QueueState {
 
   /// Returns the range of the order index that holds the due jobs, earliest first.
   ///
-  /// @param last true for the dead jobs, false for the waiting ones
-  static KeyRange due(String queue, boolean last, long nowNanos) {
-    return new KeyRange(order(queue, last, 0, 0), order(queue, last, nowNanos + 1, 0));
+  /// @param dead true for the dead jobs, false for the waiting ones
+  static KeyRange due(String queue, boolean dead, long nowNanos) {
+    return new KeyRange(order(queue, dead, 0, 0), order(queue, dead, nowNanos + 1, 0));
   }
 
-  /// The jobs that [#due] leaves out: those that are taken or delayed.
-  static KeyRange notDue(String queue, boolean last, long nowNanos) {
-    return new KeyRange(order(queue, last, nowNanos + 1, 0), order(queue, last, Long.MAX_VALUE, 0));
+  /// Returns the range of the order index that holds the jobs that are taken or delayed.
+  static KeyRange notDue(String queue, boolean noAttemptsLeft, long nowNanos) {
+    return new KeyRange(order(queue, noAttemptsLeft, nowNanos + 1, 0), order(queue, noAttemptsLeft, Long.MAX_VALUE, 0));
   }
 
-  /// The next time at which a job of any queue becomes due or dead, or `Long.MAX_VALUE`. It reads
-  /// at most four keys of each queue.
+  /// Returns the next time at which a job of any queue becomes due or dead, or `Long.MAX_VALUE` if
+  /// there is no such time. It reads at most four keys of each queue.
   static long nextDueNanos(StateReader state) {
     long next = Long.MAX_VALUE;
     byte[] end = {ORDER + 1};
@@ -194,18 +194,18 @@ final class QueueState {
         return next;
       }
       Place place = Place.of(found.getFirst().key());
-      boolean ahead = place.dueNanos() > state.nowNanos();
-      next = ahead ? Math.min(next, place.dueNanos()) : next;
-      long seekToNanos = ahead ? Long.MAX_VALUE : state.nowNanos() + 1;
-      from = order(Place.queue(found.getFirst().key()), place.last(), seekToNanos, 0);
+      boolean inFuture = place.dueNanos() > state.nowNanos();
+      next = inFuture ? Math.min(next, place.dueNanos()) : next;
+      long seekToNanos = inFuture ? Long.MAX_VALUE : state.nowNanos() + 1;
+      from = order(Place.queue(found.getFirst().key()), place.noAttemptsLeft(), seekToNanos, 0);
     }
   }
 
-  /// @param order an entry of the order index
+  /// Returns the state of the job that an entry of the order index refers to.
   static QueuedJob.State stateOf(Entry order, long nowNanos) {
     Place place = Place.of(order.key());
     if (place.dueNanos() <= nowNanos) {
-      return place.last() ? QueuedJob.State.DEAD : QueuedJob.State.WAITING;
+      return place.noAttemptsLeft() ? QueuedJob.State.DEAD : QueuedJob.State.WAITING;
     }
     return order.value()[0] == 0 ? QueuedJob.State.DELAYED : QueuedJob.State.TAKEN;
   }
@@ -216,7 +216,7 @@ final class QueueState {
     long bytes = 0;
     for (Entry each : order) {
       long number = Place.of(each.key()).number();
-      QueuedJob job = Invariant.present(find(state, queue, number), "a job in the order is there");
+      QueuedJob job = Invariant.present(find(state, queue, number), "an indexed job is missing");
       bytes += job.body().length;
       if (!jobs.isEmpty() && bytes > ANSWER_BYTES_MAX) {
         return jobs;
@@ -232,18 +232,18 @@ final class QueueState {
   /// can put several jobs at one position, so the numbers can run ahead of the log. They are then
   /// counted up from the value stored under `LAST_NUMBER`, until the log position catches up.
   private long nextNumber() {
-    byte[] last = state.get(LAST_NUMBER);
-    long least = state.position() + (state.written().isEmpty() ? 0 : 1);
-    return last == null ? least : Math.max(least, Bytes.getLong(last, 0) + 1);
+    byte[] lastNumber = state.get(LAST_NUMBER);
+    long minimum = state.position() + (state.written().isEmpty() ? 0 : 1);
+    return lastNumber == null ? minimum : Math.max(minimum, Bytes.getLong(lastNumber, 0) + 1);
   }
 
   QueueAnswer put(QueueCommand.Put put) {
     long number = nextNumber();
     if (!put.id().isEmpty()) {
       byte[] key = id(put.queue(), put.id());
-      byte[] known = state.get(key);
-      if (known != null) {
-        return new QueueAnswer.Added(Bytes.getLong(known, 0), false);
+      byte[] existingNumber = state.get(key);
+      if (existingNumber != null) {
+        return new QueueAnswer.Added(Bytes.getLong(existingNumber, 0), false);
       }
       var _ = state.overwrite(key, Bytes.ofLong(number));
     }
@@ -276,35 +276,35 @@ final class QueueState {
       replace(queue, job, taken);
       takenJobs.add(taken);
     }
-    return new QueueAnswer.Taken(now, takenJobs, takenJobs.isEmpty() ? next(queue) : 0);
+    return new QueueAnswer.Taken(now, takenJobs, takenJobs.isEmpty() ? earliestDueNanos(queue) : 0);
   }
 
   /// Returns the earliest due time among the jobs that have attempts left, or 0 if there are none.
-  private long next(String queue) {
+  private long earliestDueNanos(String queue) {
     KeyRange all = new KeyRange(order(queue, false, 0, 0), order(queue, true, 0, 0));
     List<Entry> first = state.list(all, 1, Order.ASCENDING);
     return first.isEmpty() ? 0 : Place.of(first.getFirst().key()).dueNanos();
   }
 
   QueueAnswer ack(QueueCommand.Ack ack) {
-    QueuedJob job = held(ack.queue(), ack.number(), ack.taken());
+    QueuedJob job = findHeld(ack.queue(), ack.number(), ack.taken());
     if (job == null) {
       return new QueueAnswer.Changed(0);
     }
     remove(ack.queue(), job);
     if (!job.id().isEmpty()) {
-      keepFinished(id(ack.queue(), job.id()));
+      rememberFinishedId(id(ack.queue(), job.id()));
     }
     return new QueueAnswer.Changed(1);
   }
 
   QueueAnswer release(QueueCommand.Release release) {
     long due = after(state.nowNanos(), release.delayNanos());
-    return change(release.queue(), release.number(), release.taken(), job -> job.free(due));
+    return change(release.queue(), release.number(), release.taken(), job -> job.released(due));
   }
 
   QueueAnswer fail(QueueCommand.Fail fail) {
-    if (held(fail.queue(), fail.number(), fail.taken()) != null) {
+    if (findHeld(fail.queue(), fail.number(), fail.taken()) != null) {
       var _ = state.overwrite(failure(fail.queue(), fail.number()), Bytes.utf8(fail.failure()));
     }
     return release(
@@ -318,11 +318,11 @@ final class QueueState {
 
   QueueAnswer extend(QueueCommand.Extend extend) {
     long due = after(state.nowNanos(), Math.max(1, extend.nanos()));
-    return change(extend.queue(), extend.number(), extend.taken(), job -> job.due(due));
+    return change(extend.queue(), extend.number(), extend.taken(), job -> job.withDueTime(due));
   }
 
   QueueAnswer retry(QueueCommand.Retry retry) {
-    List<QueuedJob> dead = chosen(retry.queue(), retry.number());
+    List<QueuedJob> dead = selectJobs(retry.queue(), retry.number());
     dead.removeIf(job -> job.state(state.nowNanos()) != QueuedJob.State.DEAD);
     for (QueuedJob job : dead) {
       replace(retry.queue(), job, job.retried(state.nowNanos()));
@@ -332,7 +332,7 @@ final class QueueState {
   }
 
   QueueAnswer delete(QueueCommand.Delete delete) {
-    return delete(delete.queue(), chosen(delete.queue(), delete.number()));
+    return delete(delete.queue(), selectJobs(delete.queue(), delete.number()));
   }
 
   QueueAnswer clear(QueueCancellation.Clear clear) {
@@ -358,14 +358,14 @@ final class QueueState {
     for (QueuedJob job : jobs) {
       remove(queue, job);
       if (!job.id().isEmpty()) {
-        Invariant.check(state.erase(id(queue, job.id())), "the id of a job is known");
+        Invariant.check(state.erase(id(queue, job.id())), "the job's id key is missing");
       }
     }
     return new QueueAnswer.Changed(jobs.size());
   }
 
   /// Returns the job with this number, or the dead jobs if the number is 0.
-  private List<QueuedJob> chosen(String queue, long number) {
+  private List<QueuedJob> selectJobs(String queue, long number) {
     if (number == 0) {
       KeyRange dead = due(queue, true, state.nowNanos());
       return jobs(state, queue, state.list(dead, CHANGED_MAX, Order.ASCENDING));
@@ -376,22 +376,22 @@ final class QueueState {
 
   /// Returns the job if the worker still holds it, and otherwise null. `taken` is the unique id
   /// that the worker received when it took the job.
-  private @Nullable QueuedJob held(String queue, long number, long taken) {
+  private @Nullable QueuedJob findHeld(String queue, long number, long taken) {
     QueuedJob job = find(state, queue, number);
     return job != null && taken != 0 && job.taken() == taken ? job : null;
   }
 
-  private QueueAnswer change(String queue, long number, long taken, UnaryOperator<QueuedJob> how) {
-    QueuedJob job = held(queue, number, taken);
+  private QueueAnswer change(String queue, long number, long taken, UnaryOperator<QueuedJob> update) {
+    QueuedJob job = findHeld(queue, number, taken);
     if (job == null) {
       return new QueueAnswer.Changed(0);
     }
-    replace(queue, job, how.apply(job));
+    replace(queue, job, update.apply(job));
     return new QueueAnswer.Changed(1);
   }
 
   private void replace(String queue, QueuedJob from, QueuedJob to) {
-    Invariant.check(state.erase(order(queue, from)), "a job is in the order");
+    Invariant.check(state.erase(order(queue, from)), "the job's index entry is missing");
     if (isLarge(to) && NamedMachines.replicasAreAfter04(state)) {
       byte[] progress = QueueMessages.JOB.encode(to.withContent("", new byte[0]));
       var _ = state.overwrite(progress(queue, to.number()), progress);
@@ -412,19 +412,19 @@ final class QueueState {
 
   private void remove(String queue, QueuedJob job) {
     boolean existed = state.erase(order(queue, job)) && state.erase(job(queue, job.number()));
-    Invariant.check(existed, "a job is in the order");
+    Invariant.check(existed, "the job or its index entry is missing");
     boolean _ = state.erase(failure(queue, job.number()));
     if (isLarge(job)) {
       boolean _ = state.erase(progress(queue, job.number()));
     }
   }
 
-  private void keepFinished(byte[] id) {
+  private void rememberFinishedId(byte[] id) {
     byte[] next = state.get(NEXT_SLOT);
     int slot = next == null ? 0 : Bytes.getInt(next, 0);
     byte[] oldest = state.get(slot(slot));
     if (oldest != null) {
-      Invariant.check(state.erase(oldest), "a finished id is known until its slot is used again");
+      Invariant.check(state.erase(oldest), "the id key of a finished job is missing");
     }
     var _ = state.overwrite(slot(slot), id);
     int following = (slot + 1) % FINISHED_IDS;

@@ -38,13 +38,13 @@ public record QueuedJob(
   /// Returns the job's state at a time on the log's clock, such as [QueueAnswer.Jobs#nowNanos].
   public State state(long nowNanos) {
     if (dueNanos <= nowNanos) {
-      return isLast() ? State.DEAD : State.WAITING;
+      return hasNoAttemptsLeft() ? State.DEAD : State.WAITING;
     }
     return taken == 0 ? State.DELAYED : State.TAKEN;
   }
 
   /// Whether the job has no attempts left.
-  boolean isLast() {
+  boolean hasNoAttemptsLeft() {
     return attempts >= attemptsMax;
   }
 
@@ -59,12 +59,12 @@ public record QueuedJob(
   }
 
   /// Returns a copy with a new due time.
-  QueuedJob due(long atNanos) {
+  QueuedJob withDueTime(long atNanos) {
     return new QueuedJob(number, id, body, attempts, attemptsMax, putNanos, atNanos, taken);
   }
 
   /// Returns a copy that its worker has released. The attempt still counts.
-  QueuedJob free(long atNanos) {
+  QueuedJob released(long atNanos) {
     return new QueuedJob(number, id, body, attempts, attemptsMax, putNanos, atNanos, 0);
   }
 

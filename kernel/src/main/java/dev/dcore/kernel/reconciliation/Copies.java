@@ -3,7 +3,7 @@ package dev.dcore.kernel.reconciliation;
 import dev.dcore.kernel.annotations.Internal;
 import java.util.List;
 
-/// One page of the key copies that a member holds, in key order.
+/// One page of the keys and values that a member stores, in key order.
 ///
 /// @param more whether the member has more keys after these
 /// @param refusal the reason why the member cannot provide its keys, or an empty string on success

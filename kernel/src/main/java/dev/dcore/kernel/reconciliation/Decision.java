@@ -32,8 +32,9 @@ public record Decision(
     return edits.values().stream().anyMatch(Edit::deletes);
   }
 
-  /// Adjusts this decision for a member's deletion of the key. Unless some copy was written after
-  /// the deletion, all members delete the key, regardless of the merge rule.
+  /// Returns the decision that applies if one member deleted the key at the given time. If any copy
+  /// was written after the deletion, this decision stands. Otherwise all members delete the key,
+  /// regardless of the merge rule.
   ///
   /// @param millis the time of the deletion on that member's wall clock, or 0 for no deletion
   public Decision deletedAt(long millis) {
@@ -57,8 +58,8 @@ public record Decision(
       try {
         value = rule.merge(copies);
       } catch (Unmergeable e) {
-        String why = String.valueOf(e.getMessage());
-        return new Decision(key, copies, NONE, why, new TreeMap<>());
+        String reason = String.valueOf(e.getMessage());
+        return new Decision(key, copies, NONE, reason, new TreeMap<>());
       }
     }
     long mergedWriteMillis = mergedWriteMillis(copies, value);

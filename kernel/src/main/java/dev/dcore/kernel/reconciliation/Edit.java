@@ -10,8 +10,9 @@ import java.util.List;
 /// sets a new value or deletes the key. Its arrays must not be modified.
 ///
 /// @param revision the key's revision at that member when it was read, or 0 if it was missing
-/// @param writtenMillis when the value was originally written (see [Copy]). The time is preserved
-///   because copying a value does not make it newer. A deletion is encoded by negating its time
+/// @param writtenMillis the wall-clock time at which the value was originally written, which is
+///   preserved when the value is copied. A negative number means that this edit deletes the key;
+///   its absolute value is then the time of the deletion
 @Internal
 public record Edit(byte[] key, byte[] value, long revision, long writtenMillis) {
   public boolean deletes() {

@@ -52,6 +52,8 @@ public record Reconciliation(List<Decision> decisions, int agreed, byte[] next) 
     return new Reconciliation(decisions, agreed, next);
   }
 
+  /// Returns the key up to which every member has listed its keys, or `END` if no member has more
+  /// keys.
   private static byte[] next(SortedMap<String, Copies> members) {
     return members.values().stream()
         .filter(page -> page.more() && !page.copies().isEmpty())

@@ -40,12 +40,12 @@ public enum StandardRule implements Rule {
   /// The union of all values' lines, without duplicates and sorted bytewise.
   UNION;
 
-  private static final int DECIMALS_MORE = 6;
+  private static final int EXTRA_DECIMALS = 6;
 
   /// Maximum length and scale of a number. Larger numbers are rejected because arithmetic is slow.
   private static final int DIGITS_MAX = 1_000;
 
-  private static final int SHOWN_MAX = 40;
+  private static final int EXCERPT_LENGTH_MAX = 40;
 
   @Override
   public byte[] merge(SortedMap<String, Copy> copies) throws Unmergeable {
@@ -101,8 +101,8 @@ public enum StandardRule implements Rule {
   private static Map<String, BigDecimal> numbers(SortedMap<String, Copy> copies)
       throws Unmergeable {
     Map<String, BigDecimal> numbers = new TreeMap<>();
-    for (Entry<String, Copy> each : copies.entrySet()) {
-      numbers.put(each.getKey(), number(each.getKey(), each.getValue().value()));
+    for (Entry<String, Copy> entry : copies.entrySet()) {
+      numbers.put(entry.getKey(), number(entry.getKey(), entry.getValue().value()));
     }
     return numbers;
   }
@@ -117,13 +117,13 @@ public enum StandardRule implements Rule {
     } catch (NumberFormatException _) {
       // Fall through to the exception below.
     }
-    String shown = text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
-    throw new Unmergeable(member + " has \"" + ShownText.of(shown) + "\", which is not a number");
+    String excerpt = text.length() <= EXCERPT_LENGTH_MAX ? text : text.substring(0, EXCERPT_LENGTH_MAX) + "…";
+    throw new Unmergeable(member + " has \"" + ShownText.of(excerpt) + "\", which is not a number");
   }
 
   private static byte[] average(Map<String, BigDecimal> numbers) {
     BigDecimal sum = numbers.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add);
-    int decimals = Math.max(0, sum.scale()) + DECIMALS_MORE;
+    int decimals = Math.max(0, sum.scale()) + EXTRA_DECIMALS;
     return sum.divide(BigDecimal.valueOf(numbers.size()), decimals, RoundingMode.HALF_EVEN)
         .stripTrailingZeros()
         .toPlainString()

@@ -7,7 +7,7 @@ import dev.dcore.kernel.annotations.Internal;
 public final class Unmergeable extends Exception {
   private static final long serialVersionUID = 1;
 
-  public Unmergeable(String sentence) {
-    super(sentence);
+  public Unmergeable(String message) {
+    super(message);
   }
 }

@@ -18,12 +18,12 @@ public final class WriteTimes {
   private static final long INITIAL_AGE_DIVISOR = 1_024;
 
   private final TreeMap<Long, Long> times = new TreeMap<>();
-  private long newest;
+  private long newestMillis;
 
   /// Returns the time of the write with this revision, or 0 if it is unknown.
   public long at(long revision) {
-    Map.Entry<Long, Long> known = times.floorEntry(revision);
-    return known == null ? 0 : known.getValue();
+    Map.Entry<Long, Long> entry = times.floorEntry(revision);
+    return entry == null ? 0 : entry.getValue();
   }
 
   /// Returns whether `millis` is worth recording with [#put]. It is not if [#at] already returns
@@ -38,13 +38,14 @@ public final class WriteTimes {
   /// @return whether entries were dropped
   public boolean put(long revision, long millis) {
     times.put(revision, millis);
-    newest = Math.max(newest, millis);
+    newestMillis = Math.max(newestMillis, millis);
     if (times.size() <= TIMES_MAX) {
       return false;
     }
-    // Drop entries at an ever coarser resolution until half of them are gone. One pass may not be
-    // enough, because it only compares neighbouring entries, and their times can be far apart: a
-    // value that was copied from another member keeps its original time.
+    // Drop entries at an ever coarser resolution until half of them are gone. A pass drops an entry
+    // only if its time is close to its neighbour's, so one pass may not be enough. Neighbouring
+    // times can be far apart, because a value that is copied from another member keeps its original
+    // time.
     for (long ageDivisor = INITIAL_AGE_DIVISOR; times.size() > TIMES_MAX / 2; ageDivisor /= 2) {
       thinOut(ageDivisor);
     }
@@ -56,11 +57,11 @@ public final class WriteTimes {
   /// practically all entries are dropped.
   private void thinOut(long ageDivisor) {
     long lastKeptMillis = Long.MIN_VALUE / 2;
-    for (var all = times.values().iterator(); all.hasNext(); ) {
-      long millis = all.next();
-      long resolution = ageDivisor == 0 ? newest : (newest - millis) / ageDivisor;
+    for (var iterator = times.values().iterator(); iterator.hasNext(); ) {
+      long millis = iterator.next();
+      long resolution = ageDivisor == 0 ? newestMillis : (newestMillis - millis) / ageDivisor;
       if (Math.abs(millis - lastKeptMillis) < resolution) {
-        all.remove();
+        iterator.remove();
       } else {
         lastKeptMillis = millis;
       }

@@ -123,20 +123,20 @@ public final class BallotSlots {
       Ballot ballot = Ballot.decode(Arrays.copyOf(bytes, BALLOT_BYTES));
       ByteBuffer in = ByteBuffer.wrap(bytes).position(BALLOT_BYTES);
       int flags = in.hasRemaining() ? in.get() : 0;
-      int lost = flags & ~(HAS_LATEST_VOTERS | HAS_SUCCESSOR);
-      LogEnd end = lost == END_KNOWN ? new LogEnd(in.getLong(), in.getLong()) : null;
+      int suspectFlags = flags & ~(HAS_LATEST_VOTERS | HAS_SUCCESSOR);
+      LogEnd end = suspectFlags == END_KNOWN ? new LogEnd(in.getLong(), in.getLong()) : null;
       List<NodeId> latestVoters = (flags & HAS_LATEST_VOTERS) == 0 ? List.of() : ids(in, in.get());
       StoreEra successor =
           (flags & HAS_SUCCESSOR) == 0
               ? null
               : StoreEra.of(in.getLong(), in.getLong(), in.getLong());
       if (!in.hasRemaining()) {
-        return new Contents(ballot, lost != 0, end, null, latestVoters, successor);
+        return new Contents(ballot, suspectFlags != 0, end, null, latestVoters, successor);
       }
       long group = in.getLong();
       List<NodeId> voters = ids(in, in.remaining() / ID_BYTES);
       return new Contents(
-          ballot, lost != 0, end, new GroupOrigin(group, voters), latestVoters, successor);
+          ballot, suspectFlags != 0, end, new GroupOrigin(group, voters), latestVoters, successor);
     }
 
     private static List<NodeId> ids(ByteBuffer in, int count) {
@@ -196,8 +196,8 @@ public final class BallotSlots {
   /// @param contents as for [#firstVoters]
   public static boolean ofOwnStore(List<byte[]> contents) {
     GroupOrigin origin = originOf(contents);
-    // An unreplicated store has the reserved group number only if it was restored from a backup.
-    // Otherwise it is recognized by its empty list of voters.
+    // An unreplicated store normally has no voters. If it was restored from a backup, it is instead
+    // marked by a reserved group number, which own() tests for.
     return origin != null && (origin.own() || origin.voters().isEmpty());
   }
 
@@ -258,11 +258,11 @@ public final class BallotSlots {
   }
 
   /// Returns the voters as of the last time that the log was complete. A replica that loses its log
-  /// uses this list to decide whether other nodes hold the data. It cannot use the voters in its
-  /// checkpoint, which may be outdated.
+  /// uses this list to find out whether it was the sole voter, or whether other nodes hold the
+  /// data. It cannot use the voters in its checkpoint, which may be outdated.
   ///
-  /// The list is empty until this node first becomes, or ceases to be, the sole voter. Until then,
-  /// the group's first voters are enough to make that decision.
+  /// The list is first saved when this node becomes, or ceases to be, the sole voter. Until then it
+  /// is empty, because the group's first voters give the same answer.
   List<NodeId> latestVoters() {
     return newest().latestVoters();
   }
@@ -274,8 +274,8 @@ public final class BallotSlots {
         contents(newest.ballot(), newest.logSuspect(), newest.lostEnd(), newest.origin(), voters));
   }
 
-  /// Returns the restored store to which this replica is moving ([Succession]), or null if there is
-  /// no such move.
+  /// Returns the identity of the store that replaces this replica's store after a restore from a
+  /// backup ([Succession]). Returns null unless the replica is switching to such a store.
   @Nullable StoreEra successor() {
     return newest().successor();
   }
@@ -365,12 +365,12 @@ public final class BallotSlots {
           SlotPairEffect.WriteSlot _,
           SlotPairEffect.SyncSlot _,
           SlotPairEffect.SyncDirectory _ ->
-          Invariant.check(false, "SlotFiles executes disk operations itself");
+          Invariant.check(false, "SlotFiles must not forward disk operations");
     }
   }
 
   private void onStored(long nowNanos) {
-    saved = Invariant.present(inFlight, "a write was in flight");
+    saved = Invariant.present(inFlight, "no ballot write is in flight");
     inFlight = null;
     if (!loaded) {
       loaded = true;

@@ -68,10 +68,10 @@ final class CatchUpReader {
     private List<Entry> entries() {
       List<Entry> entries = new ArrayList<>();
       long bytes = 0;
-      for (Entry each = readAhead.peek();
-          each != null && each.index() <= request.through();
-          each = readAhead.peek()) {
-        bytes += each.bytes();
+      for (Entry entry = readAhead.peek();
+          entry != null && entry.index() <= request.through();
+          entry = readAhead.peek()) {
+        bytes += entry.bytes();
         if (bytes > request.bytesMax() && !entries.isEmpty()) {
           break;
         }
@@ -111,9 +111,9 @@ final class CatchUpReader {
     }
     Cursor cursor = cursors.remove(request.to());
     if (cursor == null || !cursor.continuesAt(request.from())) {
-      // Start scanning at the earliest record that could hold the requested entry. Each entry takes
-      // one record, so this position is exact if the log holds nothing else. If it also holds other
-      // kinds of records, the entry comes later.
+      // Each entry takes one log record. If the log holds only entries, the requested entry is
+      // therefore exactly at this sequence number. If the log also holds other records, the entry
+      // comes later, and the cursor scans forward to it.
       long sequence = log.get().start() + request.from() - first;
       cursor = new Cursor(new LogReader(log.get(), sequence, disk::buffer), request);
     }

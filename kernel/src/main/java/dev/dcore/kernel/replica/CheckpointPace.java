@@ -11,20 +11,19 @@ import dev.dcore.kernel.base.Choices;
 /// limited. Invariant: once the limit is reached, a checkpoint is due, and appends are blocked
 /// until that checkpoint ends.
 final class CheckpointPace {
-  /// Appends block when the log is this many checkpoint intervals ahead of the last checkpoint.
+  /// Appends block when the log is this many configured intervals ahead of the last checkpoint.
   private static final int LAG_FACTOR = 8;
 
-  /// Caps the number of bytes by which [#LAG_FACTOR] lets the log run ahead of the last checkpoint.
-  /// Regardless of this cap, the log may always be three intervals ahead.
+  /// An upper bound on the limit that [#LAG_FACTOR] gives. See [#isLogFull].
   private static final long LAG_BYTES_MAX = 128L << 20;
 
   /// The interval is at least the state's size divided by this. Scattered writes make a checkpoint
   /// rewrite most of the state, so a large state needs less frequent checkpoints.
   private static final int STATE_DIVISOR = 8;
 
-  /// The interval is stretched to this multiple of the size of the *history*, which is the old
-  /// versions of keys. Under load, every checkpoint rewrites the whole history, so a large history
-  /// makes checkpoints expensive. A higher factor would lengthen the log and slow down restarts.
+  /// The interval grows to the size of the *history* (the old versions of keys) times this factor.
+  /// Under load, every checkpoint rewrites the whole history, so a large history makes checkpoints
+  /// expensive. A higher factor would lengthen the log and slow down restarts.
   private static final int HISTORY_FACTOR = 2;
 
   /// The history stretches the interval to at most this many times the configured interval.
@@ -37,7 +36,7 @@ final class CheckpointPace {
   /// Number of consecutive failed checkpoints after which a replica with a full log stops.
   private static final int FAILURES_MAX = 2;
 
-  private final long dueBytes;
+  private final long configuredIntervalBytes;
 
   /// Fault injection: in simulations, these two points sometimes start a checkpoint or block
   /// appends early.
@@ -65,17 +64,19 @@ final class CheckpointPace {
   /// maximum, so that a shrinking history does not suddenly block appends.
   private long delayBytesMax;
 
-  /// The minimum free capacity of the store since the latest checkpoint began. It caps
-  /// [#delayBytes], because a restart must fit both that checkpoint and the additional entries in
-  /// memory.
+  /// The lowest free capacity that the store has had since the latest checkpoint began.
+  /// [#delayBytes] never exceeds it. A longer interval leaves more entries in the log, and a
+  /// restart must fit those entries in memory together with the checkpoint.
   private long freeBytesMin = Long.MAX_VALUE;
 
   private long freeBytes = Long.MAX_VALUE;
 
-  /// @param dueBytes the configured checkpoint interval, measured as the memory size of the logged
-  ///   entries
-  CheckpointPace(long dueBytes, Choices choices) {
-    this.dueBytes = dueBytes;
+  /// Creates the schedule for a replica that has not logged anything yet.
+  ///
+  /// @param configuredIntervalBytes the configured checkpoint interval, measured as the memory size
+  ///   of the logged entries
+  CheckpointPace(long configuredIntervalBytes, Choices choices) {
+    this.configuredIntervalBytes = configuredIntervalBytes;
     this.checkpointsEarly = choices.buggify("checkpoint-soon", 0.05);
     this.blocksEarly = choices.buggify("checkpoint-awaited", 0.05);
   }
@@ -92,24 +93,24 @@ final class CheckpointPace {
   void onHistorySize(long bytes, long freeBytes) {
     this.freeBytes = freeBytes;
     freeBytesMin = Math.min(freeBytesMin, freeBytes);
-    long historyDueBytes = bytes < HISTORY_BYTES_MIN ? 0 : HISTORY_FACTOR * bytes;
+    long historyIntervalBytes = bytes < HISTORY_BYTES_MIN ? 0 : HISTORY_FACTOR * bytes;
     delayBytes =
         Math.max(
             0,
             Math.min(
-                Math.min(historyDueBytes, DELAY_FACTOR_MAX * dueBytes) - dueBytes(), freeBytesMin));
+                Math.min(historyIntervalBytes, DELAY_FACTOR_MAX * configuredIntervalBytes) - intervalBytes(), freeBytesMin));
     delayBytesMax = Math.max(delayBytesMax, delayBytes);
   }
 
   /// Returns the interval adjusted for the state's size, but not yet for the history.
-  private long dueBytes() {
-    return Math.max(dueBytes, stateBytes / STATE_DIVISOR);
+  private long intervalBytes() {
+    return Math.max(configuredIntervalBytes, stateBytes / STATE_DIVISOR);
   }
 
   /// Whether a whole interval was logged since the latest checkpoint began, or the log is full
   /// because that checkpoint failed.
   boolean isDue() {
-    return loggedBytes - loggedAtBegin >= dueBytes() + delayBytes
+    return loggedBytes - loggedAtBegin >= intervalBytes() + delayBytes
         || isLogFull()
         || checkpointsEarly.fires();
   }
@@ -129,10 +130,12 @@ final class CheckpointPace {
     }
   }
 
-  /// Whether the entries after the last successful checkpoint have reached their limit.
+  /// Returns whether the entries after the last successful checkpoint have reached their size
+  /// limit. The limit normally follows from [#LAG_FACTOR] and [#LAG_BYTES_MAX], but always leaves
+  /// room for at least three intervals.
   boolean isLogFull() {
-    long lagMax = Math.min(LAG_FACTOR * dueBytes, LAG_BYTES_MAX);
-    return loggedBytes - checkpointedBytes >= Math.max(lagMax, 3 * dueBytes() + delayBytesMax);
+    long lagMax = Math.min(LAG_FACTOR * configuredIntervalBytes, LAG_BYTES_MAX);
+    return loggedBytes - checkpointedBytes >= Math.max(lagMax, 3 * intervalBytes() + delayBytesMax);
   }
 
   /// Whether the log is full, and no checkpoint can be expected to make room.

@@ -14,40 +14,40 @@ final class CheckpointWaiters {
   /// One waiting caller.
   ///
   /// @param remaining the number of checkpoints that the caller still waits for
-  /// @param counts whether the checkpoint in progress began after the request, and so counts for
-  ///   this caller
-  private record Waiter(Consumer<GroupAnswer> answer, int remaining, boolean counts) {}
+  /// @param currentCheckpointCounts whether the checkpoint in progress began after the request, and
+  ///   so counts for this caller
+  private record Waiter(Consumer<GroupAnswer> callback, int remaining, boolean currentCheckpointCounts) {}
 
   private final List<Waiter> waiters = new ArrayList<>();
 
-  void add(Consumer<GroupAnswer> answer, int count) {
-    waiters.add(new Waiter(answer, count, false));
+  void add(Consumer<GroupAnswer> callback, int count) {
+    waiters.add(new Waiter(callback, count, false));
   }
 
   void onBegin() {
-    waiters.replaceAll(waiter -> new Waiter(waiter.answer(), waiter.remaining(), true));
+    waiters.replaceAll(waiter -> new Waiter(waiter.callback(), waiter.remaining(), true));
   }
 
   /// Counts a completed checkpoint, and answers the callers that need no more.
   ///
   /// @return whether any caller needs another checkpoint
   boolean onCompleted(CheckpointEffect.Completed completed) {
-    List<Waiter> all = List.copyOf(waiters);
+    List<Waiter> pending = List.copyOf(waiters);
     waiters.clear();
-    for (Waiter waiter : all) {
-      int remaining = waiter.remaining() - (waiter.counts() ? 1 : 0);
+    for (Waiter waiter : pending) {
+      int remaining = waiter.remaining() - (waiter.currentCheckpointCounts() ? 1 : 0);
       if (remaining == 0) {
-        waiter.answer().accept(new GroupAnswer.Checkpointed(completed));
+        waiter.callback().accept(new GroupAnswer.Checkpointed(completed));
       } else {
-        waiters.add(new Waiter(waiter.answer(), remaining, false));
+        waiters.add(new Waiter(waiter.callback(), remaining, false));
       }
     }
     return !waiters.isEmpty();
   }
 
   void fail(String reason) {
-    List<Waiter> all = List.copyOf(waiters);
+    List<Waiter> pending = List.copyOf(waiters);
     waiters.clear();
-    all.forEach(waiter -> waiter.answer().accept(GroupAnswer.rejected(reason)));
+    pending.forEach(waiter -> waiter.callback().accept(GroupAnswer.rejected(reason)));
   }
 }

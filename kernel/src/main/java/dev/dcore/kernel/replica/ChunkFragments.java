@@ -38,7 +38,7 @@ final class ChunkFragments {
     return requested.length >= RESUME_HEADER_BYTES && requested[0] == RESUME_TAG;
   }
 
-  /// The key after which the requested chunk begins.
+  /// Returns the key after which the requested chunk begins.
   static byte[] chunkAfter(byte[] requested) {
     return isResumeKey(requested)
         ? Arrays.copyOfRange(requested, RESUME_HEADER_BYTES, requested.length)
@@ -69,7 +69,7 @@ final class ChunkFragments {
         .array();
   }
 
-  /// Adds the content of the next message.
+  /// Adds the content of a received message, which is either a fragment or a whole chunk.
   ///
   /// @return the whole chunk, or null while fragments are missing
   byte @Nullable [] join(byte[] content) {

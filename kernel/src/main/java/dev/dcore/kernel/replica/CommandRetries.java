@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 /// Invariant: a command is tracked only until its proposal is answered, which happens at the latest
 /// when the leader's term ends. Only the most recent call for a command waits for the result.
 final class CommandRetries {
-  /// The reply to an earlier call when a retry takes its place. A client that is still waiting for
-  /// this reply retries again.
+  /// The reply to an earlier call when a retry takes its place. If the client is still waiting for
+  /// the earlier call, this reply makes it retry once more.
   private static final GroupAnswer SUPERSEDED =
       new GroupAnswer.Replied(new ClientReply.Indeterminate("the command was sent again"));
 
@@ -45,7 +45,8 @@ final class CommandRetries {
 
   /// Starts tracking an operation that is about to be proposed, after [#absorb] has returned false.
   ///
-  /// @return the caller to attach to the proposal. It forwards the result to the most recent retry
+  /// @return a wrapper to attach to the proposal in place of `caller`. It forwards the result to
+  ///   the most recent retry
   Caller track(Operation operation, Caller caller) {
     if (!(operation instanceof Operation.Execute command) || command.sequence() == 0) {
       return caller;
@@ -54,7 +55,7 @@ final class CommandRetries {
     inFlight.put(key, caller.answer());
     return Caller.writer(
         answer ->
-            Invariant.present(inFlight.remove(key), "a proposal has a caller").accept(answer));
+            Invariant.present(inFlight.remove(key), "the proposal has no waiting caller").accept(answer));
   }
 
   /// Deduplicates a retry: attaches its caller to the entry in flight, or replays the stored
@@ -70,10 +71,10 @@ final class CommandRetries {
       earlier.accept(SUPERSEDED);
       return true;
     }
-    Applied executed = state.executed(command);
-    if (executed != null) {
-      caller.answer(new ClientReply.Written(executed));
+    Applied storedResult = state.executed(command);
+    if (storedResult != null) {
+      caller.answer(new ClientReply.Written(storedResult));
     }
-    return executed != null;
+    return storedResult != null;
   }
 }

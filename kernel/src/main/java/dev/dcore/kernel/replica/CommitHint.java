@@ -23,8 +23,8 @@ import java.util.function.LongConsumer;
 /// never synced, since a stale, lost or damaged hint only makes the replica wait for a leader.
 final class CommitHint {
   private static final String FILE = "committed";
-  private static final int NUMBERS_BYTES = 16;
-  private static final int BYTES = NUMBERS_BYTES + Integer.BYTES;
+  private static final int CHECKSUM_OFFSET = 16;
+  private static final int BYTES = CHECKSUM_OFFSET + Integer.BYTES;
   private static final long NEVER = Long.MAX_VALUE;
 
   /// The minimum time between writes, so that a busy replica does not write a hint for every entry.
@@ -59,7 +59,7 @@ final class CommitHint {
   long indexIn(List<Entry> log, long groupNumber) {
     if (log.isEmpty()
         || loaded.limit() != BYTES
-        || loaded.getInt(NUMBERS_BYTES) != checksum(groupNumber, loaded)) {
+        || loaded.getInt(CHECKSUM_OFFSET) != checksum(groupNumber, loaded)) {
       return 0;
     }
     long offset = loaded.getLong(0) - log.getFirst().index();
@@ -106,6 +106,6 @@ final class CommitHint {
   }
 
   private static int checksum(long group, ByteBuffer hint) {
-    return ChunkFormat.checksum(group, 0, hint.slice(0, NUMBERS_BYTES));
+    return ChunkFormat.checksum(group, 0, hint.slice(0, CHECKSUM_OFFSET));
   }
 }

@@ -30,7 +30,7 @@ final class DamagedLog {
   /// Called when a task has finished.
   @FunctionalInterface
   interface Done {
-    /// @param failure null on success
+    /// Receives the task's outcome. `failure` is null if the task succeeded.
     void accept(long nowNanos, DiskEvent.@Nullable Failed failure);
   }
 
@@ -87,10 +87,10 @@ final class DamagedLog {
 
   /// Queues the file operations of the current task.
   ///
-  /// If the log that replaced a damaged one is damaged too, a set-aside file of the same name may
-  /// already exist. The older file is then kept and the newer one deleted, because the replacement
-  /// log began empty and lacks the original entries. This is decided per file, since a crash may
-  /// have interrupted the earlier renaming.
+  /// A log that replaced a damaged log can become damaged itself. A set-aside file with the same
+  /// name may then already exist. In that case the existing file is kept and the newer file is
+  /// deleted, because only the existing file has the original entries. The check is made for each
+  /// file, since a crash may have interrupted the earlier renaming.
   private void plan(List<String> names) {
     for (String name : names) {
       String path = directory + "/" + name;

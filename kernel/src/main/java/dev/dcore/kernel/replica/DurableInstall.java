@@ -8,19 +8,20 @@ import dev.dcore.kernel.persistence.log.LogInput;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Makes an installed snapshot durable. The snapshot's state is already in memory. This class
-/// writes checkpoints until all retained checkpoints hold that state. It then empties the log, and
-/// appends a marker entry with the snapshot's index and term.
+/// Makes an installed snapshot durable. The snapshot's state is already in memory. A replica
+/// retains several checkpoints (copies of its state on disk), and this class writes new ones until
+/// all of them hold the snapshot's state. It then empties the log, and appends a marker entry with
+/// the snapshot's index and term.
 ///
 /// Invariant: the log is truncated only after every retained checkpoint holds the snapshot, because
 /// recovery falls back to an older checkpoint if the newest is damaged. A crash before the first
 /// checkpoint leaves the old state with the old log. After a later crash, the replica repeats the
 /// installation when it restarts ([RecoveredLog#installInterrupted]).
 ///
-/// A state that was restored from a backup is installed the same way, with one more step: the
-/// replica's first ballot (term and vote) is saved after the checkpoints and before the log is
-/// written. So if recovery finds a ballot, the restored state is durable. If it finds a log without
-/// a ballot, the ballot was lost.
+/// A state that was restored from a backup is installed the same way, with one more step that saves
+/// the replica's first ballot (term and vote). The order is checkpoints, ballot, log. Recovery
+/// relies on this order: a ballot on disk proves that the restored state is durable, and a log
+/// without a ballot means that the ballot was lost.
 final class DurableInstall {
   /// The pause after a failed checkpoint, since an immediate retry would most likely fail too.
   private static final long BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
@@ -51,6 +52,9 @@ final class DurableInstall {
   /// When the pause after a failed checkpoint ends, or `Long.MIN_VALUE` if there is no pause.
   private long retryAtNanos = Long.MIN_VALUE;
 
+  /// Begins the installation.
+  ///
+  /// @param boundary the snapshot's last index and term, and its Raft configuration
   /// @param origin the identity of the group that was restored from a backup, which is saved with
   ///   the first ballot. It is null for an ordinary snapshot
   DurableInstall(
@@ -59,7 +63,7 @@ final class DurableInstall {
     this.boundary = boundary;
     this.disk = disk;
     this.state = state;
-    Invariant.check(state.position() == boundary.index(), "the state is at the snapshot's index");
+    Invariant.check(state.position() == boundary.index(), "the state must be at the snapshot's index");
     disk.onStateReplaced();
   }
 
@@ -125,7 +129,8 @@ final class DurableInstall {
         }
       }
       case TRUNCATING_PREFIX -> {
-        // A store that was migrated from the legacy format drops its old stream first.
+        // If the store was migrated from the legacy format, the log may still hold its old records
+        // under another stream id. Remove those records first.
         if (LegacyStore.isIn(log)) {
           if (log.acceptsTruncation(LegacyStore.STREAM)) {
             long lastLegacyIndex = log.lastIndex(LegacyStore.STREAM);

@@ -22,8 +22,8 @@ final class EntryApplier {
   /// plus 1 for each key that it writes.
   private static final int BATCH_COST_MAX = 500;
 
-  /// A large entry costs 1 more for each multiple of this size.
-  private static final int BYTES_PER_KEY = 8 << 10;
+  /// The number of data bytes that add 1 to an entry's cost.
+  private static final int BYTES_PER_COST_UNIT = 8 << 10;
 
   private final RaftDriver driver;
   private final GroupState state;
@@ -81,10 +81,10 @@ final class EntryApplier {
 
   /// Raises the commit index.
   ///
-  /// @return whether the caller should apply a batch now. It is false if there already was a
-  ///   backlog, because the replica's next wake-up then applies the next batch
+  /// @return whether the caller should apply a batch now. It is false if committed entries were
+  ///   already waiting, because a batch is then already scheduled for the replica's next wake-up
   boolean onCommitted(long index) {
-    Invariant.check(index > commitIndex, "the commit index only rises");
+    Invariant.check(index > commitIndex, "the commit index must increase");
     boolean hadBacklog = hasWork();
     commitIndex = index;
     return !hadBacklog && hasWork();
@@ -108,7 +108,7 @@ final class EntryApplier {
       trace.accept(new GroupTrace.Carried(entry));
       Applied applied = state.apply(entry);
       if (applied == null) {
-        return Invariant.present(state.failure(), "an entry that fails has a reason")
+        return Invariant.present(state.failure(), "an entry failed without a reason")
             .prefixed("entry " + entry.index() + " cannot be applied: ");
       }
       if (entry.index() > hintedIndex && !raft.votesAlone()) {
@@ -116,7 +116,7 @@ final class EntryApplier {
       }
       callers.onApplied(nowNanos, entry, applied, raft.leads() && entry.term() == raft.term());
       int keys = applied instanceof Applied.Executed executed ? executed.written().size() : 0;
-      cost += 1 + keys + entry.data().length / BYTES_PER_KEY;
+      cost += 1 + keys + entry.data().length / BYTES_PER_COST_UNIT;
     }
     return null;
   }

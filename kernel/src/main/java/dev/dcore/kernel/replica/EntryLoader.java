@@ -17,18 +17,20 @@ final class EntryLoader {
   private final StreamReplay replay;
   private final Log log;
   private final EntryTerms terms;
-  private final long applied;
+  private final long checkpointIndex;
   private final long keptBytesMax;
   private final List<Entry> entries = new ArrayList<>();
   private long bytes;
 
-  /// @param terms receives the terms of all entries, including evicted ones
-  /// @param applied the last index in the checkpoint
-  /// @param keptBytesMax the memory limit for entries up to `applied`
-  EntryLoader(SharedDisk disk, Log log, EntryTerms terms, long applied, long keptBytesMax) {
+  /// Creates a loader, which starts reading when its [#replay] begins.
+  ///
+  /// @param terms the map to which the loader adds the terms of all entries, including evicted ones
+  /// @param checkpointIndex the last index in the checkpoint
+  /// @param keptBytesMax the memory limit for entries up to `checkpointIndex`
+  EntryLoader(SharedDisk disk, Log log, EntryTerms terms, long checkpointIndex, long keptBytesMax) {
     this.log = log;
     this.terms = terms;
-    this.applied = applied;
+    this.checkpointIndex = checkpointIndex;
     this.keptBytesMax = keptBytesMax;
     this.replay = new StreamReplay(disk, log, GroupLog.STREAM, this::onRecord);
   }
@@ -60,7 +62,7 @@ final class EntryLoader {
       entries.add(entry);
       terms.put(entry.index(), entry.term());
       bytes += entry.memoryBytes();
-      if (entry.index() <= applied && bytes > keptBytesMax) {
+      if (entry.index() <= checkpointIndex && bytes > keptBytesMax) {
         evict(entries.subList(0, entries.size() / 2));
       }
       return null;

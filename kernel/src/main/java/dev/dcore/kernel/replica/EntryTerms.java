@@ -31,7 +31,7 @@ final class EntryTerms {
 
   /// Returns the term of the entry at this index, or 0 if the index precedes all known terms.
   long term(long index) {
-    Map.Entry<Long, Long> since = terms.floorEntry(index);
-    return since == null ? 0 : since.getValue();
+    Map.Entry<Long, Long> termStart = terms.floorEntry(index);
+    return termStart == null ? 0 : termStart.getValue();
   }
 }

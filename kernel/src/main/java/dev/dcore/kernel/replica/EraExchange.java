@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class EraExchange {
   private static final String SUBJECT = "store-era";
 
-  /// Interval between announcement retries. A replica that misses an announcement while it is
-  /// opening serves stale data until the next retry.
+  /// Interval between announcement retries. It is short, because a replica that misses an
+  /// announcement during its startup serves stale data until the next retry.
   private static final long PERIOD_NANOS = Duration.ofMillis(250).toNanos();
 
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -133,7 +133,7 @@ public final class EraExchange {
     StoreEra localEra = receive(replica, from, body) ? replica.latestEra() : null;
     answer.accept(
         localEra == null
-            ? new Outcome.Rejected(ErrorCode.UNAVAILABLE, "ask again")
+            ? new Outcome.Rejected(ErrorCode.UNAVAILABLE, "cannot compare eras yet; retry")
             : new Outcome.Ok(StoreEra.CODEC.encode(localEra)));
   }
 
@@ -150,7 +150,7 @@ public final class EraExchange {
       // Remember the sender if it has the data of the era that this replica is waiting to join.
       if (received.held() && replica.awaits(received)) {
         holders.put(from, received);
-        decide(replica);
+        joinIfOldStoreAbandoned(replica);
       }
       return true;
     } catch (MalformedFrame _) {
@@ -163,7 +163,7 @@ public final class EraExchange {
     if (replica == null || replica.isReplicaStopped()) {
       return;
     }
-    decide(replica);
+    joinIfOldStoreAbandoned(replica);
     StoreEra localEra = replica.latestEra();
     if (localEra == null || announceToAll(replica, localEra) || replica.isSuperseded()) {
       timers.set(SUBJECT, PERIOD_NANOS);
@@ -180,7 +180,7 @@ public final class EraExchange {
     announced = localEra;
     List<NodeId> uninformed =
         host.members().stream()
-            .skip(1)
+            .skip(1) // The first member is this node.
             .filter(member -> member.state().participates() && !informed.contains(member.id()))
             .map(Member::id)
             .toList();
@@ -189,7 +189,7 @@ public final class EraExchange {
       if (inFlight.add(member)) {
         byte[] body = StoreEra.CODEC.encode(localEra);
         host.call(
-            member, SUBJECT, body, TIMEOUT_NANOS, it -> onAnswer(replica, member, localEra, it));
+            member, SUBJECT, body, TIMEOUT_NANOS, outcome -> onAnswer(replica, member, localEra, outcome));
       }
     }
     return !uninformed.isEmpty();
@@ -201,20 +201,21 @@ public final class EraExchange {
 
   private void onAnswer(Succession replica, NodeId member, StoreEra sent, Outcome outcome) {
     inFlight.remove(member);
+    // A member that does not support announcements counts as informed, since a retry cannot help.
     boolean delivered =
         outcome instanceof Outcome.Ok(byte[] body)
             ? body.length == 0 || receive(replica, member, body)
-            : outcome instanceof Outcome.Rejected why && why.code() == ErrorCode.UNSUPPORTED;
+            : outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED;
     if (delivered && isAnnounced(sent)) {
       informed.add(member);
     }
   }
 
-  private void decide(Succession replica) {
+  private void joinIfOldStoreAbandoned(Succession replica) {
     holders.values().removeIf(era -> !replica.awaits(era));
     StoreEra restored =
         holders.entrySet().stream()
-            .filter(each -> isAlive(each.getKey()))
+            .filter(holder -> isAlive(holder.getKey()))
             .map(Map.Entry::getValue)
             .findFirst()
             .orElse(null);

@@ -52,9 +52,10 @@ final class GroupCallers {
   /// Limits the companion's commands per batch, so that clients' commands are not starved.
   private static final int COMPANION_BATCH_MAX = 64;
 
-  /// Sets how often an idle leader logs a tick while the state machine waits for a deadline. The
-  /// interval is the remaining time divided by this, clamped to the bounds below. After a failover,
-  /// the logical clock is behind by at most one interval.
+  /// The logical clock advances only with log entries, so an idle leader logs ticks while the state
+  /// machine waits for a deadline. The tick interval is the time until the deadline divided by this
+  /// number, clamped to the bounds below. After a failover, the logical clock is behind by at most
+  /// one interval.
   private static final int TICKS_PER_DEADLINE = 16;
 
   private static final long TICK_NANOS_MIN = 1_000_000_000L;
@@ -115,9 +116,9 @@ final class GroupCallers {
   /// The local time at which a tick may next be due.
   private long tickNanos = Companion.NEVER;
 
-  /// How many trims the state had applied when the last trim was proposed, or -1 if none is
-  /// outstanding. While the state's count still equals this value, that trim has not been applied,
-  /// and no second one is proposed.
+  /// The number of trims that the state had applied when the last trim was proposed, or -1 if no
+  /// trim is outstanding. As long as the state reports the same number, the proposed trim is still
+  /// in flight, and no other trim is proposed.
   private long trimCountAtProposal = -1;
 
   /// Whether a command from [#limitHistory] is proposed and not answered yet.
@@ -251,7 +252,7 @@ final class GroupCallers {
   /// Proposes the commands that keep the history (the old versions of keys) within its limits, one
   /// at a time.
   ///
-  /// @param versionOfAll as for [ReplicatedState#historyDue]
+  /// @param versionOfAll the newest command version that all replicas support, or 0 if unknown
   void limitHistory(long nowNanos, Abilities commonAbilities, int versionOfAll) {
     if (companionLeads && !historyProposed) {
       Operation due = state.historyDue(commonAbilities, versionOfAll, nowNanos - appliedNanos);
@@ -311,8 +312,9 @@ final class GroupCallers {
     List<RaftInput.Proposal> allowed = new ArrayList<>(batch.size());
     long bytes = bytesInFlight;
     results.beginBatch(bytes);
-    // A translated swap depends on the state, so it waits until all earlier entries are applied.
-    // The clients' later proposals wait behind it.
+    // If the log's command version is too old for a swap command, the swap is translated into an
+    // equivalent older command. The translation is valid only for the current state, so the swap
+    // waits until all earlier entries are applied (`draining`). Later client proposals wait too.
     boolean draining = false;
     for (Proposal each : batch) {
       Operation translated =
@@ -543,7 +545,7 @@ final class GroupCallers {
     deferred.add(new Deferred(retry, answer));
   }
 
-  /// The state is loaded. Retries the deferred requests.
+  /// Called when the state has been loaded. Retries the deferred requests.
   void onOpen() {
     open = true;
     List<Deferred> waiting = List.copyOf(deferred);
@@ -551,7 +553,7 @@ final class GroupCallers {
     waiting.forEach(each -> each.retry().run());
   }
 
-  /// A snapshot is replacing the state. New watches are deferred until [#onOpen].
+  /// Called when a snapshot starts to replace the state. New watches are deferred until [#onOpen].
   void onReplacing() {
     open = false;
   }

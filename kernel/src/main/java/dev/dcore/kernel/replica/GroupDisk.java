@@ -59,7 +59,8 @@ final class GroupDisk {
   /// Receives events from the ballot, the checkpoints and the log. Each event is delivered after
   /// the step that caused it has finished.
   interface Listener {
-    /// The storage backend now holds the newest intact checkpoint, or is empty.
+    /// Called when the storage backend holds the newest intact checkpoint. The backend is empty if
+    /// there is no such checkpoint.
     void onStateLoaded();
 
     /// Called when all files are open and the log has been read.
@@ -74,7 +75,7 @@ final class GroupDisk {
     /// have room for more writes.
     void onAcknowledged(long nowNanos, long through);
 
-    /// Every retained checkpoint includes the entries through this index.
+    /// Called when every retained checkpoint includes the entries through this index.
     void onCompactable(long nowNanos, long through);
 
     /// Called when another checkpoint must be started, because a caller is waiting for one.
@@ -139,7 +140,7 @@ final class GroupDisk {
   /// only in a [LegacyStore].
   private long loadedIndex;
 
-  /// Every retained checkpoint includes the entries through this index.
+  /// The highest index that every retained checkpoint includes. The log may be compacted up to it.
   private long compactableIndex;
 
   /// Whether the last compaction was postponed because the log was busy. It is retried after the
@@ -215,17 +216,17 @@ final class GroupDisk {
   ///
   /// @param end where the log ended before the loss; null if that is unknown
   private void recordPossibleLoss(long nowNanos, @Nullable LogEnd end, LongConsumer next) {
-    LogEnd before = lostEnd();
-    LogEnd known = end;
+    LogEnd previousEnd = lostEnd();
+    LogEnd knownEnd = end;
     if (ballots.logSuspect()) {
-      known = before == null || end == null ? null : LogEnd.furthest(before, end);
+      knownEnd = previousEnd == null || end == null ? null : LogEnd.furthest(previousEnd, end);
     }
-    boolean recorded = ballots.logSuspect() && Objects.equals(ballots.lostEnd(), known);
+    boolean recorded = ballots.logSuspect() && Objects.equals(ballots.lostEnd(), knownEnd);
     if (recorded || ballots.saved().equals(Ballot.NONE)) {
       next.accept(nowNanos);
     } else {
       afterBallotSaved = next;
-      ballots.markLogSuspect(nowNanos, known);
+      ballots.markLogSuspect(nowNanos, knownEnd);
     }
   }
 
@@ -241,10 +242,10 @@ final class GroupDisk {
   ///
   /// @param state the last index and term that the replica's loaded state includes
   RaftInput.@Nullable SetAside setAside(Boundary state) {
-    SalvagedLog read = salvaged;
+    SalvagedLog salvagedLog = salvaged;
     salvaged = null;
     return damaged.exists()
-        ? new RaftInput.SetAside(lostEnd(), read == null ? List.of() : read.after(state))
+        ? new RaftInput.SetAside(lostEnd(), salvagedLog == null ? List.of() : salvagedLog.after(state))
         : null;
   }
 
@@ -272,18 +273,18 @@ final class GroupDisk {
   }
 
   private void salvage() {
-    SalvagedLog read =
+    SalvagedLog salvagedLog =
         new SalvagedLog(disk, logConfig, identity, ballots.saved(), loadedIndex, this::onSalvaged);
-    salvaged = read;
-    read.begin();
+    salvaged = salvagedLog;
+    salvagedLog.begin();
   }
 
   private void onSalvaged(long nowNanos) {
-    LogEnd end = Invariant.present(salvaged, "a log was read").end();
-    recordPossibleLoss(nowNanos, end, _ -> damaged.setAside(this::onDamagedAside));
+    LogEnd end = Invariant.present(salvaged, "no log has been salvaged").end();
+    recordPossibleLoss(nowNanos, end, _ -> damaged.setAside(this::onDamagedLogSetAside));
   }
 
-  private void onDamagedAside(long nowNanos, DiskEvent.@Nullable Failed failure) {
+  private void onDamagedLogSetAside(long nowNanos, DiskEvent.@Nullable Failed failure) {
     if (failure == null) {
       log = newLog();
       openLog(nowNanos);
@@ -330,22 +331,22 @@ final class GroupDisk {
   ///
   /// @param logComplete whether Raft knows that the log has all entries that this node acknowledged
   String notes(boolean logComplete) {
-    List<String> all = new ArrayList<>(noteTexts());
+    List<String> messages = new ArrayList<>(noteTexts());
     if (checkpointFailure != null) {
-      all.add(checkpointFailure.reason() + "; the log grows until a checkpoint succeeds");
+      messages.add(checkpointFailure.reason() + "; the log grows until a checkpoint succeeds");
     }
     if (!logComplete) {
-      all.add(
+      messages.add(
           "this replica does not vote until it knows what it has lost from its log or its ballot:"
               + " start the other voters"
               + (ballot().lost()
-                  ? ", and if they elect no leader, recover as from the loss of a majority"
+                  ? ", and if they elect no leader, follow the procedure for a lost majority"
                   : ""));
     }
     if (!logComplete && damaged.exists()) {
-      all.add(damagedLogAdvice());
+      messages.add(damagedLogAdvice());
     }
-    return String.join("; ", all);
+    return String.join("; ", messages);
   }
 
   private List<String> noteTexts() {
@@ -512,7 +513,7 @@ final class GroupDisk {
   }
 
   /// Called when a snapshot has replaced the state. The existing checkpoints hold the old state, so
-  /// the log must not be compacted on their account.
+  /// the log must not be compacted until new checkpoints have been written.
   void onStateReplaced() {
     compactableIndex = 0;
     checkpoints.onReplaced();
@@ -629,13 +630,13 @@ final class GroupDisk {
       onCheckpoint(nowNanos, checkpoint);
       return true;
     }
-    EntryLoader reading = loader;
-    if (reading != null && reading.replay().ended()) {
+    EntryLoader activeLoader = loader;
+    if (activeLoader != null && activeLoader.replay().ended()) {
       loader = null;
-      ReplicaFailure failure = reading.replay().failure();
+      ReplicaFailure failure = activeLoader.replay().failure();
       if (failure == null) {
-        listener.onLogRead(nowNanos, reading.entries(), logSuspect);
-      } else if (reading.replay().readFailed()) {
+        listener.onLogRead(nowNanos, activeLoader.entries(), logSuspect);
+      } else if (activeLoader.replay().readFailed()) {
         listener.onFailed(failure.withRestartAdvice());
       } else {
         replaceLog(nowNanos, failure);
@@ -647,7 +648,7 @@ final class GroupDisk {
 
   private void onLog(long nowNanos, LogEffect effect) {
     switch (effect) {
-      case LogEffect.Operation _ -> Invariant.check(false, "disk operations are never queued");
+      case LogEffect.Operation _ -> Invariant.check(false, "disk operations must not be queued");
       case LogEffect.WakeAt(long nanos) -> logWakeNanos = nanos;
       case LogEffect.Opened(Recovered found) -> onLogOpened(nowNanos, found);
       case LogEffect.Acknowledged(long through) -> {
@@ -698,8 +699,9 @@ final class GroupDisk {
               + " with data that was not known to be synced, which was removed: "
               + tail.reason());
     }
-    // Only a node with a ballot can have acknowledged entries. Its log was created before that
-    // ballot, so a log that had to be created now means that the old log was lost.
+    // A node creates its log before it saves its first ballot. So if a ballot exists but the log
+    // had to be created just now, the old log was lost. A node without a ballot has acknowledged no
+    // entries, and so has lost nothing.
     if (!ballots.saved().equals(Ballot.NONE)) {
       if (found.anew() && !logReplaced) {
         noteLoss("the log was missing, including the entries that this replica had acknowledged");
@@ -724,10 +726,10 @@ final class GroupDisk {
   private void onCheckpoint(long nowNanos, CheckpointEffect effect) {
     switch (effect) {
       case CheckpointEffect.Operation _ ->
-          Invariant.check(false, "disk operations are never queued");
+          Invariant.check(false, "disk operations must not be queued");
       case CheckpointEffect.Loaded found -> {
         for (CheckpointEffect.Damage damage : found.damages()) {
-          note(damage + "; an earlier checkpoint and the log replace it");
+          note(damage + "; an earlier checkpoint and the log are used instead");
         }
         loadedPosition = found.position();
         loadedIndex = found.index();
@@ -755,7 +757,7 @@ final class GroupDisk {
         checkpointFailure = writeFailure(failed);
         pace.onEnded(false);
         if (pace.isStuck()) {
-          failWrite(failed + ", and its log has reached its largest size");
+          failWrite(failed + ", and its log has reached its maximum size");
         }
         listener.onAcknowledged(nowNanos, log.acknowledged());
       }

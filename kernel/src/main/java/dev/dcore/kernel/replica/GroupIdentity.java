@@ -35,7 +35,7 @@ final class GroupIdentity {
     return ballot;
   }
 
-  /// Sets the origin that recovery has found, or that of a restored group.
+  /// Sets the origin, either after startup recovery or when the replica moves to a restored store.
   void setOrigin(GroupOrigin origin) {
     this.origin = origin;
   }
@@ -57,11 +57,11 @@ final class GroupIdentity {
   /// In two cases this replica first adopts the sender's group number:
   ///
   /// - It does not know its group, because it is a new learner or has lost its ballot.
-  /// - It has no ballot yet, and the sender is one of the first voters. The sender may have started
-  ///   the group under a release that did not number groups.
+  /// - It has no ballot yet, and the sender is one of the initial voters. Their numbers can differ
+  ///   if the sender started the group under an old release, which did not compute group numbers.
   ///
-  /// From a sender that does not know its own group, only a request to become a learner is
-  /// accepted.
+  /// If the sender does not know its own group, the only message accepted from it is a request to
+  /// become a learner.
   boolean accepts(NodeId from, long senderGroup, RaftMessage message) {
     if (senderGroup == GroupOrigin.UNKNOWN) {
       return message instanceof RaftMessage.Learn;
@@ -78,18 +78,20 @@ final class GroupIdentity {
     return adopts;
   }
 
-  /// Saves the current voters beside the ballot, so that a replica that loses its log still knows
+  /// Saves the current voters in the ballot files, so that a replica that loses its log still knows
   /// whether other nodes hold the data. See [BallotSlots#latestVoters].
   void saveVotersIfChanged(long nowNanos, Raft raft) {
     List<NodeId> saved = disk.latestVoters();
     List<NodeId> initialVoters = origin.voters();
-    boolean beganAlone = initialVoters.size() == 1 && initialVoters.getFirst().equals(self);
-    // Nothing needs saving until this node becomes, or ceases to be, the sole voter.
-    if (saved.isEmpty() && beganAlone == raft.votesAlone()) {
+    boolean wasInitiallySoleVoter = initialVoters.size() == 1 && initialVoters.getFirst().equals(self);
+    // The saved list only has to show whether this node is the sole voter. Until that first
+    // changes, the initial voters show it too, so nothing needs saving.
+    if (saved.isEmpty() && wasInitiallySoleVoter == raft.votesAlone()) {
       return;
     }
     Configuration current = raft.configuration();
-    // whole() is false while this node is recovering from the loss of log entries.
+    // raft.whole() means that the log is complete. While the node is recovering lost entries, its
+    // configuration may be outdated and must not be saved.
     if (raft.whole()
         && !current.joint()
         && !current.voters().equals(saved)

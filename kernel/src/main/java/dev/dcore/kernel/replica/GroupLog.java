@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// to an entry's Raft index.
 ///
 /// Invariant: a vote or an acknowledgement is sent only after the preceding ballot and log writes
-/// are durable. [RaftMessage#rests] tells which of the two a message depends on. A leader's appends
-/// do not wait for its own log, so the leader replicates in parallel with its own sync.
+/// are durable. Each message declares whether it depends on the ballot or on the log
+/// ([RaftMessage#rests]). A leader's appends do not wait for its own log, so the leader replicates
+/// in parallel with its own sync.
 ///
 /// Writes queue while the log applies backpressure, or while [CheckpointPace] blocks appends until
 /// a checkpoint has finished.
@@ -36,7 +37,8 @@ final class GroupLog {
   /// Size of the reusable buffer for encoding entries. Larger entries get their own array.
   private static final int PAYLOAD_BUFFER_BYTES = 4 << 10;
 
-  /// An append, or a truncation at index `from` if `entry` is null. Writes are numbered from 1.
+  /// A write to the log. It appends `entry` or, if `entry` is null, truncates the log from index
+  /// `from`. Writes are numbered from 1.
   private record Write(long number, @Nullable Entry entry, long from) {}
 
   /// A write that is durable once the log has acknowledged `sequence`.
@@ -156,13 +158,13 @@ final class GroupLog {
   /// that wait for the ballot, only the newest of each type per peer is kept. A message that waits
   /// for the log is dropped if it equals the previous held message.
   void send(NodeId to, RaftMessage message) {
-    Durability rests = message.rests();
-    if (rests == Durability.LOG && (durableWrite < lastWrite || durableBallot < lastBallot)) {
+    Durability dependency = message.rests();
+    if (dependency == Durability.LOG && (durableWrite < lastWrite || durableBallot < lastBallot)) {
       HeldMessage held = new HeldMessage(lastWrite, to, message);
       if (!held.equals(heldForLog.peekLast())) {
         heldForLog.add(held);
       }
-    } else if (rests == Durability.BALLOT && durableBallot < lastBallot) {
+    } else if (dependency == Durability.BALLOT && durableBallot < lastBallot) {
       Class<?> kind = message.getClass();
       heldForBallot.removeIf(
           each -> each.to().equals(to) && each.message().getClass().equals(kind));
@@ -244,7 +246,7 @@ final class GroupLog {
       toLog.accept(
           new LogInput.Append(STREAM, entry.index(), payload, 0, entry.bytes(), true), nowNanos);
       batchOpen = true;
-      Invariant.check(log.get().lastIndex(STREAM) == entry.index(), "the log has no gaps");
+      Invariant.check(log.get().lastIndex(STREAM) == entry.index(), "the log must have no gaps");
     }
   }
 

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// it first saves a term and vote. Every message carries the number, so that two groups never mix
 /// their logs.
 ///
-/// Invariant: all initial voters compute the same number without communicating. They have to,
-/// because their very first message must carry it. The number is a hash of their random ids and of
-/// the log's first index and term. A store that is restored from a backup begins at a different
-/// index, so it gets a different number.
+/// Invariant: all initial voters compute the same number without communicating, because even their
+/// first message must carry it. The number is a hash of their random ids and of the log's first
+/// index and term. A store that is restored from a backup begins at a different index, so it gets a
+/// different number.
 ///
 /// @param group the group's number; [#UNKNOWN] on a learner that has not yet been contacted
 /// @param voters the initial voters, before any membership change
@@ -27,14 +27,15 @@ public record GroupOrigin(long group, List<NodeId> voters) {
   /// The reserved number for a group created by a release that did not number groups.
   static final long UNNUMBERED = 1;
 
-  /// The reserved number for a node's own, unreplicated store, which is a group of one.
+  /// The reserved number for a node's local, unreplicated store, which runs as a single-member
+  /// group.
   static final long OWN = 4;
 
   public GroupOrigin {
     voters = List.copyOf(voters);
   }
 
-  /// Returns the origin for a replica that has none saved.
+  /// Computes the origin for a replica that has not saved one yet.
   ///
   /// @param first where the log begins: index 0, or the index of a state that was restored from a
   ///   backup
@@ -43,18 +44,19 @@ public record GroupOrigin(long group, List<NodeId> voters) {
     if (first.index() == 0 && !voters.contains(self)) {
       return new GroupOrigin(UNKNOWN, voters);
     }
-    long mixed = Mix.combine(first.index(), first.term());
+    long hash = Mix.combine(first.index(), first.term());
     for (NodeId voter : voters) {
-      mixed = Mix.combine(Mix.combine(mixed, voter.high()), voter.low());
+      hash = Mix.combine(Mix.combine(hash, voter.high()), voter.low());
     }
     // Setting bit 1 avoids the reserved numbers 0, 1 and 4.
-    return new GroupOrigin(mixed | 2, voters);
+    return new GroupOrigin(hash | 2, voters);
   }
 
   GroupOrigin withGroup(long other) {
     return new GroupOrigin(other, voters);
   }
 
+  /// Returns whether the group has the reserved number of a local, unreplicated store.
   boolean own() {
     return group == OWN;
   }

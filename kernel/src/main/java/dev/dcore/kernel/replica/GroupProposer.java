@@ -9,14 +9,14 @@ import dev.dcore.kernel.store.ReplicatedState;
 /// sessions and old versions of keys, and raise the *command version*. The command version
 /// determines which commands the log may contain.
 ///
-/// Invariant: Raft gets at most one batch per *turn* (iteration) of the event loop. It gets none
-/// while a new leader is waiting for a majority of voters to report which features they support.
+/// Invariant: Raft gets at most one batch per *turn* (iteration) of the event loop. A new leader
+/// proposes no batch until a majority of voters have reported which features they support.
 final class GroupProposer {
   private final RaftDriver driver;
   private final ReplicatedState state;
   private final GroupCallers callers;
 
-  /// The command version that the state machine needs for its callers' commands.
+  /// The minimum command version at which the state machine can execute clients' commands.
   private final int versionRequired;
 
   /// Whether a new proposal arrived while the last batch was being processed, for example because a
@@ -60,12 +60,12 @@ final class GroupProposer {
     return allowed < versionRequired && (all.version() > allowed || raft.awaitsVersions());
   }
 
-  /// On a leader, adds the maintenance commands whose time has come.
+  /// On a leader, queues the maintenance commands that are due.
   void onWoken(long nowNanos) {
     Raft raft = driver.raft();
     if (raft.leads()) {
-      // To reach the required version, only the voters must support it. For any higher version, the
-      // learners must support it too.
+      // While the group is below the required version, the version is raised as soon as all voters
+      // support it. After that, it is raised only if the learners support it too.
       boolean required = state.version() < versionRequired;
       callers.proposeDue(
           nowNanos, required ? raft.abilitiesOfAll().version() : raft.versionOfAllReplicas());

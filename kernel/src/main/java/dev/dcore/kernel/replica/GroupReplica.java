@@ -78,8 +78,8 @@ public final class GroupReplica {
       return Metadata.EMPTY;
     }
 
-    /// The node must halt, because the state machine has failed on an entry, or because the node's
-    /// options do not match its data directory. All waiting callers have been answered.
+    /// Called when the node must halt, because the state machine has failed on an entry, or because
+    /// the node's options do not match its data directory. All waiting callers have been answered.
     void failed(String reason);
   }
 
@@ -223,16 +223,16 @@ public final class GroupReplica {
 
   /// Handles a Raft message. A message that arrives before the replica is open is dropped.
   ///
-  /// @param of the number that identifies the sender's Raft group
-  public void received(long nowNanos, NodeId from, long of, RaftMessage message) {
-    if (!phase.hasOpened() || identity.accepts(from, of, message)) {
+  /// @param senderGroup the number that identifies the sender's Raft group
+  public void received(long nowNanos, NodeId from, long senderGroup, RaftMessage message) {
+    if (!phase.hasOpened() || identity.accepts(from, senderGroup, message)) {
       stepIfActive(nowNanos, new RaftInput.Received(from, message));
-    } else if (of != GroupOrigin.UNKNOWN) {
+    } else if (senderGroup != GroupOrigin.UNKNOWN) {
       drop(from, DroppedMessages.Reason.OTHER_GROUP);
     }
   }
 
-  /// Records that a message from this node was dropped.
+  /// Records that a message from the given peer was dropped.
   public void drop(NodeId from, DroppedMessages.Reason reason) {
     RaftTrace.Dropped event = dropped.count(from, reason);
     if (event != null) {
@@ -354,7 +354,8 @@ public final class GroupReplica {
     return requests.isStateReadable() ? state.heldBytes() + state.historyBytes() : Long.MAX_VALUE;
   }
 
-  /// For a replica opened with [#openCopy]: whether its state may lack acknowledged writes.
+  /// Returns whether the state may lack acknowledged writes. It is meant for a replica that was
+  /// opened with [#openCopy].
   public boolean mayLackWrites() {
     return disk.hasNotedLoss() || phase.isStopped();
   }
@@ -459,7 +460,7 @@ public final class GroupReplica {
   }
 
   private void applyBatch(long nowNanos) {
-    Invariant.check(!installer.isLoading(), "no entry is applied while a snapshot is loading");
+    Invariant.check(!installer.isLoading(), "cannot apply entries while a snapshot is loading");
     ReplicaFailure failure = applier.applyBatch(nowNanos, identity.group());
     if (failure != null) {
       stop(failure);
@@ -665,7 +666,7 @@ public final class GroupReplica {
 
     @Override
     public void joinGroup(long nowNanos) {
-      identity.setOrigin(Invariant.present(disk.origin(), "the ballot names the new group"));
+      identity.setOrigin(Invariant.present(disk.origin(), "the ballot must name the new group"));
       log.stop();
       log.onReplaced();
       log.onBallotSaved(disk.ballot(), disk.ballot());

@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 /// because recovery needs a second one to fall back on. The next start truncates the old log
 /// ([RecoveredLog#installInterrupted]).
 ///
-/// To restore a Raft group, first run [#look] on every node to find the most advanced [Boundary]
-/// (last index and term). Then restore every node with that boundary, the same backup and the same
-/// voters. All nodes then begin with the same state, at a position beyond all of their old states.
+/// To restore a Raft group, first inspect every node with [#look] to find the most advanced
+/// [Boundary] (last index and term). Then restore every node with that boundary, the same backup
+/// and the same voters. All nodes then begin with the same state, at an index higher than that of
+/// any old state. The index and term at which the restored store begins are called its *era*.
 ///
-/// Nodes that are restored separately only [#stage] the backup. They agree later on its *era*: the
-/// index and term at which the restored store begins.
+/// Alternatively, each node can be restored independently with [#stage]. That only writes the
+/// backup, and the nodes agree on the era later.
 ///
 /// Invariant: a crash leaves either the old state or the new one.
 @Internal
@@ -47,7 +48,7 @@ public final class GroupRestore {
   private final GroupConfig config;
   private final List<NodeId> voters;
   private final OrderedBytes backend;
-  private final @Nullable Runnable fill;
+  private final @Nullable Runnable loadBackup;
   private final Boundary replaced;
   private final NewEra era;
   private final Checkpoints checkpoints;
@@ -58,32 +59,33 @@ public final class GroupRestore {
   private Boundary found = NOTHING;
   private SortedMap<String, byte[]> ballots = new TreeMap<>();
 
-  /// Creates a restore that ignores the wall clock: the new indexes follow those of the backup and
-  /// of `replaced`.
+  /// Creates a restore that does not derive its first index from the wall clock. The index is
+  /// chosen to be higher than both the backup's last index and that of `replaced`.
   public GroupRestore(
       Disk disk,
       OrderedBytes backend,
       NodeId self,
       GroupConfig config,
-      @Nullable Runnable fill,
+      @Nullable Runnable loadBackup,
       Boundary replaced) {
-    this(disk, backend, self, config, fill, replaced, new NewEra(0, 0));
+    this(disk, backend, self, config, loadBackup, replaced, new NewEra(0, 0));
   }
 
   /// Creates a restore.
   ///
   /// @param backend an empty storage backend
   /// @param config the group's configuration. Its list of voters is empty for an unreplicated store
-  /// @param fill a task that clears the backend and writes the whole backup to it. It is null only
-  ///   for [#look]
+  /// @param loadBackup a task that clears the backend and writes the whole backup to it. It is null
+  ///   only for [#look]
   /// @param replaced the most advanced boundary on any node of the group
-  /// @param era determines the first index of the restored store. It must be the same on all nodes
+  /// @param era the inputs from which the restored store's first index is computed. They must be
+  ///   the same on all nodes
   public GroupRestore(
       Disk disk,
       OrderedBytes backend,
       NodeId self,
       GroupConfig config,
-      @Nullable Runnable fill,
+      @Nullable Runnable loadBackup,
       Boundary replaced,
       NewEra era) {
     this.replaced = replaced;
@@ -93,7 +95,7 @@ public final class GroupRestore {
     this.self = self;
     this.config = config;
     this.voters = config.voters().isEmpty() ? List.of(self) : config.voters();
-    this.fill = fill;
+    this.loadBackup = loadBackup;
     this.checkpoints = new Checkpoints(backend, disk::buffer, config.checkpoints(), 0);
   }
 
@@ -108,10 +110,10 @@ public final class GroupRestore {
   /// an era when it is opened.
   ///
   /// @param backend an empty storage backend
-  /// @param fill a task that clears the backend and writes the whole backup to it
+  /// @param loadBackup a task that clears the backend and writes the whole backup to it
   public static GroupRestore stage(
-      Disk disk, OrderedBytes backend, NodeId self, GroupConfig config, Runnable fill) {
-    GroupRestore restore = new GroupRestore(disk, backend, self, config, fill, NOTHING);
+      Disk disk, OrderedBytes backend, NodeId self, GroupConfig config, Runnable loadBackup) {
+    GroupRestore restore = new GroupRestore(disk, backend, self, config, loadBackup, NOTHING);
     restore.stagesOnly = true;
     return restore;
   }
@@ -162,15 +164,15 @@ public final class GroupRestore {
   private void onEvent(long nowNanos, CheckpointEffect effect) {
     switch (effect) {
       case CheckpointEffect.Operation _ ->
-          Invariant.check(false, "disk operations are never queued");
+          Invariant.check(false, "disk operations must not be queued");
       case CheckpointEffect.Loaded _ -> {
         LegacyStore.migrate(backend);
         found = state().boundary(voters);
-        if (fill == null) {
+        if (loadBackup == null) {
           checkpointsLeft = 0;
           return;
         }
-        fill.run();
+        loadBackup.run();
         LegacyStore.migrate(backend);
         GroupState state = state();
         if (stagesOnly) {
@@ -193,6 +195,7 @@ public final class GroupRestore {
   }
 
   private void beginEra(GroupState state) {
+    // If the node's store is unreplicated but the backup's was not, convert the state first.
     if (config.voters().isEmpty() && !state.own()) {
       state.beginOwnStore(self);
     }

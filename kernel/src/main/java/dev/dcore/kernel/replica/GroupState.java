@@ -59,7 +59,7 @@ final class GroupState {
   /// The system record that marks a staged backup. Its value is emptied when the era begins.
   private static final String STAGED = "staged";
 
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
   /// Upper bound on terms. Every encoded term therefore starts with a zero byte; see
   /// [#isGroupFormat].
@@ -80,8 +80,8 @@ final class GroupState {
     this.bytes = bytes;
     this.machine = machine;
     this.config = config;
-    // This kind of store buffers the writes of short-lived keys, which are those of client
-    // sessions.
+    // A "late" store buffers writes to the keys from BRIEF_FROM onwards, instead of passing them to
+    // the backend at once. Those keys belong to client sessions and are short-lived.
     StateStore store = StateStore.late(bytes, ReplicatedState.BRIEF_FROM);
     store.watch(onWritten);
     this.state = new ReplicatedState(store, machine, config);
@@ -118,8 +118,8 @@ final class GroupState {
     return state.latest().historyBytes();
   }
 
-  /// The unused capacity of this replica. The history (old versions of keys) counts only as far as
-  /// it exceeds its allowance, [HistoryLimits#shareBytes].
+  /// Returns the unused capacity of this replica. The history (old versions of keys) has a separate
+  /// allowance, [HistoryLimits#shareBytes], and only the excess counts against the capacity.
   long freeBytes() {
     long capacity = machine.heldBytesMax();
     long excessHistoryBytes = Math.max(0, historyBytes() - HistoryLimits.shareBytes(capacity));
@@ -145,7 +145,7 @@ final class GroupState {
   /// @param group this replica's group number
   StateView backup(long group) {
     state.settle();
-    return Lineage.marked(bytes.fork(), group);
+    return Lineage.addToBackup(bytes.fork(), group);
   }
 
   /// Returns a copy of this state with the entries through `last` applied. If an entry cannot be
@@ -175,6 +175,7 @@ final class GroupState {
   /// release cannot use them.
   void reload() {
     state.reload();
+    // strange() returns why this release cannot use the state, or an empty string if it can.
     String unsupported = state.strange();
     failure = unsupported.isEmpty() ? null : ReplicaFailure.of(unsupported);
   }
@@ -257,22 +258,22 @@ final class GroupState {
   /// the default state machine instead of this node's, so that all nodes compute the same changes
   /// whatever their settings.
   void beginEra(Era era) {
-    ByteWrites all = new ByteWrites();
+    ByteWrites writes = new ByteWrites();
     ByteWrites.Visitor collect =
         (key, value) -> {
           if (value == null) {
-            all.remove(key);
+            writes.remove(key);
           } else {
-            all.put(key, value);
+            writes.put(key, value);
           }
         };
     try (OrderedBytes fork = bytes.fork()) {
       StateMachine defaultMachine = GroupConfig.of(List.of()).machine();
-      GroupState next = new GroupState(fork, defaultMachine, config, each -> each.forEach(collect));
+      GroupState next = new GroupState(fork, defaultMachine, config, batch -> batch.forEach(collect));
       next.restore(era.voters(), era.position(), era.term());
       next.settle();
     }
-    bytes.write(all);
+    bytes.write(writes);
     reload();
   }
 
@@ -292,14 +293,14 @@ final class GroupState {
     Boundary backup = boundary(voters);
     SortedMap<String, byte[]> records = new TreeMap<>();
     if (staged()) {
-      records.put(STAGED, NOTHING);
+      records.put(STAGED, EMPTY);
     }
     records.put(TERM, Bytes.ofLong(term));
     records.put(
         CONFIGURATION, Configuration.of(voters).with(backup.configuration().policy()).encode());
-    Lineage.keepFormerVoters(state.latest(), records);
+    Lineage.recordFormerVoters(state.latest(), records);
     if (unconfirmed(state.latest()) > 0) {
-      records.put(UNCONFIRMED, NOTHING);
+      records.put(UNCONFIRMED, EMPTY);
     }
     state.beginEra(position, records);
     for (KvMutation write : RestoredSettings.writes(state.reader())) {
@@ -317,7 +318,7 @@ final class GroupState {
     try {
       state.repair(position() + 1, entry);
     } catch (UnknownCommand _) {
-      Invariant.check(false, "a store executes commands for the data that it holds");
+      Invariant.check(false, "the state machine rejected a command that the restore generated");
     }
   }
 
@@ -326,7 +327,7 @@ final class GroupState {
   /// @return the result, or null if the entry cannot be applied; [#failure] then says why
   @Nullable Applied apply(Entry entry) {
     long index = entry.index();
-    Invariant.check(index == position() + 1, "entries are applied in order, without gaps");
+    Invariant.check(index == position() + 1, "entries must be applied in order, without gaps");
     switch (entry.kind()) {
       case COMMAND -> {
         try {
@@ -341,7 +342,7 @@ final class GroupState {
       }
       case NOOP -> state.putSystem(index, TERM, Bytes.ofLong(entry.term()));
       case CONFIGURATION -> state.putSystem(index, CONFIGURATION, entry.data());
-      case SNAPSHOT -> Invariant.check(false, "a snapshot marker is never applied");
+      case SNAPSHOT -> Invariant.check(false, "a snapshot marker must not be applied");
     }
     return new Applied.Ticked(index);
   }

@@ -6,8 +6,8 @@ import dev.dcore.kernel.monitoring.TraceFields;
 import dev.dcore.kernel.monitoring.TraceName;
 import dev.dcore.kernel.monitoring.TraceRecord;
 
-/// Trace events of a Raft replica's storage and state machine. The protocol's own events are in
-/// `RaftTrace`.
+/// Trace events of a Raft replica's storage and state machine. The events of the Raft protocol are
+/// in `RaftTrace`.
 @Internal
 public sealed interface GroupTrace extends TraceRecord {
   /// The replica has recovered its files, and starts Raft.
@@ -19,7 +19,7 @@ public sealed interface GroupTrace extends TraceRecord {
   record Opened(long state, long boundary, long entries, long term)
       implements GroupTrace, Notable {}
 
-  /// One entry was applied.
+  /// A committed entry was applied to the state machine.
   @TraceName("group-carried-out")
   record Carried(Entry entry) implements GroupTrace {
     @Override
@@ -41,7 +41,10 @@ public sealed interface GroupTrace extends TraceRecord {
 
   /// A checkpoint has become durable.
   ///
-  /// @param droppable the highest log index that all retained checkpoints cover
+  /// @param ordinal the checkpoint's sequence number
+  /// @param position the last log index that the checkpoint includes
+  /// @param droppable the highest log index that all retained checkpoints include. The log can be
+  ///   compacted up to this index
   @TraceName("group-checkpointed")
   record Checkpointed(long ordinal, long position, long droppable) implements GroupTrace, Notable {}
 }

@@ -24,7 +24,7 @@ final class Lineage {
 
   private static final String RECORD = Era.LINEAGE;
 
-  /// The system record that lists the voters from before a restore; see [#keepFormerVoters].
+  /// The system record that lists the voters from before a restore; see [#recordFormerVoters].
   private static final String FORMER_VOTERS = "former-voters";
 
   private Lineage() {}
@@ -42,10 +42,12 @@ final class Lineage {
     return group == GroupOrigin.UNNUMBERED || group == GroupOrigin.OWN ? UNKNOWN : group;
   }
 
-  /// Prepares a private copy (`fork`) of the state for a backup, by adding the lineage record
-  /// without advancing the applied index. Returns a view of the result. Closing the view releases
-  /// the copy.
-  static StateView marked(OrderedBytes fork, long group) {
+  /// Adds the lineage record to a copy of the state that will become a backup. The applied index
+  /// does not change.
+  ///
+  /// @param fork a private copy of the state
+  /// @return a view of the copy. Closing the view releases the copy
+  static StateView addToBackup(OrderedBytes fork, long group) {
     StateStore store = new StateStore(fork);
     long lineage = of(store.latest(), group);
     if (lineage != UNKNOWN && ReplicatedState.system(store.latest(), RECORD) == null) {
@@ -54,11 +56,12 @@ final class Lineage {
     return store.snapshot();
   }
 
-  /// If the backup has no lineage, adds its voters to `records`, the system records that the
-  /// restore will write. Replicas can then recognize the store by its former voters instead. Does
-  /// nothing if the backup lists no voters, which is the case if the initial voters were never
-  /// changed.
-  static void keepFormerVoters(StateView backup, SortedMap<String, byte[]> records) {
+  /// Records the voters of a backup that has no lineage, so that replicas can recognize the
+  /// restored store by its former voters instead. Does nothing if the backup lists no voters, which
+  /// is the case if the initial voters were never changed.
+  ///
+  /// @param records the system records that the restore will write, to which the voters are added
+  static void recordFormerVoters(StateView backup, SortedMap<String, byte[]> records) {
     List<NodeId> voters = GroupState.boundary(backup, List.of()).configuration().voters();
     if (!voters.isEmpty() && ReplicatedState.system(backup, RECORD) == null) {
       records.put(FORMER_VOTERS, Configuration.of(voters).encode());

@@ -21,8 +21,8 @@ final class RaftDriver {
   private final EffectQueue<RaftEffect> effects;
   private final TimerQueue<RaftTimer> timers = new TimerQueue<>();
 
-  /// The current Raft instance. It is replaced when the replica joins a restored group, so other
-  /// classes must not keep a reference to it.
+  /// The current Raft instance. A restore from backup creates a new Raft group, and the instance is
+  /// replaced when the replica joins it. Other classes must therefore not keep a reference to it.
   private Raft raft;
 
   /// The time of the replica's latest input. It serves as the current time while queued effects are

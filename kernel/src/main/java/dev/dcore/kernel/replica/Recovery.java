@@ -13,23 +13,21 @@ import org.jspecify.annotations.Nullable;
 /// checkpoint and log that [GroupDisk] has loaded.
 ///
 /// A node is configured with either a replicated store or its *own store*, which is not replicated.
-/// A *staged* backup has been restored to the directory, and waits for its [Era]: the index and
-/// term at which it begins.
+/// A backup is *staged* if it has been restored to the directory but has no [Era] yet. The era is
+/// the index and term at which the restored store begins.
 ///
-/// The cases, in the order in which they are checked:
+/// The following cases are checked in order, and each results in a [Next] step:
 ///
-/// ```text
-/// the directory holds                        next
-/// another kind of store than configured      Fail
-/// no store, or a legacy one (own store)      Wait for the migration, then Install
-/// a staged backup                            begin its era, then InstallFirst
-/// a checkpoint that does not reach the log   Wait until the log is replaced, and decide again
-/// a snapshot that the log does not match     Install
-/// anything else, including nothing           Start
-/// ```
+/// 1. The directory holds a different kind of store than the configured one: fail.
+/// 2. The node's own store does not exist yet, or has the legacy format: wait until it is created
+///    or migrated, then install it.
+/// 3. The directory holds a staged backup: begin its era, then install it with a first ballot.
+/// 4. There is a gap between the checkpoint and the log: replace the log, then decide again.
+/// 5. The log does not match the checkpoint: install the checkpoint's state with an empty log.
+/// 6. Otherwise, even if the directory is empty: start Raft.
 ///
-/// Invariant: a replica never starts on another kind of store, and never mistakes a lost ballot for
-/// that of a new node, which could make it vote twice in one term.
+/// Invariant: a replica never starts on the wrong kind of store. A node that has lost its ballot is
+/// never mistaken for a new node, because it could then vote twice in one term.
 final class Recovery {
   /// What the replica must do next.
   sealed interface Next {
@@ -42,7 +40,7 @@ final class Recovery {
     /// Like [Install], but also save the first ballot of a restored group.
     record InstallFirst(Boundary boundary, GroupOrigin origin) implements Next {}
 
-    /// Wait until the disk has finished.
+    /// Wait for the disk to finish replacing the log or replaying a legacy store.
     record Wait() implements Next {}
 
     record Fail(ReplicaFailure failure) implements Next {}
@@ -121,7 +119,7 @@ final class Recovery {
     if (!ownStore && (legacy || state.own())) {
       return new Next.Fail(
           ReplicaFailure.haltingNode(
-              "this directory holds a store of the node's own, which a replica would overwrite:"
+              "this directory holds a standalone store, which a replica would overwrite:"
                   + " start the node without --expect and --voters to use that store, or with an"
                   + " empty directory to create a replica"));
     }
@@ -156,7 +154,7 @@ final class Recovery {
         return new Next.Fail(
             ReplicaFailure.of(
                 GroupDisk.BALLOT_LOST
-                    + ", and no other node votes: put one of the files back if it was moved, or"
+                    + ", and there is no other voter: put one of the files back if it was moved, or"
                     + " restore a backup"));
       }
       disk.markBallotLost();

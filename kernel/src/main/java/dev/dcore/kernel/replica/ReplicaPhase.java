@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 ///      +--------------------failure--------------------------^
 /// ```
 ///
-/// Invariant: a replica never returns to an earlier phase. A running replica may also be installing
-/// a snapshot ([SnapshotInstaller]) or moving to a restored group ([Succession]).
+/// Invariant: a replica never returns to an earlier phase. A replica remains `Running` while it
+/// installs a snapshot ([SnapshotInstaller]), or switches to a store that was restored from a
+/// backup ([Succession]).
 sealed interface ReplicaPhase {
   /// The files are being recovered, and Raft has not started. Requests are deferred or redirected.
   record Opening() implements ReplicaPhase {}

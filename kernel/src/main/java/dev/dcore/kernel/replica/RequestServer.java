@@ -45,8 +45,8 @@ final class RequestServer {
   private final EntryApplier applier;
   private final SnapshotInstaller installer;
 
-  /// Refuses requests if the store has been restored from a backup without this replica, and moves
-  /// the replica to the restored Raft group.
+  /// Handles the case in which the store was restored from a backup on other nodes. It refuses
+  /// requests until this replica has moved to the restored store's Raft group.
   private final Succession succession;
 
   /// The size of the results of this turn's queries.
@@ -110,7 +110,7 @@ final class RequestServer {
 
   /// Whether the request only asks for the replica's status. Such requests are answered in any
   /// phase.
-  static boolean isReport(GroupRequest request) {
+  static boolean isStatusRequest(GroupRequest request) {
     return request instanceof GroupRequest.AskStatus
         || request instanceof GroupRequest.AskUsage
         || request instanceof GroupRequest.AskFailure;
@@ -119,7 +119,7 @@ final class RequestServer {
   /// A stopped replica still reports its status, serves local reads, and can be backed up.
   private boolean isServedWhenStopped(GroupRequest request) {
     boolean hasState = !installer.isLoading() && (phase.get().hasOpened() || state.position() > 0);
-    return isReport(request)
+    return isStatusRequest(request)
         || (hasState && request instanceof GroupRequest.TakeAll)
         || (isStateReadable()
             && request instanceof GroupRequest.Call(ClientCall.Query query)
@@ -129,7 +129,7 @@ final class RequestServer {
   /// Whether the request can be handled before the state is readable. Watch requests can, because
   /// [GroupCallers#onWatch] defers them.
   private static boolean isServedWhileLoading(GroupRequest request) {
-    return isReport(request) || request instanceof GroupRequest.Watch;
+    return isStatusRequest(request) || request instanceof GroupRequest.Watch;
   }
 
   private void serve(long nowNanos, GroupRequest request, Consumer<GroupAnswer> answer) {
@@ -215,7 +215,7 @@ final class RequestServer {
     if (guard != null) {
       refusal =
           callers.leadsWithAllCommits()
-              ? refusalBy(guard)
+              ? checkGuard(guard)
               : notLeader("this node is not the leader yet", driver.raft().leader());
     }
     if (refusal == null) {
@@ -226,13 +226,13 @@ final class RequestServer {
   }
 
   private Supplier<GroupAnswer> guarded(byte @Nullable [] guard, Supplier<GroupAnswer> read) {
-    return guard == null ? read : () -> Objects.requireNonNullElseGet(refusalBy(guard), read);
+    return guard == null ? read : () -> Objects.requireNonNullElseGet(checkGuard(guard), read);
   }
 
   /// Runs a call's permission check.
   ///
   /// @return the rejection, or null if the call is allowed
-  private @Nullable GroupAnswer refusalBy(byte[] guard) {
+  private @Nullable GroupAnswer checkGuard(byte[] guard) {
     GroupAnswer verdict = state.query(guard);
     if (!(verdict instanceof GroupAnswer.Replied(ClientReply.Answered(long _, byte[] reason)))) {
       return verdict;
@@ -244,14 +244,14 @@ final class RequestServer {
   }
 
   private void requestReadIndex(long nowNanos, Caller caller) {
-    String obstacle = driver.raft().readObstacle();
-    if (obstacle.isEmpty()) {
+    String blockedReason = driver.raft().readObstacle();
+    if (blockedReason.isEmpty()) {
       driver.step(nowNanos, new RaftInput.Read(caller));
     } else {
       caller.answer(
           new ClientReply.Rejected(
               ErrorCode.UNAVAILABLE,
-              "reads wait until the previous leader's writes meet the quorum policy: " + obstacle));
+              "reads wait until the previous leader's writes meet the quorum policy: " + blockedReason));
     }
   }
 
@@ -316,10 +316,10 @@ final class RequestServer {
 
   private String notes() {
     String notes = disk.notes(driver.raft().whole());
-    String obstacle = driver.raft().obstacle();
-    return obstacle.isEmpty()
+    String blockedReason = driver.raft().obstacle();
+    return blockedReason.isEmpty()
         ? notes
-        : Client.WRITES_WAIT + obstacle + (notes.isEmpty() ? "" : "; " + notes);
+        : Client.WRITES_WAIT + blockedReason + (notes.isEmpty() ? "" : "; " + notes);
   }
 
   /// Answers with the status of the files, as soon as the state is readable.
@@ -345,12 +345,12 @@ final class RequestServer {
     GroupState copy = state.forkThrough(raft::entry, raft.lastIndex());
     ReplicaFailure failure = copy.failure();
     if (failure != null && !phase.get().isStopped()) {
-      String why = "entry " + (copy.position() + 1) + " cannot be applied: " + failure.reason();
+      String reason = "entry " + (copy.position() + 1) + " cannot be applied: " + failure.reason();
       if (!allowPartial) {
         copy.backend().close();
-        return GroupAnswer.rejected(why);
+        return GroupAnswer.rejected(reason);
       }
-      disk.noteMissingEntries(why + "; the later entries are missing");
+      disk.noteMissingEntries(reason + "; the later entries are missing");
     }
     if (copy.position() == 0) {
       copy.backend().close();
@@ -361,6 +361,6 @@ final class RequestServer {
     }
     // Flush buffered writes, because the backup reads the backend directly.
     copy.settle();
-    return new GroupAnswer.Snapshot(Lineage.marked(copy.backend(), identity.group()));
+    return new GroupAnswer.Snapshot(Lineage.addToBackup(copy.backend(), identity.group()));
   }
 }

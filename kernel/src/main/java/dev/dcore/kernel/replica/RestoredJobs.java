@@ -18,25 +18,26 @@ import java.util.List;
 /// These are the jobs that workers held when the backup was taken.
 ///
 /// The restore may have undone such a worker's writes. If the worker could still acknowledge its
-/// job, the job would count as done although its effects are lost. To acknowledge a job, a worker
-/// needs the receipt that it got when it took the job, and releasing the job invalidates that
-/// receipt. The job stays hidden from other workers for the rest of its visibility timeout.
+/// job, the job would count as done although its effects are lost. Releasing the job prevents this,
+/// because it invalidates the *receipt* that the worker needs for the acknowledgement. The job
+/// stays hidden from other workers for the rest of its visibility timeout.
 ///
 /// The restore itself applies these commands, so the guarantee does not depend on which version the
 /// workers or replicas run.
 final class RestoredJobs {
   private RestoredJobs() {}
 
-  /// @return one command for each job that has a valid receipt
+  /// Returns one release command for each job that has a valid receipt.
   static List<byte[]> releases(StateMachine machine, ReplicatedState state) {
     List<byte[]> releases = new ArrayList<>();
+    // A state machine that does not support queues has no pages to read.
     boolean more =
-        machine.features().stream().anyMatch(each -> each.startsWith(QueueMachine.NAME + "/"));
-    for (String last = ""; more; ) {
-      var page = (QueueAnswer.Queues) ask(state, new QueueQuestion.Queues(last, Integer.MAX_VALUE));
-      for (QueueAnswer.Counts each : page.queues()) {
-        last = each.queue();
-        releases.addAll(releases(state, last));
+        machine.features().stream().anyMatch(feature -> feature.startsWith(QueueMachine.NAME + "/"));
+    for (String cursor = ""; more; ) {
+      var page = (QueueAnswer.Queues) ask(state, new QueueQuestion.Queues(cursor, Integer.MAX_VALUE));
+      for (QueueAnswer.Counts counts : page.queues()) {
+        cursor = counts.queue();
+        releases.addAll(releases(state, cursor));
       }
       more = page.more();
     }
@@ -47,22 +48,22 @@ final class RestoredJobs {
   /// receipt stays valid after the visibility timeout has expired.
   private static List<byte[]> releases(ReplicatedState state, String queue) {
     List<byte[]> releases = new ArrayList<>();
-    byte[] last = {};
+    byte[] cursor = {};
     do {
       var page =
           (QueueAnswer.Jobs)
-              ask(state, new QueueQuestion.Jobs(queue, false, last, Integer.MAX_VALUE));
+              ask(state, new QueueQuestion.Jobs(queue, false, cursor, Integer.MAX_VALUE));
       for (QueuedJob job : page.jobs()) {
         // `taken` is the receipt, or 0 if no worker holds the job.
         if (job.taken() != 0) {
-          long leftNanos = Math.max(0, job.dueNanos() - state.nowNanos());
-          var release = new QueueCommand.Release(queue, job.number(), job.taken(), leftNanos);
+          long remainingNanos = Math.max(0, job.dueNanos() - state.nowNanos());
+          var release = new QueueCommand.Release(queue, job.number(), job.taken(), remainingNanos);
           releases.add(
               NamedMachines.request(QueueMachine.NAME, QueueMessages.COMMANDS.encode(release)));
         }
       }
-      last = page.last();
-    } while (last.length > 0);
+      cursor = page.last();
+    } while (cursor.length > 0);
     return releases;
   }
 
@@ -72,7 +73,7 @@ final class RestoredJobs {
     try {
       return QueueMessages.ANSWERS.decode(state.query(query));
     } catch (UnknownQuery | MalformedFrame e) {
-      throw new IllegalStateException("a store with queues answers questions about them", e);
+      throw new IllegalStateException("cannot query the queues of the restored store", e);
     }
   }
 }

@@ -32,8 +32,9 @@ final class RestoredSettings {
 
   private RestoredSettings() {}
 
-  /// @param state the restored state, whose new era has already begun
-  /// @return one transaction for each setting
+  /// Returns one transaction for each setting.
+  ///
+  /// @param state the restored state, which is already at the new era's log position
   static List<KvMutation> writes(StateHistory state) {
     List<KvMutation> writes = new ArrayList<>();
     KeyRange remaining = ConfigurationKeys.ALL;
@@ -62,15 +63,15 @@ final class RestoredSettings {
     try {
       state = KeyState.CODEC.decode(item.value());
     } catch (MalformedFrame _) {
-      return List.of(); // A user has put other bytes there.
+      return List.of(); // A user has overwritten this key with unrelated data.
     }
     List<KvOp> operations = new ArrayList<>();
     Change pending = state.proposed();
     // The number 0 means that no change is pending. Move a pending change into the setting's
     // history.
     if (pending.number() != 0) {
-      byte[] past = ConfigurationKeys.past(key.name(), pending.number());
-      operations.add(new KvOp.Put(past, Change.CODEC.encode(refused(pending))));
+      byte[] historyKey = ConfigurationKeys.past(key.name(), pending.number());
+      operations.add(new KvOp.Put(historyKey, Change.CODEC.encode(refused(pending))));
       state = new KeyState(pending.number(), state.current(), Change.NONE, state.judges());
     }
     operations.add(new KvOp.Put(item.key(), KeyState.CODEC.encode(state.inEra(era))));

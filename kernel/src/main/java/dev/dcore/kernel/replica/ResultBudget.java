@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// estimated from recent results. The estimate can be wrong, so the leader also inserts a trim
 /// after every few user commands in flight.
 final class ResultBudget {
-  /// The budget for results in flight. It is half of the memory that sessions may hold before a
-  /// trim, and fits sixteen of the store's largest values.
+  /// The budget for results in flight. It is half of the memory that sessions may use before a trim
+  /// is needed, and has room for sixteen values of the store's maximum size.
   private static final long BYTES_MAX = 8L << 20;
 
   /// Results up to this size are not counted. Even a session's full pipeline of such results would
@@ -39,10 +39,10 @@ final class ResultBudget {
   private static final long WAITING_BYTES_MAX = 32L << 20;
 
   /// The heap overhead of a waiting command.
-  private static final int CALL_BYTES = 256;
+  private static final int CALL_OVERHEAD_BYTES = 256;
 
   /// A new leader's initial estimate of a user command's result size.
-  private static final int FIRST_USER_BYTES = 1 << 20;
+  private static final int INITIAL_ESTIMATE_BYTES = 1 << 20;
 
   /// Maximum number of user commands in flight between two trims. Sessions can exceed their memory
   /// limit by at most this many results. The trims add 6 % more entries during a burst.
@@ -54,16 +54,17 @@ final class ResultBudget {
 
   /// The size of an in-flight entry, or of its result.
   ///
-  /// @param end the value of [#proposedBytes] just after the entry was proposed
-  private record Sized(long end, long bytes) {}
+  /// @param end the value of [#proposedBytes] just after the entry was proposed. The entry is in
+  ///   flight until that many bytes have been applied
+  private record InFlightSize(long end, long bytes) {}
 
   private final ReplicatedState state;
 
   /// The large results of the entries in flight, in log order.
-  private final Deque<Sized> results = new ArrayDeque<>();
+  private final Deque<InFlightSize> results = new ArrayDeque<>();
 
   /// A monotonic queue of entry sizes, whose first element is the largest entry in flight.
-  private final Deque<Sized> largest = new ArrayDeque<>();
+  private final Deque<InFlightSize> largest = new ArrayDeque<>();
 
   /// The sessions that have a command waiting in this batch.
   private final Set<SessionId> waiting = new LinkedHashSet<>();
@@ -92,16 +93,16 @@ final class ResultBudget {
     this.state = state;
   }
 
-  /// Called when this node becomes the leader. The sizes of inherited entries are unknown, so it
-  /// assumes the worst.
+  /// Called when this node becomes the leader. The sizes of the entries that earlier leaders
+  /// proposed are unknown, so this method assumes that they are as large as possible.
   void onLeader() {
-    userResultBytes = FIRST_USER_BYTES;
+    userResultBytes = INITIAL_ESTIMATE_BYTES;
     largest.clear();
-    largest.add(new Sized(proposedBytes, Integer.MAX_VALUE));
+    largest.add(new InFlightSize(proposedBytes, Integer.MAX_VALUE));
   }
 
-  /// Begins a batch of proposals, and frees the budget of entries that are no longer in flight. The
-  /// caller must offer the waiting commands first.
+  /// Begins a batch of proposals, and frees the budget of entries that are no longer in flight.
+  /// Within the batch, the caller must pass the waiting commands to [#admits] before any new ones.
   ///
   /// @param bytesInFlight the total size of the entries that Raft has accepted but not yet applied
   void beginBatch(long bytesInFlight) {
@@ -152,7 +153,7 @@ final class ResultBudget {
   /// waiting commands exceed [#WAITING_BYTES_MAX].
   boolean mayWait(Operation operation) {
     if (operation instanceof Operation.Execute execute) {
-      waitingBytes += CALL_BYTES + execute.command().length;
+      waitingBytes += CALL_OVERHEAD_BYTES + execute.command().length;
       return waitingBytes <= WAITING_BYTES_MAX;
     }
     return true;
@@ -191,12 +192,12 @@ final class ResultBudget {
   void onProposed(int entryBytes) {
     proposedBytes += entryBytes;
     if (admittedBytes > 0) {
-      results.add(new Sized(proposedBytes, admittedBytes));
+      results.add(new InFlightSize(proposedBytes, admittedBytes));
       resultBytes += admittedBytes;
     }
     while (!largest.isEmpty() && largest.getLast().bytes() <= entryBytes) {
       largest.removeLast();
     }
-    largest.add(new Sized(proposedBytes, entryBytes));
+    largest.add(new InFlightSize(proposedBytes, entryBytes));
   }
 }

@@ -48,6 +48,8 @@ final class SalvagedLog implements LogSalvage.Finds {
   private boolean termKnown = true;
   private boolean ended;
 
+  /// Creates the scanner. Call [#begin] to start it.
+  ///
   /// @param ballot the saved term and vote. This replica has acknowledged no entry of a later term
   /// @param checkpointIndex the index of the checkpoint's last entry
   /// @param onDone a callback that is called once, with the current time, when the scan has ended
@@ -119,8 +121,9 @@ final class SalvagedLog implements LogSalvage.Finds {
     termKnown = true;
   }
 
-  /// Raises the upper bound by one index for each unreadable record. Counting starts no lower than
-  /// the checkpoint's index, because the log jumps to that index when a snapshot is installed.
+  /// Called for unreadable records. Each may have been an entry, so each raises the upper bound by
+  /// one. One of them may also have been a snapshot marker, which makes the log jump to the
+  /// checkpoint's index. The bound is therefore first raised to that index.
   @Override
   public void lost(long records) {
     endRun();

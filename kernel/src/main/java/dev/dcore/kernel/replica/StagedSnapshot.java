@@ -15,12 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot that a follower is receiving. Its chunks are staged in a file, because memory has
-/// room for only one state. When all have arrived, they replace the storage backend's contents, one
-/// chunk per step.
+/// room for only one state. When all chunks have arrived, they replace the storage backend's
+/// contents, one chunk per step.
 ///
 /// Invariant: the snapshot's applied index (*position*) is written to the backend last, so a partly
-/// loaded state never passes for a complete one. The staged file is not used after a restart, which
-/// recovers the old state from its checkpoints.
+/// loaded state is never mistaken for a complete one. After a restart the replica ignores the
+/// staged file, and recovers the old state from its checkpoints.
 final class StagedSnapshot {
   static final String FILE = "state.received";
 
@@ -192,7 +192,7 @@ final class StagedSnapshot {
             != chunk.checksum()) {
       failure =
           ReplicaFailure.of(
-              FILE + " does not read back as it was written, at byte " + chunk.offset());
+              FILE + " is corrupt at byte " + chunk.offset());
       return;
     }
     byte[] whole = fragments.join(content);

@@ -22,7 +22,7 @@ final class StepText {
       case StableInput.TimerFired fired -> "TimerFired " + fired.timer();
       case RaftInput.Received received -> "Received " + name(received.message());
       case RaftInput.TimerFired fired -> "TimerFired " + fired.timer();
-      case LogInput.Disk ended -> "Disk " + name(ended.event());
+      case LogInput.Disk completion -> "Disk " + name(completion.event());
       default -> name(input);
     };
   }
@@ -56,7 +56,7 @@ final class StepText {
     return "Disk." + Character.toLowerCase(name.charAt(0)) + name.substring(1);
   }
 
-  static String name(Object part) {
-    return part.getClass().getSimpleName();
+  static String name(Object object) {
+    return object.getClass().getSimpleName();
   }
 }

@@ -16,8 +16,8 @@ import java.util.List;
 /// @param voters the era's current voters; empty if the sender does not know them
 /// @param formerVoters the voters listed in the restored backup; set only if the backup had no
 ///   lineage
-/// @param formerGroup normally [GroupOrigin#UNKNOWN]. A sender that has heard of this era but has
-///   not joined it puts its own, older group here
+/// @param formerGroup the older group that the sender still belongs to, if it is relaying an era
+///   that it has not joined. Otherwise it is [GroupOrigin#UNKNOWN]
 /// @param held whether the sender has this era's data
 record StoreEra(
     long group,
@@ -57,8 +57,9 @@ record StoreEra(
     return new StoreEra(group, lineage, position, List.of(), List.of(), GroupOrigin.UNKNOWN, false);
   }
 
-  /// Returns the copy that a replica sends when it merely passes on the news of this era. That
-  /// replica is still in `ownGroup`, and does not have this era's data.
+  /// Returns a copy for a replica that relays this era without having its data.
+  ///
+  /// @param ownGroup the older group to which that replica still belongs
   StoreEra relayedBy(long ownGroup) {
     return new StoreEra(group, lineage, position, voters, formerVoters, ownGroup, false);
   }

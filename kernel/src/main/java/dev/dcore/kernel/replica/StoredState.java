@@ -22,13 +22,15 @@ import java.util.function.Consumer;
 /// @param keys the number of user keys, not counting the records for sessions, leases and voters
 @Internal
 public record StoredState(long position, boolean confirmed, boolean replicated, long keys) {
+  /// Summarizes a state. `groupFormat` is false if the state has the legacy layout, which older
+  /// releases used for unreplicated stores.
   private static StoredState of(StateView state, boolean groupFormat) {
-    // `groupFormat` means that the state has the layout of a Raft group's state. If such a state is
-    // unconfirmed, a marker in it holds its real position. 0 means that there is no marker.
-    long unconfirmed = groupFormat ? GroupState.unconfirmed(state) : 0;
+    // An unconfirmed backup contains a marker, and writing the marker advanced the state's
+    // position. The marker holds the original position. It is 0 here if there is no marker.
+    long markedPosition = groupFormat ? GroupState.unconfirmed(state) : 0;
     return new StoredState(
-        unconfirmed == 0 ? state.position() : unconfirmed,
-        unconfirmed == 0,
+        markedPosition == 0 ? state.position() : markedPosition,
+        markedPosition == 0,
         groupFormat && !GroupState.own(state),
         groupFormat ? KvMachine.keys(state) : state.keys());
   }
@@ -52,15 +54,15 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
         summary = of(state, groupFormat);
         boundary = groupFormat ? GroupState.boundary(state, List.of()) : boundary;
       } else if (groupFormat) {
-        // The first part records the total number of keys, which includes internal keys. Subtract
-        // the internal keys in this part: for any part but the first, KvMachine.keys returns their
-        // number, negated.
+        // The count from the first part covers the whole state, and still includes the internal
+        // keys of the later parts. For a later part, KvMachine.keys returns minus the number of its
+        // internal keys, so adding that result removes them from the count.
         long keys = summary.keys + KvMachine.keys(state);
         summary = new StoredState(summary.position, summary.confirmed, summary.replicated, keys);
       }
     }
 
-    /// The summary of all parts.
+    /// Returns the summary of the whole state. Call it after the last part.
     public StoredState whole() {
       return summary;
     }

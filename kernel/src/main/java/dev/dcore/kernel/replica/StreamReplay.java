@@ -19,7 +19,7 @@ final class StreamReplay {
   /// Takes the records of the stream.
   @FunctionalInterface
   interface RecordConsumer {
-    /// @return the failure that ends the replay, or null to continue
+    /// Processes one record. Returns null to continue, or a failure to end the replay.
     @Nullable ReplicaFailure accept(LogRecord record);
   }
 

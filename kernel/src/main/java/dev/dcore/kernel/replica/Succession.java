@@ -44,8 +44,8 @@ final class Succession {
   private static final int FOREIGN_SENDERS_MAX = 1_024;
 
   private static final String FOREIGN_NOTE =
-      "nodes of another replicated store send messages to this one: give one of the two clusters"
-          + " another label, or start the nodes that should join with empty directories";
+      "this replica receives messages from another replicated store: give one of the two clusters"
+          + " a different label, or start the nodes that should join with empty directories";
 
   /// The operations that a succession needs from its replica.
   interface Owner {
@@ -108,8 +108,11 @@ final class Succession {
     this.installer = installer;
   }
 
-  /// @param changed runs when the result of [#latestEra] may have changed
-  /// @param foreignSender called when a node first sends a message that belongs to another group
+  /// Registers the callbacks.
+  ///
+  /// @param changed a callback that runs when the result of [#latestEra] may have changed
+  /// @param foreignSender a callback that runs when a node first sends a message that belongs to
+  ///   another group
   void listen(Runnable changed, Consumer<NodeId> foreignSender) {
     onChange = changed;
     onForeignMessage = foreignSender;
@@ -153,9 +156,9 @@ final class Succession {
 
   /// Describes the era of this replica's own state.
   ///
-  /// A new learner has no state yet, so it does not know where its era began, and any other era
-  /// could look later. We therefore omit its voters, because a shared voter would make two eras
-  /// count as eras of the same store.
+  /// The voters are omitted on a new learner, which has no state yet. Its era's position is still
+  /// 0, so any restored store would look later. If that store also shared a voter with the
+  /// learner's group, the learner would wrongly conclude that it had been superseded.
   private StoreEra ownEra() {
     StateView view = state.replicated().latest();
     long group = identity.group();
@@ -183,15 +186,15 @@ final class Succession {
         "the replica has stopped: other nodes have restored the store at revision "
             + successor().position();
     if (stage == Stage.SAVING) {
-      return restored + "; it follows them once its old data is saved; if this lasts, see the log";
+      return restored + "; this replica will join them once its old data is saved; if this persists, see the log";
     }
     if (isAhead()) {
       return restored
-          + ", below this replica's, so revisions would repeat: restore again with --min-revision "
+          + ", which this replica has already reached, so revisions would repeat:" + " restore again with --min-revision "
           + (highestIndex() + 1);
     }
     return restored
-        + "; it follows them once a majority of the earlier voters is gone; if the restore was a"
+        + "; this replica will join them once a majority of the earlier voters is gone;" + " if the restore was a"
         + " mistake, stop the restored agents, back up an earlier voter with `dcore backup FILE"
         + " --read local`, and restore that file with --min-revision "
         + (successor().position() + 1);
@@ -216,17 +219,17 @@ final class Succession {
   }
 
   private StoreEra successor() {
-    return Invariant.present(successor, "a replica that is not current has a successor");
+    return Invariant.present(successor, "no later era is known");
   }
 
   /// Returns an error reply if the request would use the outdated state, or null if it may be
   /// served.
   @Nullable GroupAnswer refusal(GroupRequest request) {
-    // Allow reports and watches, and the requests that the move itself needs. TakeAll takes the
-    // snapshot for the backup of the old data.
+    // Allow status requests, watches, and the two requests that the move needs: TakeAll backs up
+    // the old data, and FollowRestore reports that the backup is saved.
     boolean served =
         stage == Stage.CURRENT
-            || RequestServer.isReport(request)
+            || RequestServer.isStatusRequest(request)
             || request instanceof GroupRequest.Watch
             || request instanceof GroupRequest.TakeNotices
             || request instanceof GroupRequest.EndWatch
@@ -270,7 +273,7 @@ final class Succession {
   /// leaves its group and enters stage SUPERSEDED. Call this only if [#latestEra] returns a
   /// non-null value.
   void onEraReceived(long nowNanos, NodeId from, StoreEra received) {
-    StoreEra known = Invariant.present(latestEra(), "a replica compares only eras that it knows");
+    StoreEra known = Invariant.present(latestEra(), "this replica's era is not known yet");
     boolean isLater =
         received.supersedes(known)
             || (isSuperseded()

@@ -1,11 +1,11 @@
-/// A replica of a Raft group: it gives the Raft protocol its ballot, log, checkpoints and state
-/// machine. A node's own store is a group of one. Start with [GroupReplica], which composes the
-/// other classes.
+/// A replica of a Raft group, which connects the Raft protocol to its storage and its state
+/// machine. A node's unreplicated store runs as a single-member group. Start with [GroupReplica],
+/// which composes the other classes.
 ///
 /// Invariant: this package never sends a vote or an acknowledgement before the state that it
 /// depends on is durable.
 ///
-/// Sections are those of Ongaro's dissertation, *Consensus: Bridging Theory and Practice*:
+/// The classes follow Ongaro's *Consensus: Bridging Theory and Practice*, listed here by section:
 ///
 /// ```text
 /// 3.8     persisted state and restarts       BallotSlots, GroupDisk, Recovery, CommitHint
@@ -47,7 +47,7 @@
 ///
 /// Raft's side of the exchange is in `SnapshotSender` and `Follower`, in `kernel.consensus`.
 ///
-/// 1. A follower needs entries that have left the leader's memory. [CatchUpReader#read] looks for
+/// 1. A follower needs entries that are no longer in memory. [CatchUpReader#read] looks for
 ///    them on the disk.
 /// 2. If they are compacted, [SnapshotServer#serve] pins an immutable view of the leader's state,
 ///    and Raft offers it as a snapshot. The follower pulls it chunk by chunk through
@@ -66,13 +66,13 @@
 /// 2. [GroupDisk#open] loads the ballot, the checkpoint and the log, and finds them empty.
 /// 3. [Recovery#onLogRead] derives the group's number from the voters ([GroupOrigin#of]), and
 ///    `GroupReplica.start` starts Raft.
-/// 4. The first election saves the origin with each voter's first ballot
+/// 4. The first election saves the group's number and voters with each voter's first ballot
 ///    ([GroupIdentity#saveBallot]).
 /// 5. The leader commits a no-op entry, and [GroupProposer#onWoken] proposes the command version
 ///    that the voters support.
 ///
 /// A restore uses [GroupRestore] while the node is stopped. [EraExchange] and [Succession] move the
-/// replicas that it left out.
+/// replicas that were not restored into the new group.
 @NullMarked
 package dev.dcore.kernel.replica;
 

@@ -15,18 +15,19 @@ import java.util.function.LongBinaryOperator;
 public record BackoffPolicy(long firstNanos, long maxNanos) {
   public BackoffPolicy {
     if (firstNanos <= 0 || maxNanos < firstNanos) {
-      throw new IllegalArgumentException("first must be positive, and max at least as long");
+      throw new IllegalArgumentException("the first pause must be positive and at most the maximum");
     }
   }
 
   /// Returns the pause before the next retry.
   ///
   /// @param retries the retries since the last success; 0 for the first pause
-  /// @param between a function that returns a random number between its two arguments, inclusive
-  public long pauseNanos(int retries, LongBinaryOperator between) {
+  /// @param randomBetween a function that returns a random number between its two arguments,
+  ///   inclusive
+  public long pauseNanos(int retries, LongBinaryOperator randomBetween) {
     boolean capped = retries >= Long.SIZE - 1 || firstNanos > maxNanos >> retries;
     long ceiling = capped ? maxNanos : firstNanos << retries;
-    return between.applyAsLong(ceiling - ceiling / 2, ceiling);
+    return randomBetween.applyAsLong(ceiling - ceiling / 2, ceiling);
   }
 
   /// Returns the pause before the next retry, for a protocol that has no source of randomness.

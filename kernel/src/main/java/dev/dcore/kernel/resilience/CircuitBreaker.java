@@ -2,33 +2,35 @@ package dev.dcore.kernel.resilience;
 
 import dev.dcore.kernel.annotations.Internal;
 
-/// Stops sending requests to a target that does not respond (Nygard, *Release It!*). It opens after
-/// a number of consecutive failures. After a cooldown it is half open: it allows one trial request,
-/// whose outcome closes or reopens it.
+/// Stops sending requests to a target that does not respond (Nygard, *Release It!*). The breaker
+/// opens after a number of consecutive failures, or when other nodes suspect the target. After a
+/// cooldown it is half open: it allows one trial request, whose outcome closes or reopens it.
 ///
 /// ```text
-///   CLOSED --consecutive failures, or accused--> OPEN --cooldown--> HALF OPEN --success--> CLOSED
-///                                                  ^------ failure -----+
+///   CLOSED --failures or suspicion--> OPEN --cooldown--> HALF OPEN --success--> CLOSED
+///                                       ^------ failure -----+
 /// ```
 ///
 /// Not thread-safe.
 @Internal
 public final class CircuitBreaker {
   private final int failuresMax;
-  private final long restNanos;
+  private final long cooldownNanos;
   private int failures;
   private boolean open;
   private boolean halfOpen;
   private long cooldownEndNanos;
 
+  /// Creates a closed breaker.
+  ///
   /// @param failuresMax the number of consecutive failures that open the breaker
-  /// @param restNanos the cooldown before a trial request is allowed
-  public CircuitBreaker(int failuresMax, long restNanos) {
-    if (failuresMax < 1 || restNanos < 0) {
-      throw new IllegalArgumentException("failuresMax must be positive, and restNanos at least 0");
+  /// @param cooldownNanos the cooldown before a trial request is allowed
+  public CircuitBreaker(int failuresMax, long cooldownNanos) {
+    if (failuresMax < 1 || cooldownNanos < 0) {
+      throw new IllegalArgumentException("failuresMax must be positive, and cooldownNanos at least 0");
     }
     this.failuresMax = failuresMax;
-    this.restNanos = restNanos;
+    this.cooldownNanos = cooldownNanos;
   }
 
   /// Returns whether a request may be sent now. If so, the caller must report its outcome with
@@ -66,6 +68,6 @@ public final class CircuitBreaker {
   private void open(long nowNanos) {
     open = true;
     halfOpen = false;
-    cooldownEndNanos = nowNanos + restNanos;
+    cooldownEndNanos = nowNanos + cooldownNanos;
   }
 }

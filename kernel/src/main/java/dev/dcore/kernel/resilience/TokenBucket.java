@@ -7,7 +7,7 @@ import dev.dcore.kernel.annotations.Internal;
 /// for each request, and take a whole token for each retry. Not thread-safe.
 @Internal
 public final class TokenBucket {
-  private static final double SECOND = 1e9;
+  private static final double NANOS_PER_SECOND = 1e9;
 
   private final double perSecond;
   private final double capacity;
@@ -27,13 +27,13 @@ public final class TokenBucket {
     this.lastRefillNanos = nowNanos;
   }
 
-  public void add(double more) {
-    tokens = Math.min(capacity, tokens + more);
+  public void add(double amount) {
+    tokens = Math.min(capacity, tokens + amount);
   }
 
   /// Takes one token, and returns whether one was available.
   public boolean take(long nowNanos) {
-    add((nowNanos - lastRefillNanos) / SECOND * perSecond);
+    add((nowNanos - lastRefillNanos) / NANOS_PER_SECOND * perSecond);
     lastRefillNanos = nowNanos;
     boolean available = tokens >= 1;
     tokens -= available ? 1 : 0;

@@ -3,16 +3,17 @@ package dev.dcore.kernel.resources;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.identity.Metadata;
 
-/// A member's offer to own resources of one type.
+/// A stored record with which a member offers to own resources (units of work, such as shards) of
+/// one type.
 ///
 /// @param id the member's name and its session's lease id, separated by `~`. It changes with each
 ///   restart
 /// @param name the member's name
 /// @param capacity the maximum total weight of the member's resources; 0 for no limit
 /// @param draining whether the member is giving up its resources and accepts no new ones
-/// @param writes a fencing counter. When the member writes a resource's placement to the store, the
-///   write succeeds only if this record is unchanged. Incrementing the counter therefore cancels
-///   all such writes that are still in flight
+/// @param writes a counter that the member increments to cancel its in-flight writes that assign
+///   resources to owners. Those writes are conditional on this record being unchanged, so they then
+///   fail
 @Internal
 public record Host(
     String id, String name, Metadata tags, long capacity, boolean draining, long writes) {

@@ -5,7 +5,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.resources.Inventory.Kept;
-import dev.dcore.kernel.resources.Inventory.KeptHost;
+import dev.dcore.kernel.resources.Inventory.StoredHost;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
@@ -70,7 +70,7 @@ final class Hosting {
   }
 
   /// This member's local state for one resource that it prepares, runs or stops.
-  private static final class Tenancy {
+  private static final class LocalResource {
     Stage stage;
     long token;
     byte @Nullable [] state;
@@ -79,7 +79,7 @@ final class Hosting {
     @Nullable String failure;
 
     /// Why the program has asked to give the resource up, or null.
-    @Nullable String givenUp;
+    @Nullable String giveUpReason;
 
     /// The resource's revision when this member last tried to cancel its handover, or to save its
     /// state after losing it. `saveAttempts` counts the revisions at which a save was tried.
@@ -95,16 +95,16 @@ final class Hosting {
 
     /// Whether the store accepted a small write after refusing the state. That shows that the store
     /// is full rather than unavailable.
-    boolean storeWorks;
+    boolean storeAvailable;
 
-    Tenancy(Stage stage) {
+    LocalResource(Stage stage) {
       this.stage = stage;
     }
   }
 
   private final Inventory inventory;
   private final Effects<ResourceEffect> effects;
-  private final SortedMap<String, Tenancy> tenancies = new TreeMap<>();
+  private final SortedMap<String, LocalResource> localResources = new TreeMap<>();
 
   /// The final states that the store has refused during shutdown, by resource.
   private final SortedMap<String, byte[]> unstored = new TreeMap<>();
@@ -118,7 +118,7 @@ final class Hosting {
   private Metadata tags = Metadata.EMPTY;
   private boolean draining;
   private boolean closing;
-  private long writes;
+  private long fencingCounter;
 
   /// The capacity that this member offers for each resource type.
   private final SortedMap<String, Long> offers = new TreeMap<>();
@@ -143,19 +143,19 @@ final class Hosting {
     offers.put(type, capacity);
   }
 
-  /// Invalidates this member's placement writes that are still in flight, by incrementing a fencing
-  /// counter. See [Host#writes].
-  void voidWrites() {
-    writes++;
+  /// Invalidates this member's placement writes that are still in flight. They are conditional on
+  /// its [Host] record, which changes when the fencing counter is incremented.
+  void invalidateWrites() {
+    fencingCounter++;
   }
 
-  /// Whether the stored record reflects the last [#voidWrites].
-  boolean isAnnounced(Host known) {
-    return known.writes() == writes;
+  /// Whether the stored record reflects the last [#invalidateWrites].
+  boolean isAnnounced(Host storedHost) {
+    return storedHost.writes() == fencingCounter;
   }
 
   private String name() {
-    return Invariant.present(name, "a member is described before it has a session");
+    return Invariant.present(name, "describe() must be called before a session begins");
   }
 
   /// Returns the id of this member in its current session, or an empty string if it has no session.
@@ -170,32 +170,32 @@ final class Hosting {
   }
 
   /// Counts the resources that run here and that another member could take over. Resources without
-  /// a handler are not counted. They exist only as records in the store, and the other members
-  /// update them after this member has left.
+  /// a handler are not counted, because they need no handover. The other members reassign them
+  /// after this member has left.
   int leaving() {
-    int all = 0;
-    for (Kept kept : inventory.resources().values()) {
-      Resource resource = kept.resource();
+    int count = 0;
+    for (Kept stored : inventory.resources().values()) {
+      Resource resource = stored.resource();
       if (self != null
           && resource.runs()
           && resource.owner().equals(self)
           && inventory.hosts(resource.spec().type()).stream()
               .anyMatch(host -> !host.id().equals(self) && !host.draining())) {
-        all++;
+        count++;
       }
     }
-    return all;
+    return count;
   }
 
   /// Stops all resources and saves their states. No resource starts afterwards.
   void close() {
     closing = true;
-    due.addAll(tenancies.keySet());
+    due.addAll(localResources.keySet());
   }
 
   /// Counts the resources that the program has not released yet.
   int held() {
-    return tenancies.size();
+    return localResources.size();
   }
 
   SortedMap<String, byte[]> unstored() {
@@ -204,10 +204,10 @@ final class Hosting {
 
   /// Handles a write that the store has definitely refused.
   void onRefused(String subject, String reason) {
-    Tenancy tenancy = tenancies.get(subject.substring(SUBJECT.length()));
-    if (tenancy != null && tenancy.stage == Stage.STOPPED && tenancy.state != null) {
-      tenancy.refusals++;
-      tenancy.refusal = reason;
+    LocalResource local = localResources.get(subject.substring(SUBJECT.length()));
+    if (local != null && local.stage == Stage.STOPPED && local.state != null) {
+      local.refusals++;
+      local.refusal = reason;
     }
   }
 
@@ -222,29 +222,29 @@ final class Hosting {
   /// @param failure why it failed, or empty
   /// @param state the state of a stopped resource, or null to keep the stored state
   void done(String resource, String failure, byte @Nullable [] state) {
-    Tenancy tenancy = tenancies.get(resource);
-    if (tenancy == null) {
+    LocalResource local = localResources.get(resource);
+    if (local == null) {
       return;
     }
     due.add(resource);
-    tenancy.failure = failure.isEmpty() ? null : failure;
-    switch (tenancy.stage) {
-      case PREPARING -> tenancy.stage = failure.isEmpty() ? Stage.PREPARED : Stage.FAILED;
-      case STARTING -> tenancy.stage = failure.isEmpty() ? Stage.RUNNING : Stage.FAILED;
+    local.failure = failure.isEmpty() ? null : failure;
+    switch (local.stage) {
+      case PREPARING -> local.stage = failure.isEmpty() ? Stage.PREPARED : Stage.FAILED;
+      case STARTING -> local.stage = failure.isEmpty() ? Stage.RUNNING : Stage.FAILED;
       case STOPPING -> {
-        tenancy.stage = Stage.STOPPED;
-        tenancy.state = state;
+        local.stage = Stage.STOPPED;
+        local.state = state;
       }
-      case RELEASING -> tenancies.remove(resource);
+      case RELEASING -> localResources.remove(resource);
       case PREPARED, RUNNING, STOPPED, FAILED -> {}
     }
   }
 
   /// Asks to move a resource that runs here to another member.
-  void giveUp(String resource, String why) {
-    Tenancy tenancy = tenancies.get(resource);
-    if (tenancy != null) {
-      tenancy.givenUp = why.isEmpty() ? null : why;
+  void giveUp(String resource, String reason) {
+    LocalResource local = localResources.get(resource);
+    if (local != null) {
+      local.giveUpReason = reason.isEmpty() ? null : reason;
       due.add(resource);
     }
   }
@@ -252,163 +252,163 @@ final class Hosting {
   /// Publishes this member's capacities, and takes the next step for each resource that needs
   /// attention.
   void review(long nowNanos, Duty.Writes writes) {
-    String now =
+    String currentId =
         writes.lease() == 0 || name == null ? null : name + "~" + Long.toHexString(writes.lease());
-    if (!Objects.equals(now, self)) {
-      self = now;
+    if (!Objects.equals(currentId, self)) {
+      self = currentId;
       sinceNanos = nowNanos;
-      due.addAll(tenancies.keySet());
+      due.addAll(localResources.keySet());
       due.addAll(inventory.resources().keySet());
     }
     if (self != null) {
       announce(writes);
     }
-    for (String each : new ArrayList<>(due)) {
-      if (settle(each, writes)) {
-        due.remove(each);
+    for (String resource : new ArrayList<>(due)) {
+      if (advance(resource, writes)) {
+        due.remove(resource);
       }
     }
   }
 
-  private void announce(Duty.Writes out) {
+  private void announce(Duty.Writes writes) {
     offers.forEach(
         (type, capacity) -> {
-          Host host = new Host(self(), name(), tags, capacity, draining, writes);
-          KeptHost known = inventory.host(type, self());
-          if (known == null || !known.host().equals(host)) {
+          Host host = new Host(self(), name(), tags, capacity, draining, fencingCounter);
+          StoredHost storedHost = inventory.host(type, self());
+          if (storedHost == null || !storedHost.host().equals(host)) {
             byte[] key = ResourceKeys.host(type, self());
-            KvOp put = new KvOp.Put(key, ResourceKeys.HOSTS.encode(host), out.lease());
-            long revision = known == null ? 0 : known.revision();
-            write("host " + type, KvCompare.revisionIs(key, revision), List.of(put), out);
+            KvOp put = new KvOp.Put(key, ResourceKeys.HOSTS.encode(host), writes.lease());
+            long revision = storedHost == null ? 0 : storedHost.revision();
+            write("host " + type, KvCompare.revisionIs(key, revision), List.of(put), writes);
           }
           if (!type.isEmpty() && !inventory.type(type).handled()) {
             byte[] key = ResourceKeys.type(type);
             ResourceType handled = inventory.type(type).withHandler();
             KvOp put = new KvOp.Put(key, ResourceKeys.TYPES.encode(handled));
             long revision = inventory.keptType(type).revision();
-            write("type " + type, KvCompare.revisionIs(key, revision), List.of(put), out);
+            write("type " + type, KvCompare.revisionIs(key, revision), List.of(put), writes);
           }
         });
   }
 
   private static void write(
-      String subject, KvCompare compare, List<KvOp> steps, Duty.Writes writes) {
-    writes.write(subject, KvMachine.withReserve(List.of(compare), steps));
+      String subject, KvCompare compare, List<KvOp> operations, Duty.Writes writes) {
+    writes.write(subject, KvMachine.withReserve(List.of(compare), operations));
   }
 
   /// Takes the next step for a resource. Returns false if a write is pending, so that the resource
   /// must be examined again.
-  private boolean settle(String resource, Duty.Writes writes) {
-    Kept kept = inventory.resource(resource);
-    Tenancy tenancy = tenancies.get(resource);
-    if (tenancy != null && tenancy.stage.busy()) {
+  private boolean advance(String resource, Duty.Writes writes) {
+    Kept stored = inventory.resource(resource);
+    LocalResource local = localResources.get(resource);
+    if (local != null && local.stage.busy()) {
       return true; // done() schedules the next step.
     }
-    if (kept != null && self != null && kept.resource().runs()) {
-      if (kept.resource().owner().equals(self)) {
-        return own(resource, kept, tenancy, writes);
+    if (stored != null && self != null && stored.resource().runs()) {
+      if (stored.resource().owner().equals(self)) {
+        return advanceAsOwner(resource, stored, local, writes);
       }
-      if (kept.resource().target().equals(self) && !closing) {
-        return await(resource, kept, tenancy, writes);
+      if (stored.resource().target().equals(self) && !closing) {
+        return advanceAsTarget(resource, stored, local, writes);
       }
     }
-    return tenancy == null || leave(resource, kept, tenancy, writes);
+    return local == null || stopAndRelease(resource, stored, local, writes);
   }
 
   /// Stops and releases a resource that this member no longer owns.
-  private boolean leave(String resource, @Nullable Kept kept, Tenancy tenancy, Duty.Writes writes) {
-    if (tenancy.stage == Stage.RUNNING) {
-      stop(resource, tenancy);
+  private boolean stopAndRelease(String resource, @Nullable Kept stored, LocalResource local, Duty.Writes writes) {
+    if (local.stage == Stage.RUNNING) {
+      stop(resource, local);
       return true;
     }
-    byte[] state = tenancy.state;
-    boolean cutOff = closing && self == null;
-    if (state != null && kept != null && kept.fencingToken() == tenancy.token && !cutOff) {
+    byte[] state = local.state;
+    boolean closingWithoutSession = closing && self == null;
+    if (state != null && stored != null && stored.fencingToken() == local.token && !closingWithoutSession) {
       // The session has expired, but there is no new owner yet. Save the state for that owner.
-      if (tenancy.attemptRevision != kept.revision()) {
-        tenancy.attemptRevision = kept.revision();
-        tenancy.saveAttempts++;
+      if (local.attemptRevision != stored.revision()) {
+        local.attemptRevision = stored.revision();
+        local.saveAttempts++;
       }
-      if (tenancy.saveAttempts <= SAVE_ATTEMPTS_MAX) {
-        return write(resource, kept, kept.resource(), state, writes);
+      if (local.saveAttempts <= SAVE_ATTEMPTS_MAX) {
+        return write(resource, stored, stored.resource(), state, writes);
       }
     }
-    release(resource, tenancy);
+    release(resource, local);
     return true;
   }
 
-  private void release(String resource, Tenancy tenancy) {
-    tenancy.stage = Stage.RELEASING;
+  private void release(String resource, LocalResource local) {
+    local.stage = Stage.RELEASING;
     effects.add(new ResourceEffect.Release(resource));
   }
 
-  private void stop(String resource, Tenancy tenancy) {
-    tenancy.stage = Stage.STOPPING;
+  private void stop(String resource, LocalResource local) {
+    local.stage = Stage.STOPPING;
     effects.add(new ResourceEffect.Stop(resource));
   }
 
-  private boolean own(String resource, Kept kept, @Nullable Tenancy tenancy, Duty.Writes writes) {
-    Resource now = kept.resource();
-    boolean leaves = closing || now.ending() || now.prepared();
-    if (tenancy == null || tenancy.stage == Stage.PREPARED) {
-      if (now.ending()) {
-        return write(resource, kept, null, null, writes);
+  private boolean advanceAsOwner(String resource, Kept stored, @Nullable LocalResource local, Duty.Writes writes) {
+    Resource current = stored.resource();
+    boolean mustStop = closing || current.ending() || current.prepared();
+    if (local == null || local.stage == Stage.PREPARED) {
+      if (current.ending()) {
+        return write(resource, stored, null, null, writes);
       }
       if (!closing) {
-        start(resource, kept, null);
-      } else if (tenancy != null) {
-        release(resource, tenancy);
+        start(resource, stored, null);
+      } else if (local != null) {
+        release(resource, local);
       }
       return true;
     }
-    return switch (tenancy.stage) {
+    return switch (local.stage) {
       case RUNNING -> {
-        if (leaves || tenancy.givenUp != null || tenancy.token != kept.fencingToken()) {
-          stop(resource, tenancy);
+        if (mustStop || local.giveUpReason != null || local.token != stored.fencingToken()) {
+          stop(resource, local);
         }
         yield true;
       }
-      case STOPPED -> handOver(resource, kept, tenancy, writes);
+      case STOPPED -> handOver(resource, stored, local, writes);
       default -> {
-        String why = Host.nameOf(self()) + " failed to start it: " + tenancy.failure;
-        yield write(resource, kept, now.refusedByOwner(why), tenancy.state, writes);
+        String reason = Host.nameOf(self()) + " failed to start it: " + local.failure;
+        yield write(resource, stored, current.refusedByOwner(reason), local.state, writes);
       }
     };
   }
 
   /// Hands over, deletes or restarts a stopped resource that this member still owns.
-  private boolean handOver(String resource, Kept kept, Tenancy tenancy, Duty.Writes writes) {
-    Resource now = kept.resource();
-    boolean same = tenancy.token == kept.fencingToken();
-    byte[] state = same ? tenancy.state : null;
-    boolean refused = tenancy.refusals >= REFUSALS_MAX;
-    if (same && now.ending()) {
-      return write(resource, kept, null, null, writes);
+  private boolean handOver(String resource, Kept stored, LocalResource local, Duty.Writes writes) {
+    Resource current = stored.resource();
+    boolean sameToken = local.token == stored.fencingToken();
+    byte[] state = sameToken ? local.state : null;
+    boolean refused = local.refusals >= REFUSALS_MAX;
+    if (sameToken && current.ending()) {
+      return write(resource, stored, null, null, writes);
     }
     if (state != null && refused && closing) {
-      return leaveUnstored(resource, kept, tenancy, state, writes);
+      return onFinalStateRefused(resource, stored, local, state, writes);
     }
-    if (same && refused && (now.prepared() || tenancy.givenUp != null)) {
-      return stay(resource, kept, tenancy, writes);
+    if (sameToken && refused && (current.prepared() || local.giveUpReason != null)) {
+      return cancelHandover(resource, stored, local, writes);
     }
-    if (same && now.prepared()) {
+    if (sameToken && current.prepared()) {
       Resource next =
-          kept.ownedBy(
-              now.target(), true, describeMove(now, tenancy), inventory.tokenAt(writes.revision()));
-      return write(resource, kept, next, state, writes);
+          stored.ownedBy(
+              current.target(), true, describeMove(current, local), inventory.tokenAt(writes.revision()));
+      return write(resource, stored, next, state, writes);
     }
-    if (same && tenancy.givenUp != null) {
-      String why = Host.nameOf(self()) + " gave it up: " + tenancy.givenUp;
-      return write(resource, kept, now.refusedByOwner(why), state, writes);
+    if (sameToken && local.giveUpReason != null) {
+      String reason = Host.nameOf(self()) + " gave it up: " + local.giveUpReason;
+      return write(resource, stored, current.refusedByOwner(reason), state, writes);
     }
     if (!closing) {
-      start(resource, kept, state);
+      start(resource, stored, state);
     } else if (state == null) {
-      release(resource, tenancy);
+      release(resource, local);
     } else {
       Resource next =
-          kept.ownedBy("", false, name + " was stopped", inventory.tokenAt(writes.revision()));
-      return write(resource, kept, next, state, writes);
+          stored.ownedBy("", false, name + " was stopped", inventory.tokenAt(writes.revision()));
+      return write(resource, stored, next, state, writes);
     }
     return true;
   }
@@ -416,69 +416,70 @@ final class Hosting {
   /// Cancels a handover because the store has no room for the state, and restarts the resource
   /// here. The cancelling write also invalidates any earlier handover write that is still in
   /// flight.
-  private boolean stay(String resource, Kept kept, Tenancy tenancy, Duty.Writes writes) {
-    if (tenancy.attemptRevision != 0
-        && tenancy.attemptRevision != kept.revision()
-        && !kept.resource().prepared()) {
-      start(resource, kept, tenancy.state);
+  private boolean cancelHandover(String resource, Kept stored, LocalResource local, Duty.Writes writes) {
+    if (local.attemptRevision != 0
+        && local.attemptRevision != stored.revision()
+        && !stored.resource().prepared()) {
+      start(resource, stored, local.state);
       return true;
     }
-    tenancy.attemptRevision = kept.revision();
-    // Every other attempt uses the short reason, which fits even in a full store.
-    boolean brief = (tenancy.refusals - REFUSALS_MAX) % 2 == 1;
-    String why = brief ? NOT_STORED : "its state was " + NOT_STORED + ": " + tenancy.refusal;
-    return write(resource, kept, kept.resource().staying(why), null, writes);
+    local.attemptRevision = stored.revision();
+    // Alternate between the detailed reason and the short one, since a full store may refuse the
+    // detailed reason too.
+    boolean brief = (local.refusals - REFUSALS_MAX) % 2 == 1;
+    String reason = brief ? NOT_STORED : "its state was " + NOT_STORED + ": " + local.refusal;
+    return write(resource, stored, stored.resource().withHandoverCancelled(reason), null, writes);
   }
 
   /// Handles the store's refusal to save a resource's state during shutdown. The store may be full,
   /// or it may merely lack a leader. To find out, this method sends a write that adds no bytes. It
   /// gives up on the state only if the store accepts that write and then refuses the state again.
-  private boolean leaveUnstored(
-      String resource, Kept kept, Tenancy tenancy, byte[] state, Duty.Writes writes) {
-    if (tenancy.storeWorks) {
+  private boolean onFinalStateRefused(
+      String resource, Kept stored, LocalResource local, byte[] state, Duty.Writes writes) {
+    if (local.storeAvailable) {
       unstored.put(resource, state);
-      release(resource, tenancy);
+      release(resource, local);
       return true;
     }
-    if (tenancy.attemptRevision != 0 && tenancy.attemptRevision != kept.revision()) {
-      tenancy.storeWorks = true;
-      tenancy.refusals = REFUSALS_MAX - 1;
-      return handOver(resource, kept, tenancy, writes);
+    if (local.attemptRevision != 0 && local.attemptRevision != stored.revision()) {
+      local.storeAvailable = true;
+      local.refusals = REFUSALS_MAX - 1;
+      return handOver(resource, stored, local, writes);
     }
-    tenancy.attemptRevision = kept.revision();
-    return write(resource, kept, kept.resource().staying(NOT_STORED), null, writes);
+    local.attemptRevision = stored.revision();
+    return write(resource, stored, stored.resource().withHandoverCancelled(NOT_STORED), null, writes);
   }
 
-  private static String describeMove(Resource now, Tenancy tenancy) {
-    return tenancy.failure == null
-        ? now.reason()
-        : now.reason() + "; its state is the last saved one: " + tenancy.failure;
+  private static String describeMove(Resource current, LocalResource local) {
+    return local.failure == null
+        ? current.reason()
+        : current.reason() + "; its state is the last saved one: " + local.failure;
   }
 
-  private void start(String resource, Kept kept, byte @Nullable [] state) {
-    Tenancy tenancy = new Tenancy(Stage.STARTING);
-    tenancy.state = state;
-    tenancy.token = kept.fencingToken();
-    tenancies.put(resource, tenancy);
-    effects.add(new ResourceEffect.Start(resource, kept, state));
+  private void start(String resource, Kept stored, byte @Nullable [] state) {
+    LocalResource local = new LocalResource(Stage.STARTING);
+    local.state = state;
+    local.token = stored.fencingToken();
+    localResources.put(resource, local);
+    effects.add(new ResourceEffect.Start(resource, stored, state));
   }
 
   /// Prepares for a resource that is moving here, and records the result in the store.
-  private boolean await(String resource, Kept kept, @Nullable Tenancy tenancy, Duty.Writes writes) {
-    Resource now = kept.resource();
-    if (tenancy == null) {
-      tenancies.put(resource, new Tenancy(Stage.PREPARING));
-      effects.add(new ResourceEffect.Prepare(resource, now));
+  private boolean advanceAsTarget(String resource, Kept stored, @Nullable LocalResource local, Duty.Writes writes) {
+    Resource current = stored.resource();
+    if (local == null) {
+      localResources.put(resource, new LocalResource(Stage.PREPARING));
+      effects.add(new ResourceEffect.Prepare(resource, current));
       return true;
     }
-    return switch (tenancy.stage) {
+    return switch (local.stage) {
       case PREPARED ->
-          now.prepared() || write(resource, kept, now.preparedAtTarget(), null, writes);
+          current.prepared() || write(resource, stored, current.preparedAtTarget(), null, writes);
       case FAILED -> {
-        String why = Host.nameOf(self()) + " failed to prepare it: " + tenancy.failure;
-        yield write(resource, kept, now.refusedByTarget(why), null, writes);
+        String reason = Host.nameOf(self()) + " failed to prepare it: " + local.failure;
+        yield write(resource, stored, current.refusedByTarget(reason), null, writes);
       }
-      default -> leave(resource, kept, tenancy, writes);
+      default -> stopAndRelease(resource, stored, local, writes);
     };
   }
 
@@ -490,7 +491,7 @@ final class Hosting {
   /// @return always false, because the step is complete only once the watch reports the change
   private boolean write(
       String resource,
-      Kept kept,
+      Kept stored,
       @Nullable Resource next,
       byte @Nullable [] state,
       Duty.Writes writes) {
@@ -500,23 +501,23 @@ final class Hosting {
     }
     byte[] key = ResourceKeys.resource(resource);
     byte[] stateKey = ResourceKeys.state(resource);
-    List<KvOp> steps = new ArrayList<>();
+    List<KvOp> operations = new ArrayList<>();
     if (next == null) {
-      steps.add(KvOp.Delete.of(key));
-      steps.add(KvOp.Delete.of(stateKey));
+      operations.add(KvOp.Delete.of(key));
+      operations.add(KvOp.Delete.of(stateKey));
     } else {
-      steps.add(new KvOp.Put(key, ResourceKeys.RESOURCES.encode(next)));
+      operations.add(new KvOp.Put(key, ResourceKeys.RESOURCES.encode(next)));
       if (state != null) {
-        steps.add(new KvOp.Put(stateKey, state));
+        operations.add(new KvOp.Put(stateKey, state));
       }
     }
-    KvCompare unchanged = KvCompare.revisionIs(key, kept.revision());
+    KvCompare unchanged = KvCompare.revisionIs(key, stored.revision());
     if (state == null || draining || closing) {
-      write(subject, unchanged, steps, writes);
+      write(subject, unchanged, operations, writes);
     } else {
       // This move is optional, so do not use the space that a full store reserves for essential
       // writes, such as handovers during shutdown.
-      writes.write(subject, new KvMutation.Txn(List.of(unchanged), steps, List.of()));
+      writes.write(subject, new KvMutation.Txn(List.of(unchanged), operations, List.of()));
     }
     return false;
   }

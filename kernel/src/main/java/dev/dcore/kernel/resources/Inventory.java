@@ -24,27 +24,29 @@ import org.jspecify.annotations.Nullable;
 public final class Inventory {
   /// A stored resource, with the revisions at which its key was created and last modified.
   public record Kept(Resource resource, long created, long revision) {
-    /// Returns a token that increases with each new owner, even if the resource is deleted and
-    /// recreated. Each change of owner is a write, so tokens never outrun the store's revision. A
-    /// recreated resource therefore starts above all earlier tokens.
+    /// Returns a fencing token, which increases with each new owner.
+    ///
+    /// That holds even if the resource is deleted and recreated. No token exceeds the store's
+    /// revision, because each change of owner is a write. A recreated resource starts at its
+    /// creation revision, which is therefore higher than all earlier tokens.
     public long fencingToken() {
       return created + resource.epoch();
     }
 
-    /// Returns a copy of the resource with a new owner and a fencing token greater than `reached`.
+    /// Returns a copy of the resource with a new owner and a fencing token greater than `floor`.
     ///
-    /// Incrementing the epoch would not be enough, because restoring a backup rolls the epoch back.
-    /// Revisions, however, jump ahead after a restore, and no token exceeds the revision of the
-    /// write that issued it. A token above a current revision is therefore above all earlier
-    /// tokens.
+    /// Merely incrementing the epoch could repeat a token, because restoring a backup rolls the
+    /// epoch back. The store's revision never goes back, even after a restore, and no token exceeds
+    /// it. The epoch is therefore raised until the token is above a recent revision.
     ///
-    /// @param reached a revision that the store has already reached
-    Resource ownedBy(String next, boolean run, String why, long reached) {
-      return resource.ownedBy(next, run, why, Math.max(resource.epoch(), reached - created) + 1);
+    /// @param run whether a handler runs the resource
+    /// @param floor a revision that the store has already reached
+    Resource ownedBy(String host, boolean run, String reason, long floor) {
+      return resource.ownedBy(host, run, reason, Math.max(resource.epoch(), floor - created) + 1);
     }
   }
 
-  record KeptHost(Host host, long created, long revision) {}
+  record StoredHost(Host host, long created, long revision) {}
 
   /// The settings of a type. The revision is 0 if none are stored.
   public record KeptType(ResourceType type, long revision) {
@@ -55,11 +57,11 @@ public final class Inventory {
   ///
   /// @param key the type name under which the member's host record is stored. It is the empty
   ///   string if the member acts as a host for types without a handler.
-  record Decider(String key, KeptHost host) {}
+  record Decider(String key, StoredHost host) {}
 
   private final SortedMap<String, Kept> resources = new TreeMap<>();
   private final SortedMap<String, SortedMap<String, Resource>> byType = new TreeMap<>();
-  private final SortedMap<String, SortedMap<String, KeptHost>> hosts = new TreeMap<>();
+  private final SortedMap<String, SortedMap<String, StoredHost>> hosts = new TreeMap<>();
   private final SortedMap<String, KeptType> types = new TreeMap<>();
   private final SortedMap<String, Long> rebalanceRevisions = new TreeMap<>();
   private long tokenBase;
@@ -112,17 +114,17 @@ public final class Inventory {
   }
 
   private Change onResource(String name, KvItem item, boolean deleted) throws MalformedFrame {
-    Kept before = resources.get(name);
-    if (before != null) {
-      SortedMap<String, Resource> others = ofType(before.resource().spec().type());
+    Kept previous = resources.get(name);
+    if (previous != null) {
+      SortedMap<String, Resource> others = ofType(previous.resource().spec().type());
       others.remove(name);
       if (others.isEmpty()) {
-        byType.remove(before.resource().spec().type());
+        byType.remove(previous.resource().spec().type());
       }
     }
     if (deleted) {
       resources.remove(name);
-      return new Change.OfResource(name, before == null ? "" : before.resource().spec().type());
+      return new Change.OfResource(name, previous == null ? "" : previous.resource().spec().type());
     }
     Resource resource = ResourceKeys.RESOURCES.decode(item.value());
     String type = resource.spec().type();
@@ -135,14 +137,14 @@ public final class Inventory {
     int slash = path.lastIndexOf('/');
     String type = path.substring(0, Math.max(0, slash));
     String id = path.substring(slash + 1);
-    SortedMap<String, KeptHost> all = hosts.computeIfAbsent(type, _ -> new TreeMap<>());
+    SortedMap<String, StoredHost> typeHosts = hosts.computeIfAbsent(type, _ -> new TreeMap<>());
     if (deleted) {
-      all.remove(id);
+      typeHosts.remove(id);
     } else {
-      Host read = ResourceKeys.HOSTS.decode(item.value());
+      Host decoded = ResourceKeys.HOSTS.decode(item.value());
       Host host =
-          new Host(id, read.name(), read.tags(), read.capacity(), read.draining(), read.writes());
-      all.put(id, new KeptHost(host, item.createRevision(), item.revision()));
+          new Host(id, decoded.name(), decoded.tags(), decoded.capacity(), decoded.draining(), decoded.writes());
+      typeHosts.put(id, new StoredHost(host, item.createRevision(), item.revision()));
     }
     return new Change.OfHost(type);
   }
@@ -154,7 +156,7 @@ public final class Inventory {
   }
 
   /// Returns an upper bound on the fencing tokens issued up to a revision. If the keys were
-  /// imported from another coordinator, the bound also covers that coordinator's tokens.
+  /// imported from another coordination service, the bound also covers that service's tokens.
   public long tokenAt(long revision) {
     return tokenBase + revision;
   }
@@ -183,21 +185,21 @@ public final class Inventory {
 
   /// Returns the members that accept resources of a type.
   public List<Host> hosts(String type) {
-    List<Host> all = new ArrayList<>();
-    hostsOf(type).values().forEach(kept -> all.add(kept.host()));
-    return all;
+    List<Host> typeHosts = new ArrayList<>();
+    hostsOf(type).values().forEach(stored -> typeHosts.add(stored.host()));
+    return typeHosts;
   }
 
   /// Returns a type's hosts by id. If the type has a handler, the hosts are the members that
   /// registered that handler. Otherwise they are the agents (standalone servers), whose host
   /// records are stored under the type name `""`.
-  SortedMap<String, KeptHost> hostsOf(String type) {
+  SortedMap<String, StoredHost> hostsOf(String type) {
     return hosts.getOrDefault(type(type).handled() ? type : "", new TreeMap<>());
   }
 
-  @Nullable KeptHost host(String type, String id) {
-    SortedMap<String, KeptHost> all = hosts.get(type);
-    return all == null ? null : all.get(id);
+  @Nullable StoredHost host(String type, String id) {
+    SortedMap<String, StoredHost> typeHosts = hosts.get(type);
+    return typeHosts == null ? null : typeHosts.get(id);
   }
 
   /// Returns the member that chooses the owners of a type's resources, which is the type's oldest
@@ -206,7 +208,7 @@ public final class Inventory {
   Optional<Decider> decider(String type) {
     String key = hostsOf(type).isEmpty() || !type(type).handled() ? "" : type;
     return hosts.getOrDefault(key, new TreeMap<>()).values().stream()
-        .min(Comparator.comparingLong(KeptHost::created))
+        .min(Comparator.comparingLong(StoredHost::created))
         .map(host -> new Decider(key, host));
   }
 
@@ -219,9 +221,9 @@ public final class Inventory {
   /// its old record remains until it expires.
   public Optional<Host> newestHost(String type, String name) {
     return hostsOf(type).values().stream()
-        .filter(kept -> kept.host().name().equals(name))
-        .max(Comparator.comparingLong(KeptHost::created))
-        .map(KeptHost::host);
+        .filter(stored -> stored.host().name().equals(name))
+        .max(Comparator.comparingLong(StoredHost::created))
+        .map(StoredHost::host);
   }
 
   public Strategy strategy(String type) {

@@ -11,8 +11,8 @@ import java.util.List;
 /// Builds the transactions with which users create, delete, move and rebalance resources. A
 /// resource is a named unit of work that runs on one member, its owner.
 ///
-/// A `Kept` argument is a resource as the caller read it from the store, with its revision. The
-/// transaction has no effect if the resource has changed since.
+/// Several methods take the `current` resource, as the caller read it from the store together with
+/// its revision (a `Kept`). Their transactions have no effect if the resource has changed since.
 @Internal
 public final class Orders {
   private Orders() {}
@@ -36,11 +36,11 @@ public final class Orders {
     byte[] key = ResourceKeys.type(spec.type());
     List<KvCompare> compares = new ArrayList<>(plain.compares());
     compares.add(KvCompare.revisionIs(key, type.revision()));
-    List<KvOp> steps = new ArrayList<>(plain.then());
+    List<KvOp> operations = new ArrayList<>(plain.then());
     if (type.type().quota() > 0) {
-      steps.add(new KvOp.Put(key, ResourceKeys.TYPES.encode(type.type())));
+      operations.add(new KvOp.Put(key, ResourceKeys.TYPES.encode(type.type())));
     }
-    return new KvMutation.Txn(compares, steps, List.of());
+    return new KvMutation.Txn(compares, operations, List.of());
   }
 
   /// Marks a resource for deletion, which happens once its owner has stopped it.
@@ -54,20 +54,21 @@ public final class Orders {
   /// @param knownRevision a revision that the store is known to have reached. The next fencing
   ///   token will be higher
   public static KvMutation.Txn move(
-      String name, Kept current, String to, String why, long knownRevision) {
+      String name, Kept current, String to, String reason, long knownRevision) {
+    // If no handler runs the resource, there is nothing to stop, so the owner changes at once.
     Resource resource = current.resource();
     return change(
         name,
         current,
         resource.runs()
-            ? resource.movingTo(to.equals(resource.owner()) ? "" : to, why)
-            : current.ownedBy(to, false, why, knownRevision));
+            ? resource.movingTo(to.equals(resource.owner()) ? "" : to, reason)
+            : current.ownedBy(to, false, reason, knownRevision));
   }
 
   /// Like [#move(String, Kept, String, String, long)], with the resource's own revision as the
   /// latest known revision of the store.
-  public static KvMutation.Txn move(String name, Kept current, String to, String why) {
-    return move(name, current, to, why, current.revision());
+  public static KvMutation.Txn move(String name, Kept current, String to, String reason) {
+    return move(name, current, to, reason, current.revision());
   }
 
   private static KvMutation.Txn change(String name, Kept current, Resource next) {

@@ -2,7 +2,7 @@ package dev.dcore.kernel.resources;
 
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.resources.Inventory.Kept;
-import dev.dcore.kernel.resources.Inventory.KeptHost;
+import dev.dcore.kernel.resources.Inventory.StoredHost;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
@@ -53,12 +53,12 @@ final class Placing {
   static final String SUBJECT = "place ";
 
   /// The planning state of one type.
-  private static final class Work {
+  private static final class TypeState {
     boolean changed = true;
 
     /// The number of rebalancing moves still to write. Only some of a plan's moves are written at a
     /// time, so later plans must keep rebalancing until this is 0.
-    int balancing;
+    int rebalanceMovesLeft;
 
     // The earliest time for the next plan.
     long planNanos;
@@ -70,13 +70,13 @@ final class Placing {
     final SortedMap<String, Planner.Move> moves = new TreeMap<>();
 
     /// The writes in flight: for each resource, the revision that its write expects.
-    final SortedMap<String, Long> sent = new TreeMap<>();
+    final SortedMap<String, Long> inFlight = new TreeMap<>();
   }
 
   private final Inventory inventory;
   private final Map<String, Strategy> strategies;
   private final Hosting hosting;
-  private final SortedMap<String, Work> works = new TreeMap<>();
+  private final SortedMap<String, TypeState> typeStates = new TreeMap<>();
 
   /// The subjects of the writes whose outcome is unknown.
   private final Set<String> writesInDoubt = new TreeSet<>();
@@ -92,31 +92,31 @@ final class Placing {
     switch (change) {
       case Inventory.Change.OfResource(String name, String type) -> {
         Kept stored = inventory.resource(name);
-        if (stored == null || needsPlace(stored.resource())) {
-          work(type).changed = true;
+        if (stored == null || needsPlacement(stored.resource())) {
+          stateOf(type).changed = true;
         }
       }
       case Inventory.Change.OfHost(String type) -> {
-        // Hosts with the empty type are general-purpose members (agents), which can affect any
-        // type.
+        // A host with the empty type name is an agent (a standalone server). Agents can host or
+        // decide for any type, so all types need a new plan.
         if (type.isEmpty()) {
-          works.values().forEach(work -> work.changed = true);
+          typeStates.values().forEach(state -> state.changed = true);
         } else {
-          work(type).changed = true;
+          stateOf(type).changed = true;
         }
       }
-      case Inventory.Change.OfType(String type) -> work(type).changed = true;
+      case Inventory.Change.OfType(String type) -> stateOf(type).changed = true;
       case Inventory.Change.Unknown _ -> {}
     }
   }
 
-  private Work work(String type) {
-    return works.computeIfAbsent(type, _ -> new Work());
+  private TypeState stateOf(String type) {
+    return typeStates.computeIfAbsent(type, _ -> new TypeState());
   }
 
   /// Whether a new plan might have to move the resource.
-  private boolean needsPlace(Resource resource) {
-    KeptHost assignedHost = inventory.hostsOf(resource.spec().type()).get(resource.place());
+  private boolean needsPlacement(Resource resource) {
+    StoredHost assignedHost = inventory.hostsOf(resource.spec().type()).get(resource.place());
     return resource.ending()
         || !isOwned(resource)
         || assignedHost == null
@@ -131,32 +131,32 @@ final class Placing {
       if (decider == null || !decider.host().host().id().equals(hosting.self())) {
         continue;
       }
-      Work work = work(type);
-      settle(nowNanos, work, writes);
-      scheduleRebalance(nowNanos, type, work, writes);
+      TypeState state = stateOf(type);
+      forgetFinishedWrites(nowNanos, state, writes);
+      scheduleRebalance(nowNanos, type, state, writes);
       long dueNanos =
           Math.max(
-              work.planNanos,
-              work.changed ? nowNanos : Math.min(work.balanceNanos, work.retryFailedNanos));
-      if (dueNanos <= nowNanos && nowNanos < gatheredNanos() && hasOrphans(type)) {
-        dueNanos = gatheredNanos();
+              state.planNanos,
+              state.changed ? nowNanos : Math.min(state.balanceNanos, state.retryFailedNanos));
+      if (dueNanos <= nowNanos && nowNanos < startupDelayEndNanos() && hasOrphans(type)) {
+        dueNanos = startupDelayEndNanos();
       }
       if (dueNanos <= nowNanos
-          && work.sent.isEmpty()
+          && state.inFlight.isEmpty()
           && hosting.isAnnounced(decider.host().host())) {
-        plan(nowNanos, type, work);
-        dueNanos = Math.min(work.balanceNanos, work.retryFailedNanos);
+        plan(nowNanos, type, state);
+        dueNanos = Math.min(state.balanceNanos, state.retryFailedNanos);
       }
       if (dueNanos > nowNanos) {
         writes.wakeAt(dueNanos);
       }
-      if (!work.changed || nowNanos < work.planNanos) {
-        writeMoves(writes, decider, type, work);
+      if (!state.changed || nowNanos < state.planNanos) {
+        writeMoves(writes, decider, type, state);
       }
     }
   }
 
-  private long gatheredNanos() {
+  private long startupDelayEndNanos() {
     return hosting.sinceNanos() + STARTUP_DELAY_NANOS;
   }
 
@@ -168,28 +168,28 @@ final class Placing {
 
   /// Forgets the writes that are no longer in flight. If a write's outcome is unknown and its
   /// resource is still unchanged, invalidates the write by changing this member's host key.
-  private void settle(long nowNanos, Work work, Duty.Writes writes) {
-    for (Iterator<Map.Entry<String, Long>> each = work.sent.entrySet().iterator();
+  private void forgetFinishedWrites(long nowNanos, TypeState state, Duty.Writes writes) {
+    for (Iterator<Map.Entry<String, Long>> each = state.inFlight.entrySet().iterator();
         each.hasNext(); ) {
-      Map.Entry<String, Long> sent = each.next();
-      if (writes.isOver(subject(sent.getKey()))) {
-        Kept stored = inventory.resource(sent.getKey());
-        if (writesInDoubt.remove(subject(sent.getKey()))
+      Map.Entry<String, Long> write = each.next();
+      if (writes.isOver(subject(write.getKey()))) {
+        Kept stored = inventory.resource(write.getKey());
+        if (writesInDoubt.remove(subject(write.getKey()))
             && stored != null
-            && stored.revision() == sent.getValue()) {
-          hosting.voidWrites();
+            && stored.revision() == write.getValue()) {
+          hosting.invalidateWrites();
           writes.wakeAt(nowNanos);
         }
         each.remove();
-        // A competing write may have won, so plan again. This repeats only until a plan has no
-        // moves.
-        work.changed = true;
+        // The write may have lost to a concurrent one, so plan again. This cannot loop forever,
+        // because a plan without moves sends no writes.
+        state.changed = true;
       }
     }
   }
 
   /// Records a write whose outcome is unknown. It may still be executed.
-  void onLost(String subject) {
+  void onOutcomeUnknown(String subject) {
     writesInDoubt.add(subject);
   }
 
@@ -197,18 +197,18 @@ final class Placing {
     return SUBJECT + resource;
   }
 
-  private void scheduleRebalance(long nowNanos, String type, Work work, Duty.Writes writes) {
+  private void scheduleRebalance(long nowNanos, String type, TypeState state, Duty.Writes writes) {
     int hosts = inventory.hostsOf(type).size();
-    if (hosts != work.hosts) {
-      work.hosts = hosts;
-      work.balancing = 0;
-      work.balanceNanos = nowNanos + SETTLE_NANOS;
+    if (hosts != state.hosts) {
+      state.hosts = hosts;
+      state.rebalanceMovesLeft = 0;
+      state.balanceNanos = nowNanos + SETTLE_NANOS;
     }
     long requestRevision = inventory.balanceRevision(type);
-    if (requestRevision > work.balanceRequest) {
-      work.balanceRequest = requestRevision;
-      work.balanceNanos = nowNanos;
-    } else if (requestRevision > 0 && work.balanceNanos > nowNanos) {
+    if (requestRevision > state.balanceRequest) {
+      state.balanceRequest = requestRevision;
+      state.balanceNanos = nowNanos;
+    } else if (requestRevision > 0 && state.balanceNanos > nowNanos) {
       byte[] key = ResourceKeys.balance(type);
       writes.write(
           "balance " + type,
@@ -219,42 +219,42 @@ final class Placing {
     }
   }
 
-  private void plan(long nowNanos, String type, Work work) {
+  private void plan(long nowNanos, String type, TypeState state) {
     SortedMap<String, Resource> resources = inventory.ofType(type);
-    boolean due = work.balanceNanos <= nowNanos;
-    if (due) {
-      work.balanceNanos = NEVER;
+    boolean rebalanceDue = state.balanceNanos <= nowNanos;
+    if (rebalanceDue) {
+      state.balanceNanos = NEVER;
     }
-    work.changed = false;
-    work.planNanos = nowNanos + resources.size() * NANOS_PER_RESOURCE;
-    work.moves.clear();
+    state.changed = false;
+    state.planNanos = nowNanos + resources.size() * NANOS_PER_RESOURCE;
+    state.moves.clear();
     Strategy strategy = strategies.getOrDefault(type, inventory.strategy(type));
     for (Planner.Move move :
         Planner.plan(
             inventory.hosts(type),
-            work.retryFailedNanos <= nowNanos ? withFailuresCleared(resources) : resources,
+            state.retryFailedNanos <= nowNanos ? withFailuresCleared(resources) : resources,
             strategy,
-            due || work.balancing > 0)) {
-      work.moves.put(move.resource(), move);
+            rebalanceDue || state.rebalanceMovesLeft > 0)) {
+      state.moves.put(move.resource(), move);
     }
-    work.balancing = due ? work.moves.size() : Math.min(work.balancing, work.moves.size());
-    work.retryFailedNanos = NEVER;
-    resources.forEach((name, resource) -> addToPlan(nowNanos, name, resource, work));
+    state.rebalanceMovesLeft = rebalanceDue ? state.moves.size() : Math.min(state.rebalanceMovesLeft, state.moves.size());
+    state.retryFailedNanos = NEVER;
+    resources.forEach((name, resource) -> addToPlan(nowNanos, name, resource, state));
   }
 
   /// Adds what the planner does not cover: deletions, unfinished moves and retries after failures.
-  private void addToPlan(long nowNanos, String name, Resource resource, Work work) {
+  private void addToPlan(long nowNanos, String name, Resource resource, TypeState state) {
     String place = resource.place();
-    KeptHost assignedHost = inventory.hostsOf(resource.spec().type()).get(place);
+    StoredHost assignedHost = inventory.hostsOf(resource.spec().type()).get(place);
     if (resource.ending()) {
-      work.moves.put(name, new Planner.Move(name, place, "", "it is deleted"));
-    } else if (!isOwned(resource) && assignedHost != null && !work.moves.containsKey(name)) {
+      state.moves.put(name, new Planner.Move(name, place, "", "it is deleted"));
+    } else if (!isOwned(resource) && assignedHost != null && !state.moves.containsKey(name)) {
       // Make the chosen host the owner. Either the old owner died during a move to that host, or
       // the resource was assigned before its type had a handler.
-      work.moves.put(name, new Planner.Move(name, place, place, resource.reason()));
+      state.moves.put(name, new Planner.Move(name, place, place, resource.reason()));
     }
     if (!resource.refused().isEmpty() && (assignedHost == null || assignedHost.host().draining())) {
-      work.retryFailedNanos = nowNanos + RETRY_FAILED_NANOS;
+      state.retryFailedNanos = nowNanos + RETRY_FAILED_NANOS;
     }
   }
 
@@ -269,20 +269,20 @@ final class Placing {
 
   private static SortedMap<String, Resource> withFailuresCleared(
       SortedMap<String, Resource> resources) {
-    SortedMap<String, Resource> all = new TreeMap<>();
+    SortedMap<String, Resource> cleared = new TreeMap<>();
     resources.forEach(
-        (name, each) -> all.put(name, each.refused().isEmpty() ? each : each.withoutRefusals()));
-    return all;
+        (name, each) -> cleared.put(name, each.refused().isEmpty() ? each : each.withoutRefusals()));
+    return cleared;
   }
 
-  private void writeMoves(Duty.Writes writes, Inventory.Decider decider, String type, Work work) {
-    for (Iterator<Planner.Move> each = work.moves.values().iterator(); each.hasNext(); ) {
+  private void writeMoves(Duty.Writes writes, Inventory.Decider decider, String type, TypeState state) {
+    for (Iterator<Planner.Move> each = state.moves.values().iterator(); each.hasNext(); ) {
       Planner.Move move = each.next();
       Kept stored = inventory.resource(move.resource());
       Resource next =
           stored == null || !stored.resource().place().equals(move.from())
               ? null
-              : moved(stored, move, type, inventory.tokenAt(writes.revision()));
+              : afterMove(stored, move, type, inventory.tokenAt(writes.revision()));
       if (stored == null || next == null) {
         each.remove(); // The move is done or obsolete.
         continue;
@@ -294,9 +294,9 @@ final class Placing {
       writes.write(
           subject(move.resource()),
           KvMachine.withReserve(
-              conditions(decider, move.resource(), stored, type), steps(move.resource(), next)));
-      work.sent.put(move.resource(), stored.revision());
-      work.balancing = Math.max(0, work.balancing - 1);
+              conditions(decider, move.resource(), stored, type), operations(move.resource(), next)));
+      state.inFlight.put(move.resource(), stored.revision());
+      state.rebalanceMovesLeft = Math.max(0, state.rebalanceMovesLeft - 1);
       each.remove();
     }
   }
@@ -307,7 +307,7 @@ final class Placing {
   private List<KvCompare> conditions(
       Inventory.Decider decider, String name, Kept stored, String type) {
     List<KvCompare> conditions = new ArrayList<>();
-    KeptHost self = decider.host();
+    StoredHost self = decider.host();
     conditions.add(
         KvCompare.revisionIs(ResourceKeys.host(decider.key(), self.host().id()), self.revision()));
     conditions.add(KvCompare.revisionIs(ResourceKeys.resource(name), stored.revision()));
@@ -320,7 +320,7 @@ final class Placing {
     return conditions;
   }
 
-  private static List<KvOp> steps(String name, Resource next) {
+  private static List<KvOp> operations(String name, Resource next) {
     byte[] key = ResourceKeys.resource(name);
     return next.ending() && next.owner().isEmpty()
         ? List.of(KvOp.Delete.of(key), KvOp.Delete.of(ResourceKeys.state(name)))
@@ -332,7 +332,7 @@ final class Placing {
   ///
   /// @param stored the resource's current record, with its revisions in the store
   /// @param tokenBound an upper bound on the fencing tokens issued so far
-  private @Nullable Resource moved(Kept stored, Planner.Move move, String type, long tokenBound) {
+  private @Nullable Resource afterMove(Kept stored, Planner.Move move, String type, long tokenBound) {
     Resource current = stored.resource();
     boolean handled = inventory.type(type).handled();
     boolean owned = isOwned(current);
@@ -341,8 +341,8 @@ final class Placing {
       return runs ? null : stored.ownedBy("", false, move.reason(), tokenBound);
     }
     if (move.to().isEmpty()) {
-      boolean same = current.owner().isEmpty() && current.reason().equals(move.reason());
-      return owned || same ? null : stored.ownedBy("", false, move.reason(), tokenBound);
+      boolean unchanged = current.owner().isEmpty() && current.reason().equals(move.reason());
+      return owned || unchanged ? null : stored.ownedBy("", false, move.reason(), tokenBound);
     }
     boolean stays = owned && current.owner().equals(move.to());
     if (stays && current.target().isEmpty()) {
@@ -351,8 +351,10 @@ final class Placing {
     if (runs) {
       return current.movingTo(stays ? "" : move.to(), move.reason());
     }
+    // If an application (a "program") has registered a handler for the type since the resource was
+    // assigned, record that as the reason for the move.
     boolean gainedHandler = handled && !current.runs() && !current.owner().isEmpty();
-    String why = gainedHandler ? "programs run its type now" : move.reason();
-    return stored.ownedBy(move.to(), handled, why, tokenBound);
+    String reason = gainedHandler ? "programs run its type now" : move.reason();
+    return stored.ownedBy(move.to(), handled, reason, tokenBound);
   }
 }

@@ -28,14 +28,14 @@ public final class Planner {
   /// @param to the host id of its new member; empty if no member is eligible
   public record Move(String resource, String from, String to, String reason) {}
 
-  /// Says whether a member is eligible for a resource.
+  /// The result of checking whether a member is eligible for a resource.
   ///
-  /// @param refusal the reason why the member is not eligible, or empty if it is. Even the current
-  ///   owner may violate a rule.
+  /// @param refusal the reason why the member is not eligible, or empty if it is. The current owner
+  ///   can be ineligible too.
   /// @param weight the total weight of the member's resources
   public record Option(Host host, String refusal, long weight) {}
 
-  private static final String NOWHERE = "no member is eligible";
+  private static final String NO_ELIGIBLE_MEMBER = "no member is eligible";
 
   private final SortedMap<String, Resource> resources;
   private final Strategy strategy;
@@ -53,21 +53,21 @@ public final class Planner {
   private Planner(List<Host> hosts, SortedMap<String, Resource> resources, Strategy strategy) {
     this.resources = resources;
     this.strategy = strategy;
-    // Load is divided in proportion to each member's `power`. That is its capacity, or 1 for all
-    // members if any has unlimited capacity. `fairShare` is the ideal weight per unit of power.
+    // Load is divided in proportion to the members' capacities. If any member's capacity is
+    // unlimited, all members count equally. `fairShare` is the ideal weight per unit of capacity.
     boolean weighted = hosts.stream().allMatch(host -> host.capacity() > 0);
-    double power = 0;
+    double totalCapacity = 0;
     for (Host host : hosts) {
       Load load = new Load(host, weighted ? host.capacity() : 1);
       loads.add(load);
       byId.put(host.id(), load);
-      power += host.draining() ? 0 : load.power();
+      totalCapacity += host.draining() ? 0 : load.relativeCapacity();
     }
     double totalWeight = 0;
     for (Resource each : resources.values()) {
       totalWeight += each.spec().weight();
     }
-    this.fairShare = power == 0 ? 0 : totalWeight / power;
+    this.fairShare = totalCapacity == 0 ? 0 : totalWeight / totalCapacity;
   }
 
   /// Returns the required moves and, if `balance` is set, those that even out the load.
@@ -77,7 +77,7 @@ public final class Planner {
   public static List<Move> plan(
       List<Host> hosts, SortedMap<String, Resource> resources, Strategy strategy, boolean balance) {
     Planner plan = new Planner(hosts, resources, strategy);
-    plan.place(plan.keepThoseThatCanStay());
+    plan.place(plan.keepValidPlacements());
     if (balance) {
       plan.spreadEvenly();
       switch (strategy.balance()) {
@@ -93,13 +93,14 @@ public final class Planner {
 
   /// Explains which members could own a resource.
   ///
-  /// @return first the member that would take over if the owner left now, then the others by name
+  /// @return one option per member. The member that would take over if the owner left now comes
+  ///   first, and the others follow in name order
   public static List<Option> options(
       List<Host> hosts, SortedMap<String, Resource> resources, Strategy strategy, String name) {
     Planner plan = new Planner(hosts, resources, strategy);
-    for (Unplaced each : plan.keepThoseThatCanStay()) {
-      if (each.stays != null) {
-        plan.put(each.stays, each.name, each.resource.spec());
+    for (Unplaced each : plan.keepValidPlacements()) {
+      if (each.fallback != null) {
+        plan.put(each.fallback, each.name, each.resource.spec());
       }
     }
     Resource resource = resources.get(name);
@@ -132,35 +133,36 @@ public final class Planner {
 
   /// A resource that needs a new member.
   ///
-  /// @param stays the current member, which keeps the resource if no other member is eligible, or
-  ///   null if there is none
-  private record Unplaced(String name, Resource resource, String reason, @Nullable Load stays) {}
+  /// @param fallback the current member, which keeps the resource if no other member is eligible,
+  ///   or null if there is none
+  private record Unplaced(String name, Resource resource, String reason, @Nullable Load fallback) {}
 
-  private List<Unplaced> keepThoseThatCanStay() {
+  /// Leaves each resource with its member if that member is still eligible, and returns the rest.
+  private List<Unplaced> keepValidPlacements() {
     List<Unplaced> unplaced = new ArrayList<>();
     for (Map.Entry<String, Resource> each : resources.entrySet()) {
       String name = each.getKey();
       Resource resource = each.getValue();
       // While a resource is moving, `place()` is its destination. The old owner still needs room
       // for it, and keeps it if the destination has disappeared.
-      Load at = byId.get(resource.place());
+      Load current = byId.get(resource.place());
       Load owner = resource.target().isEmpty() ? null : byId.get(resource.owner());
-      if (at == null) {
-        at = owner;
+      if (current == null) {
+        current = owner;
       } else if (owner != null) {
         owner.reserved += resource.spec().weight();
       }
-      if (at == null) {
+      if (current == null) {
         unplaced.add(new Unplaced(name, resource, describePlacement(resource), null));
         continue;
       }
-      if (obstacle(at, resource) == Obstacle.NONE) {
-        put(at, name, resource.spec());
-        if (!at.host().id().equals(resource.place())) {
-          moves.put(name, new Move(name, resource.place(), at.host().id(), "its target was gone"));
+      if (obstacle(current, resource) == Obstacle.NONE) {
+        put(current, name, resource.spec());
+        if (!current.host().id().equals(resource.place())) {
+          moves.put(name, new Move(name, resource.place(), current.host().id(), "its target was gone"));
         }
       } else {
-        unplaced.add(new Unplaced(name, resource, describeObstacle(at, resource), at));
+        unplaced.add(new Unplaced(name, resource, describeObstacle(current, resource), current));
       }
     }
     return unplaced;
@@ -180,19 +182,19 @@ public final class Planner {
   private void place(List<Unplaced> unplaced) {
     unplaced.sort(Comparator.comparingLong(each -> -each.resource.spec().weight()));
     for (Unplaced each : unplaced) {
-      Load to = choose(each.name, each.resource, each.stays);
+      Load to = choose(each.name, each.resource, each.fallback);
       if (to != null) {
         put(to, each.name, each.resource.spec());
         move(each.name, to, each.reason);
-      } else if (each.stays != null) {
+      } else if (each.fallback != null) {
         // An ineligible owner is better than none.
-        put(each.stays, each.name, each.resource.spec());
-        if (!each.stays.host().id().equals(each.resource.place())) {
-          move(each.name, each.stays, "its target was gone");
+        put(each.fallback, each.name, each.resource.spec());
+        if (!each.fallback.host().id().equals(each.resource.place())) {
+          move(each.name, each.fallback, "its target was gone");
         }
       } else {
-        String why = each.resource.refused().isEmpty() ? NOWHERE : each.resource.reason();
-        moves.put(each.name, new Move(each.name, each.resource.place(), "", why));
+        String reason = each.resource.refused().isEmpty() ? NO_ELIGIBLE_MEMBER : each.resource.reason();
+        moves.put(each.name, new Move(each.name, each.resource.place(), "", reason));
       }
     }
   }
@@ -213,7 +215,7 @@ public final class Planner {
       if (each == excluded || obstacle(each, resource) != Obstacle.NONE) {
         continue;
       }
-      int inZone = countAt(each, resource.spec());
+      int inZone = countInZone(each, resource.spec());
       if (inZone < fewest) {
         candidates.clear();
         fewest = inZone;
@@ -269,6 +271,7 @@ public final class Planner {
     load.names.add(name);
   }
 
+  /// Adds a resource to a member's totals if `sign` is 1, or subtracts it if `sign` is -1.
   private void count(Load load, ResourceSpec spec, int sign) {
     load.weight += sign * spec.weight();
     if (!spec.spread().isEmpty()) {
@@ -278,9 +281,9 @@ public final class Planner {
     }
   }
 
-  /// Returns the count in `spread` for this member's zone, or for its value of whichever tag the
-  /// spec names. Returns 0 if the resource need not be spread.
-  private int countAt(Load load, ResourceSpec spec) {
+  /// Returns how many spread resources are in this member's zone. The zone is the member's value of
+  /// the tag that `spec` spreads across. Returns 0 if the resource need not be spread.
+  private int countInZone(Load load, ResourceSpec spec) {
     if (spec.spread().isEmpty()) {
       return 0;
     }
@@ -298,7 +301,7 @@ public final class Planner {
           continue;
         }
         Load best = choose(name, resource, donor);
-        if (best != null && countAt(best, resource.spec()) + 1 < countAt(donor, resource.spec())) {
+        if (best != null && countInZone(best, resource.spec()) + 1 < countInZone(donor, resource.spec())) {
           String tag = resource.spec().spread();
           shift(
               name,
@@ -315,7 +318,7 @@ public final class Planner {
     List<Load> donors = new ArrayList<>(loads);
     donors.sort(Comparator.comparingDouble(each -> -each.share(0)));
     for (Load donor : donors) {
-      double fair = StrictMath.ceil(fairShare * donor.power());
+      double fair = StrictMath.ceil(fairShare * donor.relativeCapacity());
       for (String name : List.copyOf(donor.names)) {
         if (donor.weight <= fair) {
           break;
@@ -325,19 +328,20 @@ public final class Planner {
         Load best = choose(name, resource, donor);
         if (best != null
             && best.share(spec.weight()) < donor.share(0)
-            && countAt(best, spec)
-                <= countAt(donor, spec) - (inSameZone(best, donor, spec) ? 0 : 1)) {
+            && countInZone(best, spec)
+                <= countInZone(donor, spec) - (inSameZone(best, donor, spec) ? 0 : 1)) {
           shift(name, donor, best, best.host().name() + " had the lowest load");
         }
       }
     }
   }
 
-  private static boolean inSameZone(Load one, Load other, ResourceSpec spec) {
+  private static boolean inSameZone(Load first, Load second, ResourceSpec spec) {
     return spec.spread().isEmpty()
-        || one.host().tags().value(spec.spread()).equals(other.host().tags().value(spec.spread()));
+        || first.host().tags().value(spec.spread()).equals(second.host().tags().value(spec.spread()));
   }
 
+  /// Lets the strategy choose again for every resource, and moves those whose member differs.
   private void chooseAgain() {
     for (Load donor : loads) {
       for (String name : List.copyOf(donor.names)) {
@@ -363,7 +367,7 @@ public final class Planner {
   private Resource resource(String name) {
     Resource resource = resources.get(name);
     if (resource == null) {
-      throw new IllegalStateException("a plan has only resources that it was given");
+      throw new IllegalStateException("the plan refers to an unknown resource");
     }
     return resource;
   }

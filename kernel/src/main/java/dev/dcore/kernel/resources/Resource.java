@@ -44,16 +44,16 @@ public record Resource(
     return target.isEmpty() ? owner : target;
   }
 
-  /// Assigns the resource to the host `next`, and ends any move in progress.
-  Resource ownedBy(String next, boolean run, String why, long nextEpoch) {
-    return new Resource(spec, next, nextEpoch, "", run, false, ending, why, refusedWithout(next));
+  /// Assigns the resource to `host`, and ends any move in progress.
+  Resource ownedBy(String host, boolean run, String newReason, long nextEpoch) {
+    return new Resource(spec, host, nextEpoch, "", run, false, ending, newReason, refusedAfterAssigning(host));
   }
 
   /// Starts or cancels a move.
   ///
-  /// @param next the target's host id, or empty to cancel the move
-  public Resource movingTo(String next, String why) {
-    return new Resource(spec, owner, epoch, next, runs, false, ending, why, refusedWithout(next));
+  /// @param host the target's host id, or empty to cancel the move
+  public Resource movingTo(String host, String newReason) {
+    return new Resource(spec, owner, epoch, host, runs, false, ending, newReason, refusedAfterAssigning(host));
   }
 
   Resource preparedAtTarget() {
@@ -66,30 +66,31 @@ public record Resource(
   }
 
   /// Returns the resource without an owner, after the owner has failed to start it or given it up.
-  Resource refusedByOwner(String why) {
-    return new Resource(spec, "", epoch, "", false, false, ending, why, refusedWith(owner));
+  Resource refusedByOwner(String newReason) {
+    return new Resource(spec, "", epoch, "", false, false, ending, newReason, refusedWith(owner));
   }
 
   /// Cancels the move, after the target has failed to prepare.
-  Resource refusedByTarget(String why) {
-    return new Resource(spec, owner, epoch, "", runs, false, ending, why, refusedWith(target));
+  Resource refusedByTarget(String newReason) {
+    return new Resource(spec, owner, epoch, "", runs, false, ending, newReason, refusedWith(target));
   }
 
   /// Keeps the resource with its owner, because the handover could not be written to the store. The
   /// target, if any, is added to `refused`.
-  Resource staying(String why) {
-    return target.isEmpty() ? movingTo("", why) : refusedByTarget(why);
+  Resource withHandoverCancelled(String newReason) {
+    return target.isEmpty() ? movingTo("", newReason) : refusedByTarget(newReason);
   }
 
   private List<String> refusedWith(String host) {
-    List<String> all = new ArrayList<>(refused.size() < REFUSED_MAX ? refused : List.of());
-    all.add(host);
-    return all;
+    List<String> hosts = new ArrayList<>(refused.size() < REFUSED_MAX ? refused : List.of());
+    hosts.add(host);
+    return hosts;
   }
 
-  /// Returns the new `refused` list when the resource is assigned to `host`. If that host is on the
-  /// list, failed hosts are being retried, so the whole list is cleared. Otherwise it is unchanged.
-  private List<String> refusedWithout(String host) {
+  /// Returns the new `refused` list when the resource is assigned to `host`. A host on the list is
+  /// chosen only when failed hosts get another chance, so in that case the whole list is cleared.
+  /// Otherwise the list is unchanged.
+  private List<String> refusedAfterAssigning(String host) {
     return refused.contains(host) ? List.of() : refused;
   }
 

@@ -36,9 +36,10 @@ public final class ResourceDuty implements Duty {
     hosting.describe(name, tags, draining);
   }
 
-  /// Makes this member accept resources of a type. An empty string stands for all types that have
-  /// no handler.
+  /// Makes this member accept resources of a type.
   ///
+  /// @param type the type's name, or an empty string for all types that have no handler
+  ///   (application code that runs the resources)
   /// @param capacity the maximum total weight of the accepted resources; 0 for no limit
   public void offer(String type, long capacity) {
     hosting.offer(type, capacity);
@@ -58,8 +59,8 @@ public final class ResourceDuty implements Duty {
   }
 
   /// Asks to move a resource that runs here to another member.
-  public void giveUp(String resource, String why) {
-    hosting.giveUp(resource, why);
+  public void giveUp(String resource, String reason) {
+    hosting.giveUp(resource, reason);
   }
 
   public Inventory inventory() {
@@ -112,7 +113,7 @@ public final class ResourceDuty implements Duty {
   @Override
   public void onFailure(String subject, String reason, boolean outcomeUnknown) {
     if (outcomeUnknown && subject.startsWith(Placing.SUBJECT)) {
-      placing.onLost(subject);
+      placing.onOutcomeUnknown(subject);
     } else if (!outcomeUnknown && subject.startsWith(Hosting.SUBJECT)) {
       hosting.onRefused(subject, reason);
     }

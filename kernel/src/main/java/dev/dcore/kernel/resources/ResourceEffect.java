@@ -4,9 +4,11 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import org.jspecify.annotations.Nullable;
 
-/// The actions that [ResourceDuty], the task that manages a member's resources, asks its node to
-/// carry out. The node must call [ResourceDuty#done] when it has finished an action, except for
-/// [Changed]. At most one such action is outstanding per resource.
+/// The actions that a node must carry out for the resources (units of work, such as shards) that
+/// are assigned to it. [ResourceDuty] produces them, at most one at a time for each resource. The
+/// node must call [ResourceDuty#done] when it has finished an action.
+///
+/// [Changed] is only a notification, so neither rule applies to it.
 @Internal
 public sealed interface ResourceEffect {
   /// Prepare for a resource that is about to move here.
@@ -14,9 +16,9 @@ public sealed interface ResourceEffect {
 
   /// Start a resource that this member now owns.
   ///
-  /// @param resource the resource's record, with its revisions in the store
-  /// @param state the resource's state, if this member has just stopped it and still has that
-  ///   state. If null, the state must be read from the store
+  /// @param resource the resource's stored record, with its revisions
+  /// @param state the state to start with, if this member is restarting a resource that it has just
+  ///   stopped. If null, the state must be read from the store
   record Start(String name, Kept resource, byte @Nullable [] state) implements ResourceEffect {}
 
   /// Stop a resource that is moving away, or that this member has already lost.

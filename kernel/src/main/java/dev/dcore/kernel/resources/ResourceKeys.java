@@ -11,12 +11,13 @@ import java.util.List;
 /// The store keys of resources, and the encoding of their values. Field numbers are append-only.
 ///
 /// ```text
-/// dcore/resource/at/NAME          Resource
-/// dcore/resource/host/TYPE/ID     Host; expires with the member's session. An empty TYPE means all
-///                                 types without a handler
-/// dcore/resource/type/TYPE        ResourceType
+/// dcore/resource/at/NAME          Resource: its specification and its owner
+/// dcore/resource/host/TYPE/ID     Host: a member's offer to own resources of the type. It expires
+///                                 with the member's session. An empty TYPE means all types without
+///                                 a handler (application code that runs the resources)
+/// dcore/resource/type/TYPE        ResourceType: the type's settings
 /// dcore/resource/balance/TYPE     exists while a request to rebalance the type is pending
-/// dcore/resource/token-base       TokenBase
+/// dcore/resource/token-base       TokenBase: an offset for fencing tokens
 /// dcore/resource-state/NAME       the resource's last saved state
 /// ```
 @Internal

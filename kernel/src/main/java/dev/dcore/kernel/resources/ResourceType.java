@@ -4,9 +4,9 @@ import dev.dcore.kernel.annotations.Internal;
 
 /// The settings that all resources of one type share.
 ///
-/// @param handled whether a handler runs the resources of this type. If not, the cluster only
-///   assigns an owner to each
-/// @param strategy the name of a [Strategy]
+/// @param handled whether application code (a handler) runs the resources of this type. If not, the
+///   cluster only assigns an owner to each resource
+/// @param strategy the name of the [Strategy] that chooses the owners
 /// @param quota the maximum number of resources, or 0 for no limit
 @Internal
 public record ResourceType(boolean handled, String strategy, long quota) {

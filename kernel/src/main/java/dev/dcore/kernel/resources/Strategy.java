@@ -38,7 +38,7 @@ public interface Strategy {
   /// A member and the total weight of its resources. The planner updates it as it plans.
   final class Load {
     private final Host host;
-    private final double power;
+    private final double relativeCapacity;
     private final long hash;
     long weight;
 
@@ -49,10 +49,10 @@ public interface Strategy {
     /// move is cancelled.
     long reserved;
 
-    /// @param power the member's capacity relative to that of the others
-    Load(Host host, double power) {
+    /// @param relativeCapacity the member's capacity relative to that of the others
+    Load(Host host, double relativeCapacity) {
       this.host = host;
-      this.power = power;
+      this.relativeCapacity = relativeCapacity;
       this.hash = Mix.combine(0, host.name());
     }
 
@@ -64,21 +64,21 @@ public interface Strategy {
       return weight;
     }
 
-    /// Returns this member's weight per unit of capacity if it were given `more` additional weight.
-    double share(long more) {
-      return (weight + more) / power;
+    /// Returns what this member's weight per unit of capacity would be after adding `extraWeight`.
+    double share(long extraWeight) {
+      return (weight + extraWeight) / relativeCapacity;
     }
 
-    double power() {
-      return power;
+    double relativeCapacity() {
+      return relativeCapacity;
     }
 
     /// Returns this member's score for a resource in rendezvous hashing, where the highest score
     /// wins.
     ///
-    /// @param name the hash of the resource's name
-    long score(long name) {
-      return Mix.finish(name ^ hash);
+    /// @param nameHash the hash of the resource's name
+    long score(long nameHash) {
+      return Mix.finish(nameHash ^ hash);
     }
   }
 
@@ -88,12 +88,12 @@ public interface Strategy {
         @Override
         public Load choose(Question question) {
           long weight = question.spec().weight();
-          long name = Mix.combine(0, question.name());
+          long nameHash = Mix.combine(0, question.name());
           Load best = question.members().getFirst();
-          for (Load each : question.members()) {
-            int order = Double.compare(each.share(weight), best.share(weight));
-            if (order < 0 || (order == 0 && each.score(name) > best.score(name))) {
-              best = each;
+          for (Load member : question.members()) {
+            int order = Double.compare(member.share(weight), best.share(weight));
+            if (order < 0 || (order == 0 && member.score(nameHash) > best.score(nameHash))) {
+              best = member;
             }
           }
           return best;
@@ -115,14 +115,14 @@ public interface Strategy {
         @Override
         public Load choose(Question question) {
           long weight = question.spec().weight();
-          long name = Mix.combine(0, question.name());
+          long nameHash = Mix.combine(0, question.name());
           double shareMax =
               Math.max(LOAD_FACTOR_MAX * question.fairShare(), question.fairShare() + weight);
           Load best = null;
-          for (Load each : question.members()) {
-            if (each.share(weight) <= shareMax
-                && (best == null || each.score(name) > best.score(name))) {
-              best = each;
+          for (Load member : question.members()) {
+            if (member.share(weight) <= shareMax
+                && (best == null || member.score(nameHash) > best.score(nameHash))) {
+              best = member;
             }
           }
           return best == null ? LEAST.choose(question) : best;
@@ -138,7 +138,7 @@ public interface Strategy {
   Strategy LOCAL =
       question ->
           question.members().stream()
-              .filter(each -> each.host().name().equals(question.spec().origin()))
+              .filter(member -> member.host().name().equals(question.spec().origin()))
               .findFirst()
               .orElseGet(() -> LEAST.choose(question));
 

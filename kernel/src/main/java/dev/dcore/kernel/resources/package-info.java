@@ -1,6 +1,6 @@
-/// Cluster sharding: resources that are each owned by one member. The oldest host of a type assigns
-/// the owners ([Placing]), and each owner runs its resources ([Hosting]). Start with
-/// [ResourceDuty].
+/// Cluster sharding. A *resource*, such as a shard, is owned by one member at a time. Among the
+/// members that accept resources of a type, the oldest assigns the owners ([Placing]). Each owner
+/// then runs its resources ([Hosting]). Start with [ResourceDuty].
 ///
 /// Invariant: this package never lets a second owner start before the first has stopped or its
 /// session has ended.

@@ -1,13 +1,13 @@
 package dev.dcore.kernel.restore;
 
-/// Chooses the log position at which a restored store begins, so that it never reissues a revision
-/// or a fencing token.
+/// Chooses the log position at which a store begins after it is restored from a backup. Revisions
+/// and fencing tokens are derived from log positions, so no position may be used twice.
 ///
 /// The files cannot tell which positions have been used: a backup knows nothing of later writes or
-/// restores, and the data directory may be new. The position is therefore taken from the wall
-/// clock. A store uses up positions more slowly than the clock ticks, so the clock is always ahead
-/// of a store that began at an earlier reading. Time is converted to positions on one of two
-/// scales:
+/// restores, and the data directory may be new. The position is therefore computed from the wall
+/// clock. The clock ticks faster than a store appends log entries, so the current reading is higher
+/// than any position that an earlier store has reached. Time is converted to positions on one of
+/// two scales:
 ///
 /// ```text
 /// scale   ticks per second   since   value
@@ -32,40 +32,42 @@ public final class EraClock {
 
   /// The margin that is added to the highest known position if that position is ahead of the clock.
   /// It is larger than the number of entries that any log can hold after its checkpoint.
-  private static final long LEAD = 1L << 32;
+  private static final long MARGIN = 1L << 32;
 
   private EraClock() {}
 
-  /// Converts the wall clock to a position, on the scale that the restore must use.
+  /// Converts the wall-clock time to a position, on the scale that the restore must use.
   ///
-  /// The long scale is used if the store is already on it, or if the backup's position is ahead of
-  /// the short scale. In the latter case, two restores of the backup into new directories would
-  /// otherwise start at the same position. A clock that shows a date before 2025 is wrong, and does
-  /// not cause a switch.
+  /// The long scale is used if the store is already on it. It is also used if the backup's position
+  /// has overtaken the short scale's reading. [#position] would ignore such a reading, so two
+  /// restores of that backup into new directories would start at the same position. A clock that
+  /// shows a date before 2025 is assumed to be wrong, and does not cause a switch to the long
+  /// scale.
   ///
   /// @param backup the position of the backup
-  /// @param known the highest position of the backup and of the states that it replaces
-  public static long reading(long wallMicros, long backup, long known) {
+  /// @param highestKnown the highest position in the backup or in any state that it replaces
+  public static long reading(long wallMicros, long backup, long highestKnown) {
     long ticks = (wallMicros - SHORT_EPOCH_MICROS) / SHORT_TICK_MICROS;
-    boolean outgrown = known >= SHORT_END || (ticks > 0 && backup >= ticks);
-    return outgrown ? wallMicros : ticks;
+    boolean useLongScale = highestKnown >= SHORT_END || (ticks > 0 && backup >= ticks);
+    return useLongScale ? wallMicros : ticks;
   }
 
-  /// Returns the first position of the restored store. This is the clock's reading if that is ahead
-  /// of `known`, and otherwise `known` plus a margin. The clock's reading gets no margin, because
-  /// that would put the store ahead of the clock. A later restore into empty directories could then
-  /// begin at a lower position than this one.
+  /// Returns the first position of the restored store. This is the clock's reading if that is
+  /// higher than `highestKnown`, and otherwise `highestKnown` plus a margin.
+  ///
+  /// No margin is added to the clock's reading, because the store must stay behind the clock.
+  /// Otherwise a later restore that relies on the clock alone could reuse this store's positions.
   ///
   /// @param clock the result of [#reading]
-  /// @param known the highest position of the backup and of the states that it replaces
-  public static long position(long clock, long known) {
-    boolean clockLeads = clock > known && clock <= POSITION_MAX;
-    return clockLeads ? clock : known + LEAD;
+  /// @param highestKnown the highest position in the backup or in any state that it replaces
+  public static long position(long clock, long highestKnown) {
+    boolean clockLeads = clock > highestKnown && clock <= POSITION_MAX;
+    return clockLeads ? clock : highestKnown + MARGIN;
   }
 
-  /// Advances a previously chosen position to the clock's current reading on the same scale, if
-  /// that is higher. The old store may have kept issuing positions on other machines since the
-  /// choice.
+  /// Returns the higher of a previously chosen position and the clock's current reading on the same
+  /// scale. This is needed because the old store may have kept running on other machines after the
+  /// position was chosen.
   public static long caughtUp(long position, long wallMicros) {
     long clock = reading(wallMicros, 0, position);
     return clock > POSITION_MAX ? position : Math.max(position, clock);

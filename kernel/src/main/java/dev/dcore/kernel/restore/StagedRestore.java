@@ -59,21 +59,24 @@ public record StagedRestore(
     voters = Configuration.of(voters).voters();
   }
 
-  /// Returns a copy for a node that is started with a list of voter ids. The copy is complete only
-  /// if that list matches the recorded voters. If the restore recorded member names, the list is
-  /// ignored, because a member that was restored into a new directory has a new id.
+  /// Returns this record adjusted for a node that is started with a list of voter ids. The list
+  /// replaces the recorded voters, and `complete` stays true only if the two are equal.
+  ///
+  /// If the restore recorded member names, the list is treated as empty. Its ids may be outdated,
+  /// because a member that is restored into a new directory gets a new id.
   public StagedRestore startedWith(List<NodeId> listed) {
-    List<NodeId> named = members.isEmpty() ? Configuration.of(listed).voters() : List.of();
-    return with(named, complete && named.equals(voters));
+    List<NodeId> voterIds = members.isEmpty() ? Configuration.of(listed).voters() : List.of();
+    return with(voterIds, complete && voterIds.equals(voters));
   }
 
-  /// Returns a copy for a node that is started without a list of voters. The copy is never
-  /// complete, because nothing confirms that the restore covered all directories.
+  /// Returns this record adjusted for a node that is started without a list of voters. `complete`
+  /// becomes false, because nothing confirms that the restore covered all directories.
   ///
-  /// The recorded voters are dropped if there are fewer than expected. A single recorded voter is
-  /// dropped too, because other members may have been restored separately.
+  /// The recorded voters are dropped if they may be only some of the members. That is the case if
+  /// there are fewer than expected, or just one, since other members may have been restored
+  /// separately.
   ///
-  /// @param expected the number of nodes that this node expects, or 0
+  /// @param expected the number of nodes that this node expects, or 0 if that is not configured
   public StagedRestore startedExpecting(int expected) {
     return with(voters.size() >= Math.max(2, expected) ? voters : List.of(), false);
   }
@@ -84,8 +87,8 @@ public record StagedRestore(
     return with(voters, false);
   }
 
-  private StagedRestore with(List<NodeId> named, boolean confirmed) {
-    return new StagedRestore(backup, known, knownTerm, floor, members, named, confirmed);
+  private StagedRestore with(List<NodeId> voterIds, boolean confirmed) {
+    return new StagedRestore(backup, known, knownTerm, floor, members, voterIds, confirmed);
   }
 
   /// Returns how many initial voters are specified, by name or by id. 0 means that any members may

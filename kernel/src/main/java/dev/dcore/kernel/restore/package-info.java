@@ -1,9 +1,10 @@
-/// The records of a restore. A restore stages a backup in each data directory ([StagedRestore]). At
-/// their first start the members agree on one [Era], and each applies it to its copy of the backup.
-/// [EraClock] chooses the era's first position.
+/// The records that coordinate restoring a replicated store from a backup. A restore first loads
+/// the backup into each member's data directory ([StagedRestore]). At their next start, the members
+/// agree on an [Era]: the log position, term and voters with which the restored store begins. Each
+/// member applies those values to its copy of the backup. [EraClock] chooses the position.
 ///
-/// Invariant: this package never chooses a position at or below one that the backup or a replaced
-/// state has used.
+/// Invariant: this package never chooses a position at or below any that the backup, or the data
+/// that it replaces, has used.
 @NullMarked
 package dev.dcore.kernel.restore;
 

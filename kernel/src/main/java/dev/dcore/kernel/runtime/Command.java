@@ -46,10 +46,10 @@ public sealed interface Command {
     }
   }
 
-  /// Answered by [Delivery.Members], within the same step.
+  /// Asks for the member list. Answered by [Delivery.Members], within the same step.
   record ListMembers(long ticket) implements Command {}
 
-  /// Answered by [Delivery.Health], within the same step.
+  /// Asks for this node's health. Answered by [Delivery.Health], within the same step.
   record AskHealth(long ticket) implements Command {}
 
   /// Asks for the evidence behind a member's state. Answered once, by [Delivery.Explained].
@@ -59,7 +59,8 @@ public sealed interface Command {
 
   /// Broadcasts an event to all members. Answered once, by [Delivery.EventSent].
   ///
-  /// @param payload must not be modified
+  /// @param payload the event's data, which must not be modified
+  /// @param coalesced whether a newer event of the same name supersedes this one
   record SendEvent(long ticket, String name, byte[] payload, boolean coalesced)
       implements Command {}
 
@@ -72,8 +73,8 @@ public sealed interface Command {
     }
   }
 
-  /// Asks for the status of the store on this node's disk. If that is the node's private store, it
-  /// is opened first. Answered once, by [Delivery.StoreAnswered].
+  /// Asks for the status of the store on this node's disk. If the node has an unreplicated store
+  /// that is not open yet, the command opens it. Answered once, by [Delivery.StoreAnswered].
   record UseStore(long ticket) implements Command {}
 
   /// Commands for the consensus group that the node belongs to.

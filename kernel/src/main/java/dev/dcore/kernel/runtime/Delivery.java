@@ -26,14 +26,15 @@ public sealed interface Delivery {
 
   record MemberChanged(MemberEvent event) implements Delivery {}
 
-  /// This node entered a phase. A joining node repeats this event when a seed refuses it.
+  /// This node has entered a new phase of its life cycle. While the node is joining, the event is
+  /// also repeated whenever a seed refuses it.
   ///
-  /// @param detail the reason, in one sentence, or empty
+  /// @param detail a sentence that gives the reason, or an empty string
   record PhaseChanged(Phase phase, String detail) implements Delivery {}
 
-  /// Another cluster refused this node, which is already up in its own cluster.
+  /// This node is up in its own cluster, and another cluster has refused its request to join.
   ///
-  /// @param reason one sentence that names the member that refused
+  /// @param reason an explanation that names the refusing member
   record JoinRefused(String reason) implements Delivery {}
 
   /// The answer to a request for the member list.
@@ -112,18 +113,19 @@ public sealed interface Delivery {
         String error) {}
   }
 
-  /// Answer to a request to the node's own store.
+  /// The answer to a request about the store on this node's disk.
   record StoreAnswered(long ticket, StoreAnswer answer) implements Delivery {}
 
-  /// Answer to a request to this node's replica of its group.
+  /// The answer to a request that was sent to this node's replica.
   record GroupAnswered(long ticket, GroupAnswer answer) implements Delivery {}
 
-  /// Outcome of a command or a question to the group; the body is the state machine's answer.
+  /// The outcome of a command or query. On success, its body is the state machine's result.
   record Completed(long ticket, Outcome outcome) implements Delivery {}
 
-  /// The leader of the group, as far as this node knows.
+  /// The group's leader has changed, as far as this node knows.
   ///
-  /// @param leader null when none is known
+  /// @param role this node's role
+  /// @param leader the new leader, or null if none is known
   record LeaderChanged(Role role, long term, @Nullable NodeId leader) implements Delivery {}
 
   /// The store was restored from a backup on other nodes, so this node's replica is obsolete.

@@ -40,14 +40,14 @@ public record GroupConfig(
     CheckpointConfig checkpoints,
     ReplicatedState.Config state,
     long checkpointBytes) {
-  /// A placeholder for voters that the bootstrap has yet to choose. Ids are random, so no node has
-  /// this one.
+  /// A placeholder list of voters, used until the bootstrap has chosen the real ones. Node ids are
+  /// random, so no real node has the id in this list.
   private static final List<NodeId> AWAITED = List.of(new NodeId(-1, -1));
 
-  /// The default of `checkpointBytes`. An entry is kept until the second checkpoint after it, so
-  /// the log takes three times this size on disk, or more if writes outpace checkpoints. A smaller
-  /// value would cost too much I/O: at half this size, a busy store with little state writes as
-  /// much for checkpoints as for its log.
+  /// The default of `checkpointBytes`. An entry stays in the log until two later checkpoints exist,
+  /// so the log takes three times this size on disk, or more if writes outpace checkpoints. A
+  /// smaller value would cost too much I/O. At half this size, a busy store with a small state
+  /// writes as many bytes to checkpoints as to its log.
   private static final long CHECKPOINT_BYTES = 16L << 20;
 
   /// The default log settings. The maximum record size is chosen to hold the largest command, an

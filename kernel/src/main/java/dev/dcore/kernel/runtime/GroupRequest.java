@@ -75,8 +75,8 @@ public sealed interface GroupRequest {
   /// includes the tail of the log, which may not be committed. Even a stopped replica answers if
   /// its state is intact. Answered by [GroupAnswer.Snapshot].
   ///
-  /// @param partly what to do if a log entry cannot be applied: true returns the state before that
-  ///   entry with a warning, and false fails the request
+  /// @param partly whether a partial snapshot is acceptable if a log entry cannot be applied. If
+  ///   so, the replica warns and returns the state before that entry. Otherwise the request fails
   record TakeAll(boolean partly) implements GroupRequest {}
 
   /// Writes checkpoints of this replica. Answered by [GroupAnswer.Checkpointed] when all are

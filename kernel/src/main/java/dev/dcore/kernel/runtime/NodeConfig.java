@@ -6,9 +6,9 @@ import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import org.jspecify.annotations.Nullable;
 
-/// Configuration of a node.
+/// The configuration of a node.
 ///
-/// @param cluster the label that keeps two clusters apart
+/// @param cluster the cluster's label. Nodes with different labels cannot join each other
 /// @param group the consensus group that the node belongs to, or null for none
 @Internal
 public record NodeConfig(

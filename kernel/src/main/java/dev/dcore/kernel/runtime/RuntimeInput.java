@@ -22,14 +22,16 @@ public sealed interface RuntimeInput {
   /// A command from the application.
   record Asked(Command command) implements RuntimeInput {}
 
-  /// Signals that the loop has handled all waiting inputs, and at least one. Requests that arrived
-  /// together can now be processed as a batch.
+  /// Marks the end of an iteration of the loop, when no more inputs are waiting. It occurs only if
+  /// the iteration handled at least one input. Requests that arrived together can now be processed
+  /// as a batch.
   record TurnEnded() implements RuntimeInput {}
 
   /// A request from the application to a service on the loop. It is answered exactly once, by a
   /// [Delivery.Completed] with the same `ticket`, which is a correlation id.
   ///
-  /// @param answer called on the loop with the service's answer, before the completion is delivered
+  /// @param answer a callback that receives the service's answer. It runs on the loop, before the
+  ///   `Completed` is delivered
   record Consulted(long ticket, Question<?> question, Consumer<Object> answer)
       implements RuntimeInput {}
 }

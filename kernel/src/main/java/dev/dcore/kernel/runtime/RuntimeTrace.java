@@ -37,7 +37,7 @@ public sealed interface RuntimeTrace extends TraceRecord {
   /// while the condition lasts.
   record StreamsFail(String to, String reason) implements RuntimeTrace, Warning {}
 
-  /// The node has loaded or created its identity.
+  /// The node has loaded or created its identity. `boot` counts the node's starts.
   record Booted(String id, long boot) implements RuntimeTrace, Notable {}
 
   /// The cluster's id could not be saved. After a restart, the node gets the id from the members in
@@ -56,7 +56,7 @@ public sealed interface RuntimeTrace extends TraceRecord {
   /// The node has stopped itself.
   record Halted(String reason) implements RuntimeTrace, Warning {}
 
-  /// The leader promotes learners that have caught up, or demotes voters that have long been
-  /// absent.
+  /// The leader has decided to change the voters. It promotes learners that have caught up, and
+  /// demotes voters that have long been absent.
   record VotersChosen(String added, String removed) implements RuntimeTrace, Notable {}
 }

@@ -22,6 +22,7 @@ public sealed interface StoreAnswer {
 
   /// The size and health of the store.
   ///
+  /// @param position the index of the last applied log entry
   /// @param keyAndValueBytes the size of all keys and values
   /// @param checkpoint the number of the newest complete checkpoint, or 0 if there is none
   /// @param readOnly why the store accepts no writes, or an empty string if it is writable

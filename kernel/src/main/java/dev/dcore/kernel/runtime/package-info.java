@@ -1,23 +1,24 @@
-/// Everything that goes into a node and comes out of it: configuration, inputs, commands, what it
-/// delivers, and the ports by which it reaches the world. Start with [RuntimeInput] and [Delivery].
+/// The inputs and outputs of a node: its configuration, commands, answers and events. The package
+/// also lists the node's *ports*, which are its interfaces to the outside world. Start with
+/// [RuntimeInput] and [Delivery].
 ///
-/// A call to a port never blocks and never calls back: its result arrives later as an input. The
-/// first four have contract suites in the kernel's test jar. In a node that was started with chaos,
-/// `FaultyTransport` and `FaultyDisk` wrap the real ones.
+/// A call to a port never blocks and never calls back. Its result arrives later as an input. The
+/// first four ports in the table have contract tests in the kernel's test jar. If fault injection
+/// (chaos) is enabled, `FaultyTransport` and `FaultyDisk` wrap the real transport and disk.
 ///
 /// ```text
-/// port          for                    real                                simulated
+/// port          purpose                real implementation                 in the simulator
 /// Transport     datagrams and streams  NettyTransport, InProcessTransport  SimNetwork
 /// Disk          files and syncs        FileDisk                            SimDisk
 /// OrderedBytes  the replica's state    MemoryBytes, KeptState              MemoryBytes, SimState
 /// Alarm         timers                 LoopAlarm                           SimAlarm
-/// Crypto        sealed datagrams       AesGcm                              KeyedHash
+/// Crypto        datagram encryption    AesGcm                              KeyedHash
 /// Entropy       secret random bits     SystemEntropy                       drawn from the seed
 /// Outlet        events and answers     ResponseRouter                      checkers
-/// Tracer        events of each step    log files                           hashes, golden files
+/// Tracer        trace events           log files                           hashes, golden files
 /// ```
 ///
-/// Invariant: this package decides nothing.
+/// Invariant: this package never makes a protocol decision. It only defines types and interfaces.
 @NullMarked
 package dev.dcore.kernel.runtime;
 

@@ -9,12 +9,14 @@ import java.util.List;
 /// A member's announcement of the certificate that it uses, stored as an entry of [Secrets].
 ///
 /// ```text
+/// key                  value
 /// certificate/MEMBER   SERIAL ID EXPIRY issues|- [SUBJECT]
 /// ```
 ///
 /// @param serial the certificate's serial number, in hexadecimal
 /// @param id the member's node id
-/// @param issues whether the member has the certificate authority's key
+/// @param issues whether the member can issue certificates, because it has the certificate
+///   authority's key. It is stored as the word `issues`, or as `-` if false
 /// @param subject the name in the certificate; stored only if it differs from the member's name
 @Internal
 public record Announced(
@@ -25,14 +27,14 @@ public record Announced(
   /// Parses all members' announcements, in name order. Entries without a serial and an id are
   /// skipped.
   public static List<Announced> in(Secrets secrets) {
-    List<Announced> all = new ArrayList<>();
+    List<Announced> announcements = new ArrayList<>();
     secrets
         .all(Secrets.CERTIFICATE)
         .forEach(
             (member, value) -> {
               String[] parts = new String(value, StandardCharsets.UTF_8).split(" ", FIELDS);
               if (parts.length > 1) {
-                all.add(
+                announcements.add(
                     new Announced(
                         member,
                         parts[0],
@@ -42,7 +44,7 @@ public record Announced(
                         parts.length > 4 ? parts[4] : member));
               }
             });
-    return all;
+    return announcements;
   }
 
   /// Returns the key under which this announcement is stored.

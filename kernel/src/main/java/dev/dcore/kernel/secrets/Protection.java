@@ -3,9 +3,9 @@ package dev.dcore.kernel.secrets;
 import dev.dcore.kernel.annotations.Internal;
 import java.util.Locale;
 
-/// How strictly a node with keys and a certificate enforces encryption. An unencrypted cluster is
-/// secured by taking its agents through these stages in order, one agent at a time, so that any two
-/// can always communicate.
+/// How strictly a node with keys and a certificate enforces encryption. To secure an unencrypted
+/// cluster, move all nodes to the next stage one by one, and repeat until they reach the last
+/// stage. Nodes in adjacent stages can always communicate.
 @Internal
 public enum Protection {
   /// Sends plaintext, and accepts both plaintext and encrypted traffic.

@@ -32,7 +32,7 @@ public final class Revocations {
   private static final String REVOKED = "revoked";
   private static final String ADMITTED = "admitted";
 
-  /// The `revoked/` entries, without that prefix.
+  /// The entries whose names start with `revoked/`, keyed by the rest of the name.
   private final SortedMap<String, String> entries = new TreeMap<>();
 
   private final List<Announced> announced;
@@ -91,8 +91,9 @@ public final class Revocations {
     return entries.containsKey(serial) || (until != null && issuedAt.compareTo(until) < 0);
   }
 
-  /// Checks whether a certificate is refused because of its subject. Returns the reason as a clause
-  /// to append to an error message, or an empty string if the subject is accepted.
+  /// Checks whether a certificate is revoked because of its subject. Returns the reason as a clause
+  /// that continues a message such as "the certificate is revoked, …". Returns an empty string if
+  /// the subject is accepted.
   public String refusal(String subject, String serial, String issuedAt) {
     if (names.contains(subject)) {
       return "as is every certificate for this name until `dcore certs admit`";
@@ -110,17 +111,18 @@ public final class Revocations {
   /// The nodes whose datagrams are refused.
   SortedSet<NodeId> nodes() {
     SortedSet<NodeId> nodes = new TreeSet<>();
-    SortedSet<NodeId> good = new TreeSet<>();
+    SortedSet<NodeId> accepted = new TreeSet<>();
+    // Only some of the values are node ids. The others do not parse, and are skipped.
     entries.values().forEach(value -> add(value, nodes));
-    announced.forEach(each -> add(each.id(), covers(each) ? nodes : good));
-    nodes.removeAll(good);
+    announced.forEach(each -> add(each.id(), covers(each) ? nodes : accepted));
+    nodes.removeAll(accepted);
     return nodes;
   }
 
-  private static void add(String id, SortedSet<NodeId> to) {
+  private static void add(String id, SortedSet<NodeId> target) {
     NodeId node = NodeId.parse(id);
     if (node != null) {
-      to.add(node);
+      target.add(node);
     }
   }
 
@@ -131,7 +133,9 @@ public final class Revocations {
         (entry, value) -> {
           if (names.contains(nameOf(entry))) {
             revoked.add(NAME + nameOf(entry));
-          } else if (!entry.contains("/") && !value.contains(":")) { // The value is not a time.
+          } else if (!entry.contains("/") && !value.contains(":")) {
+            // This is a `revoked/SERIAL` entry. A `revoked/ID` entry holds a time, which has a
+            // colon.
             revoked.add(entry);
           }
         });
@@ -165,8 +169,8 @@ public final class Revocations {
     return changes;
   }
 
-  /// Readmits a revoked name, for certificates issued from `now` on. Revocations that were already
-  /// lifted keep their original admission time.
+  /// Returns the entries to write in order to readmit a revoked name, for certificates issued from
+  /// `now` on. Revocations that were already lifted keep their original admission time.
   ///
   /// @param serial the serial number of one certificate to accept regardless of its date, or empty
   /// @return the changes; empty if the name was never revoked

@@ -41,7 +41,7 @@ public final class SecretSharing implements Service {
   /// rare while nothing changes.
   private static final long COMPARE_NANOS_MAX = Duration.ofHours(1).toNanos();
 
-  private static final long ANSWER_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
   /// How many members, on average, compare secrets with a joining member. One successful comparison
   /// is enough, and having every member compare would burden a large cluster.
@@ -67,8 +67,8 @@ public final class SecretSharing implements Service {
   /// @param changes the new values by name; an empty value removes an entry
   public record Change(SortedMap<String, byte[]> changes) implements Question<String> {}
 
-  /// Raises an entry's version to `version`, provided that it is still `expected`. The answer is
-  /// the resulting secrets.
+  /// Raises an entry's version to `version`, provided that its current version is `expected`. The
+  /// answer is this node's secrets after the request.
   public record Raise(String name, long expected, long version) implements Question<Secrets> {}
 
   /// Registers a listener, which is called on the event loop with the current secrets and again
@@ -185,8 +185,8 @@ public final class SecretSharing implements Service {
   }
 
   @Override
-  public void start(NodeIdentity own) {
-    self = own.id();
+  public void start(NodeIdentity identity) {
+    self = identity.id();
     timer.set(true, compareDelayNanos);
   }
 
@@ -205,12 +205,12 @@ public final class SecretSharing implements Service {
 
   private void change(Change change, Consumer<String> answer) {
     Refusal refusal = write(change.changes());
-    boolean due = secrets.tombstones() > TOMBSTONES_MAX && host.nowNanos() >= compactFromNanos;
-    if (due && !refusal.isEmpty()) {
+    boolean compactionDue = secrets.tombstones() > TOMBSTONES_MAX && host.nowNanos() >= compactFromNanos;
+    if (compactionDue && !refusal.isEmpty()) {
       compact(() -> answer.accept(write(change.changes()).sentence()));
       return;
     }
-    if (due && afterCompaction.isEmpty()) {
+    if (compactionDue && afterCompaction.isEmpty()) {
       compact(() -> {});
     }
     answer.accept(refusal.sentence());
@@ -276,11 +276,11 @@ public final class SecretSharing implements Service {
     timer.set(true, compareDelayNanos);
   }
 
-  private void onAnnounce(Announce own, Consumer<Announced> answer) {
+  private void onAnnounce(Announce announcement, Consumer<Announced> answer) {
     String name = host.members().getFirst().name();
     Announced announced =
         new Announced(
-            name, own.serial(), self.toString(), own.expiry(), own.issues(), own.subject());
+            name, announcement.serial(), self.toString(), announcement.expiry(), announcement.issues(), announcement.subject());
     certificate = announced;
     announce();
     answer.accept(announced);
@@ -288,37 +288,37 @@ public final class SecretSharing implements Service {
 
   /// Returns this node's certificate if its entry is missing or different, and otherwise null.
   private @Nullable Announced certificateToAnnounce() {
-    Announced own = certificate;
-    return own == null || Arrays.equals(own.value(), secrets.get(own.entry())) ? null : own;
+    Announced announcement = certificate;
+    return announcement == null || Arrays.equals(announcement.value(), secrets.get(announcement.entry())) ? null : announcement;
   }
 
   /// Writes this node's certificate entry if necessary. If the secrets are at their size limit, the
   /// write fails and is retried after the next change.
   private void announce() {
-    Announced own = certificateToAnnounce();
-    if (own != null) {
+    Announced announcement = certificateToAnnounce();
+    if (announcement != null) {
       announceFromNanos = host.nowNanos() + ANNOUNCEMENT_BACKOFF_NANOS;
       SortedMap<String, byte[]> entry = new TreeMap<>();
-      entry.put(own.entry(), own.value());
+      entry.put(announcement.entry(), announcement.value());
       change(new Change(entry), _ -> {});
     }
   }
 
   /// Drops tombstones, up to the version that every live member is known to have reached.
-  private void compact(Runnable then) {
-    afterCompaction.add(then);
+  private void compact(Runnable onDone) {
+    afterCompaction.add(onDone);
     if (afterCompaction.size() > 1) {
       return;
     }
     compactionUnsupported = false;
     compareWithAll(
         holders -> {
-          long reached = compactionUnsupported ? 0 : Long.MAX_VALUE;
+          long lowestClock = compactionUnsupported ? 0 : Long.MAX_VALUE;
           for (Holder holder : holders) {
-            Secrets theirs = holder.secrets();
-            reached = Math.min(reached, theirs == null ? 0 : theirs.clock());
+            Secrets peerSecrets = holder.secrets();
+            lowestClock = Math.min(lowestClock, peerSecrets == null ? 0 : peerSecrets.clock());
           }
-          Secrets compacted = secrets.compacted(reached);
+          Secrets compacted = secrets.compacted(lowestClock);
           if (compacted.tombstones() < secrets.tombstones()) {
             adoptAndPush(compacted);
           } else {
@@ -346,8 +346,8 @@ public final class SecretSharing implements Service {
     for (NodeId id : List.copyOf(unacknowledgedMembers)) {
       compare(
           id,
-          theirs -> {
-            if (theirs != null) {
+          peerSecrets -> {
+            if (peerSecrets != null) {
               unacknowledgedMembers.remove(id);
             }
           });
@@ -368,8 +368,8 @@ public final class SecretSharing implements Service {
     for (Member member : others) {
       compare(
           member.id(),
-          theirs -> {
-            holders.add(new Holder(member, theirs));
+          peerSecrets -> {
+            holders.add(new Holder(member, peerSecrets));
             if (holders.size() > others.size()) {
               answer.accept(holders);
             }
@@ -380,25 +380,25 @@ public final class SecretSharing implements Service {
   /// Runs anti-entropy with one member, after which both have the same secrets.
   ///
   /// @param onResult receives the member's secrets before the exchange, or null if it failed
-  private void compare(NodeId with, Consumer<@Nullable Secrets> onResult) {
+  private void compare(NodeId peer, Consumer<@Nullable Secrets> onResult) {
     if (!sharingEnabled) {
       onResult.accept(null);
       return;
     }
     Secrets secretsAtRequest = secrets;
     host.call(
-        with,
+        peer,
         SUBJECT,
         SyncMessage.CODEC.encode(new SyncMessage(secretsAtRequest.digest(), SyncMessage.NONE)),
-        ANSWER_NANOS,
+        TIMEOUT_NANOS,
         outcome -> {
-          Secrets theirs = read(with, outcome, secretsAtRequest);
-          if (theirs != null && theirs != secrets) {
-            adopt(secrets.merge(theirs));
-            push(with, secrets.since(theirs));
-            push(with, secrets.removalsFor(theirs));
+          Secrets peerSecrets = read(peer, outcome, secretsAtRequest);
+          if (peerSecrets != null && peerSecrets != secrets) {
+            adopt(secrets.merge(peerSecrets));
+            push(peer, secrets.since(peerSecrets));
+            push(peer, secrets.removalsFor(peerSecrets));
           }
-          onResult.accept(theirs);
+          onResult.accept(peerSecrets);
         });
   }
 
@@ -424,7 +424,7 @@ public final class SecretSharing implements Service {
           to,
           SUBJECT,
           SyncMessage.CODEC.encode(new SyncMessage(secrets.digest(), delta.encode())),
-          ANSWER_NANOS,
+          TIMEOUT_NANOS,
           outcome -> {
             if (!(outcome instanceof Outcome.Ok)) {
               unacknowledgedMembers.add(to);
@@ -447,9 +447,9 @@ public final class SecretSharing implements Service {
         adopt(secrets.merge(Secrets.decode(message.secrets())));
       }
       boolean same = message.digest() == secrets.digest();
-      byte[] all = same || message.secrets().length > 0 ? SyncMessage.NONE : secrets.encode();
+      byte[] payload = same || message.secrets().length > 0 ? SyncMessage.NONE : secrets.encode();
       answer.accept(
-          new Outcome.Ok(SyncMessage.CODEC.encode(new SyncMessage(secrets.digest(), all))));
+          new Outcome.Ok(SyncMessage.CODEC.encode(new SyncMessage(secrets.digest(), payload))));
     } catch (MalformedFrame e) {
       answer.accept(
           new Outcome.Rejected(

@@ -33,16 +33,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Other code may add entries under its own prefix.
 ///
-/// A removed entry stays as a tombstone, so that a returning member cannot resurrect it.
-/// Certificates and tokens are *transient*, so their tombstones are compacted. Their versions come
-/// from a single Lamport clock, and the *horizon* is the version up to which each such entry is
-/// either present or known to be removed. A merge drops an entry that is below the other side's
-/// horizon and missing there. That can lose a token that was created on one side of a partition
-/// while the other side compacted, but it never resurrects one. Keys and revocations are never
-/// compacted.
+/// A removed entry stays as a tombstone, so that a returning member cannot resurrect it. The
+/// tombstones of keys and revocations stay forever. Certificates and tokens are *transient*, which
+/// means that their tombstones are eventually dropped (compacted).
 ///
-/// A change to an `access/` entry also advances the Lamport clock to the wall clock's milliseconds.
-/// A restore can thus order the changes of two installations, whose counters are unrelated.
+/// All transient entries take their versions from one Lamport clock. The *horizon* is the version
+/// up to which a replica has dropped its tombstones. If a replica lacks an entry whose version is
+/// at or below its horizon, a merge concludes that the entry was removed. A removed token is
+/// therefore never resurrected. However, a token can be lost if it was created on one side of a
+/// partition while the other side compacted.
+///
+/// A change to an `access/` entry also advances the Lamport clock to the wall-clock time in
+/// milliseconds. When a backup of one cluster is restored into another, their changes can then be
+/// ordered by time, whereas plain counters would not be comparable.
 @Internal
 public final class Secrets {
   public static final String KEY = "key";
@@ -50,8 +53,9 @@ public final class Secrets {
   public static final String REVOKED = "revoked/";
   private static final String ACCESS = "access/";
 
-  /// The suffix of a *mark*: an `access/` entry recording that a user's rights were once granted or
-  /// revoked. That user's certificates then have only the granted rights. Marks are never removed.
+  /// The name suffix of a *mark*. A mark is an `access/` entry that is written when a user's rights
+  /// are granted or revoked. From then on, that user's certificates have only the rights that were
+  /// explicitly granted. Marks are never removed.
   private static final String MARK = "/named";
 
   /// Versions at or above this value are wall-clock timestamps. A plain counter never gets this
@@ -64,8 +68,9 @@ public final class Secrets {
   /// The maximum size of a name, and of a value.
   public static final int ENTRY_BYTES_MAX = 4 << 10;
 
-  /// The maximum size of all entries, including tombstones: a few thousand certificates and users.
-  /// A new member receives them in one reply, and the limit stops a runaway writer.
+  /// The maximum size of all entries, including tombstones. It is enough for a few thousand
+  /// certificates and users. The limit exists because a new member receives all entries in one
+  /// reply, and it also stops a runaway writer.
   public static final int BYTES_MAX = 768 << 10;
 
   /// Maximum size after a merge. It is twice the normal limit, because both sides of a partition
@@ -83,10 +88,10 @@ public final class Secrets {
   /// One versioned entry of the map.
   ///
   /// @param value the value, or an empty array for a tombstone
-  /// @param version the version, which is higher than that of the entry that this one replaced
+  /// @param version the version, which increases with each write of this name
   /// @param writer the node that wrote the entry. It breaks ties between equal versions
-  /// @param lift the amount that restores have added to the original version. If two versions are
-  ///   equal, the entry with the smaller lift was written later and wins
+  /// @param lift how much the version was raised by restores from backup. If two versions are
+  ///   equal, the entry with the smaller lift had the higher original version, and wins
   private record Entry(String name, byte[] value, long version, NodeId writer, long lift) {
     private static final RecordCodec<Entry> CODEC =
         RecordCodec.<Entry>of("secret")
@@ -115,6 +120,7 @@ public final class Secrets {
     }
 
     Entry liftedAbove(long other) {
+      // The maximum guards against overflow.
       long lifted = Math.max(other, other + 1);
       return new Entry(name, value, lifted, writer, lift + lifted - version);
     }
@@ -175,7 +181,7 @@ public final class Secrets {
     encoded.entries().forEach(entry -> entries.put(entry.name(), entry));
     Secrets decoded = new Secrets(entries, encoded.horizon());
     if (decoded.bytes > MERGED_BYTES_MAX) {
-      throw new MalformedFrame("secrets of " + decoded.bytes + " bytes");
+      throw new MalformedFrame("the secrets are too large: " + decoded.bytes + " bytes");
     }
     return entries.isEmpty() && decoded.horizon == 0 ? NONE : decoded;
   }
@@ -224,8 +230,6 @@ public final class Secrets {
   }
 
   /// Returns the values whose names start with a prefix, keyed by the rest of the name.
-  ///
-  /// @param prefix the prefix
   public SortedMap<String, byte[]> all(String prefix) {
     SortedMap<String, byte[]> found = new TreeMap<>();
     for (Entry entry : entries.tailMap(prefix).values()) {
@@ -252,8 +256,8 @@ public final class Secrets {
   /// @param wallMillis the timestamp for changes to `access/` entries
   Secrets with(SortedMap<String, byte[]> changes, NodeId writer, long wallMillis) {
     SortedMap<String, Entry> changed = new TreeMap<>(entries);
-    boolean dated = changes.keySet().stream().anyMatch(name -> name.startsWith(ACCESS));
-    long clock = dated ? Math.max(clock(), wallMillis - 1) : clock();
+    boolean timestamped = changes.keySet().stream().anyMatch(name -> name.startsWith(ACCESS));
+    long clock = timestamped ? Math.max(clock(), wallMillis - 1) : clock();
     changes.forEach(
         (name, value) -> {
           Entry before = entries.get(name);
@@ -289,32 +293,32 @@ public final class Secrets {
   /// Merges two replicas by taking the later version of each entry.
   ///
   /// @return this instance if nothing changes
-  public Secrets merge(Secrets others) {
+  public Secrets merge(Secrets peer) {
     SortedMap<String, Entry> merged = new TreeMap<>(entries);
-    merged.values().removeIf(others::hasCompacted);
+    merged.values().removeIf(peer::hasCompacted);
     int size = merged.values().stream().mapToInt(Entry::bytes).sum();
-    boolean changed = merged.size() < entries.size() || others.horizon > horizon;
-    for (Entry other : others.entries.values()) {
-      Entry own = merged.get(other.name());
-      int newSize = size + other.bytes() - (own == null ? 0 : own.bytes());
-      if (other.isLaterThan(own) && !hasCompacted(other) && newSize <= MERGED_BYTES_MAX) {
+    boolean changed = merged.size() < entries.size() || peer.horizon > horizon;
+    for (Entry other : peer.entries.values()) {
+      Entry local = merged.get(other.name());
+      int newSize = size + other.bytes() - (local == null ? 0 : local.bytes());
+      if (other.isLaterThan(local) && !hasCompacted(other) && newSize <= MERGED_BYTES_MAX) {
         merged.put(other.name(), other);
         size = newSize;
         changed = true;
       }
     }
-    return changed ? new Secrets(merged, Math.max(horizon, others.horizon)) : this;
+    return changed ? new Secrets(merged, Math.max(horizon, peer.horizon)) : this;
   }
 
   /// Returns the delta for another replica: the entries that it lacks or has in an earlier version.
   /// Returns all entries if that replica has yet to learn of a compaction.
-  public Secrets since(Secrets others) {
-    if (horizon > others.horizon || others.entries.values().stream().anyMatch(this::hasCompacted)) {
+  public Secrets since(Secrets peer) {
+    if (horizon > peer.horizon || peer.entries.values().stream().anyMatch(this::hasCompacted)) {
       return this;
     }
     SortedMap<String, Entry> later = new TreeMap<>();
     for (Entry entry : entries.values()) {
-      if (entry.isLaterThan(others.entries.get(entry.name()))) {
+      if (entry.isLaterThan(peer.entries.get(entry.name()))) {
         later.put(entry.name(), entry);
       }
     }
@@ -325,12 +329,12 @@ public final class Secrets {
   /// serial numbers and subjects of certificates, and the tombstones of join tokens. None of them
   /// can be used as a credential.
   public Secrets forBackup() {
-    SortedMap<String, Entry> kept = new TreeMap<>(entries);
-    kept.values()
+    SortedMap<String, Entry> result = new TreeMap<>(entries);
+    result.values()
         .removeIf(
             entry ->
                 !entry.isCompactable() && BACKED_UP.stream().noneMatch(entry.name()::startsWith));
-    return kept.isEmpty() && horizon == 0 ? NONE : new Secrets(kept, horizon);
+    return result.isEmpty() && horizon == 0 ? NONE : new Secrets(result, horizon);
   }
 
   /// Merges a copy made by [#forBackup]. Backups omit join tokens, so a plain merge would treat
@@ -340,39 +344,41 @@ public final class Secrets {
     return merge(copy.horizon > horizon ? copy : new Secrets(copy.entries, 0));
   }
 
-  /// Merges a backup, possibly of another installation, into a data directory's secrets.
+  /// Merges a backup, possibly of another cluster, into a data directory's secrets.
   ///
-  /// The backup overrides a local entry only if the backup's version is higher and the two versions
-  /// are comparable. They are comparable if both come from the same installation's history, or if
-  /// both are plausible timestamps. Otherwise the local entry's version is raised (*lifted*) above
-  /// the backup's. The local entry then also wins at members that have only the backup, and the
-  /// restored store accepts its version.
+  /// A backup's entry with a higher version overrides the local entry only if the two versions are
+  /// comparable. They are comparable if both come from the same cluster, or if both are plausible
+  /// timestamps.
+  ///
+  /// If they are not comparable, the local entry stays, and its version is raised (*lifted*) above
+  /// the backup's. Otherwise the backup's entry would still win on members that have only the
+  /// backup, and the restored store would not accept the local entry's version.
   ///
   /// @param self the node that owns the directory
   /// @param wallMillis the time of the restore
   public Secrets restored(Secrets backup, NodeId self, long wallMillis) {
     SortedSet<NodeId> writers = new TreeSet<>();
     backup.entries.values().forEach(entry -> writers.add(entry.writer()));
-    SortedMap<String, Entry> kept = new TreeMap<>(entries);
-    for (Entry own : forBackup().entries.values()) {
-      boolean oneHistory = writers.contains(self) || writers.contains(own.writer());
-      Entry saved = backup.entries.get(own.name());
-      if (backup.hasCompacted(own) && (!oneHistory || isMark(own.name()))) {
-        kept.put(own.name(), own.liftedAbove(backup.horizon));
-      } else if (saved != null && saved.isLaterThan(own) && own.isTransient()) {
-        boolean dated = isDated(own, wallMillis) && isDated(saved, wallMillis);
-        kept.put(own.name(), oneHistory || dated ? own : own.liftedAbove(saved.version()));
+    SortedMap<String, Entry> result = new TreeMap<>(entries);
+    for (Entry local : forBackup().entries.values()) {
+      boolean sameCluster = writers.contains(self) || writers.contains(local.writer());
+      Entry backedUp = backup.entries.get(local.name());
+      if (backup.hasCompacted(local) && (!sameCluster || isMark(local.name()))) {
+        result.put(local.name(), local.liftedAbove(backup.horizon));
+      } else if (backedUp != null && backedUp.isLaterThan(local) && local.isTransient()) {
+        boolean timestamped = hasTimestamp(local, wallMillis) && hasTimestamp(backedUp, wallMillis);
+        result.put(local.name(), sameCluster || timestamped ? local : local.liftedAbove(backedUp.version()));
       }
     }
-    for (Entry saved : backup.entries.values()) {
-      if (isMark(saved.name()) && hasCompacted(saved)) {
-        kept.put(saved.name(), saved.liftedAbove(horizon));
+    for (Entry backedUp : backup.entries.values()) {
+      if (isMark(backedUp.name()) && hasCompacted(backedUp)) {
+        result.put(backedUp.name(), backedUp.liftedAbove(horizon));
       }
     }
-    return new Secrets(kept, horizon).mergeBackup(backup);
+    return new Secrets(result, horizon).mergeBackup(backup);
   }
 
-  private static boolean isDated(Entry entry, long wallMillis) {
+  private static boolean hasTimestamp(Entry entry, long wallMillis) {
     long written = entry.version() - entry.lift();
     return entry.name().startsWith(ACCESS) && written >= TIME_MIN && written <= wallMillis;
   }
@@ -410,17 +416,17 @@ public final class Secrets {
   /// @param upTo a value that every member's [#clock] has reached, so that no member can still
   ///   write a lower version
   Secrets compacted(long upTo) {
-    SortedMap<String, Entry> kept = new TreeMap<>(entries);
-    kept.values().removeIf(entry -> entry.isCompactable() && entry.version() <= upTo);
-    return new Secrets(kept, Math.max(horizon, upTo));
+    SortedMap<String, Entry> result = new TreeMap<>(entries);
+    result.values().removeIf(entry -> entry.isCompactable() && entry.version() <= upTo);
+    return new Secrets(result, Math.max(horizon, upTo));
   }
 
   /// Returns tombstones for the entries that another replica still has, but that were removed and
   /// compacted here. Members on release 0.2 need these tombstones, because they ignore the horizon
   /// and would otherwise honour a revoked token forever.
-  Secrets removalsFor(Secrets others) {
+  Secrets removalsFor(Secrets peer) {
     SortedMap<String, Entry> removals = new TreeMap<>();
-    for (Entry entry : others.entries.values()) {
+    for (Entry entry : peer.entries.values()) {
       if (hasCompacted(entry) && !entry.isCompactable()) {
         long version = Math.max(horizon, entry.version() + 1);
         removals.put(entry.name(), new Entry(entry.name(), new byte[0], version, entry.writer()));
@@ -454,21 +460,21 @@ public final class Secrets {
               }
             });
     String chosen = text(KEY);
-    int used = chosen == null ? 0 : number(chosen);
+    int activeKey = chosen == null ? 0 : number(chosen);
     boolean encrypts =
         switch (protection) {
           case PREPARED -> false;
           case SENDING -> chosen != null;
           case COMPLETE -> true;
         };
-    if (!keys.containsKey(used)) {
+    if (!keys.containsKey(activeKey)) {
       // One member selected the key while another removed it. Fall back to the lowest-numbered key,
       // so that all members agree.
-      used = keys.isEmpty() ? 0 : keys.firstKey();
+      activeKey = keys.isEmpty() ? 0 : keys.firstKey();
     }
     return new Keyring(
         keys,
-        encrypts ? used : 0,
+        encrypts ? activeKey : 0,
         protection != Protection.COMPLETE,
         new Revocations(this).nodes());
   }

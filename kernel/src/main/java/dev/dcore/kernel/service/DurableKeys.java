@@ -19,8 +19,8 @@ public interface DurableKeys {
   /// @param value the new value, or null to delete the key
   record Edit(byte[] key, byte @Nullable [] value) {}
 
-  /// Returns whether the store already exists, because an earlier run of the node opened it. It may
-  /// be called during or after [Service#start].
+  /// Returns whether the store already exists on disk from an earlier run of the node. Do not call
+  /// it before [Service#start].
   boolean kept();
 
   /// Opens the store unless it is already open.
@@ -40,14 +40,14 @@ public interface DurableKeys {
   /// @throws IllegalStateException if the store is not open
   /// @throws UnsupportedOperationException if the service is hosted by something other than a node
   default StateReader snapshot() {
-    throw new UnsupportedOperationException("these keys have no snapshots");
+    throw new UnsupportedOperationException("this store does not support snapshots");
   }
 
   /// Writes the edits atomically. Writes become durable in the order of the calls.
   ///
-  /// After a write has failed, nothing more is written until the node restarts. A failed write may
-  /// still turn out to be saved after the restart, unless [#isStopped] was already true before the
-  /// call.
+  /// The outcome of a failed write is unknown: its edits may be present after a restart. The
+  /// failure also stops the store until the node restarts. A write that is issued while
+  /// [#isStopped] is true fails without any effect.
   ///
   /// @param saved a callback that receives an empty string once the edits are durable and readable,
   ///   or the reason for the failure

@@ -21,7 +21,7 @@ public final class DurableRecord<R extends Record> {
   /// The number of padding bytes after the encoded fields. Without padding, a record whose fields
   /// are all zero would encode to an empty array, and would be mistaken for a value that was never
   /// saved.
-  private static final int END_BYTES = 1;
+  private static final int PADDING_BYTES = 1;
 
   private final DurableValue value;
   private final R initial;
@@ -29,7 +29,7 @@ public final class DurableRecord<R extends Record> {
   DurableRecord(DurableValue value, R initial) {
     this.value = value;
     this.initial = initial;
-    RecordCodec<R> _ = codec(); // refuses an unsupported component now, not at the first save
+    RecordCodec<R> _ = codec(); // Fail early if a component's type is unsupported.
   }
 
   /// Returns the record last passed to [#save], which may not be durable yet. Returns the initial
@@ -41,7 +41,7 @@ public final class DurableRecord<R extends Record> {
     try {
       return bytes.length == 0
           ? initial
-          : codec().decode(Arrays.copyOf(bytes, bytes.length - END_BYTES));
+          : codec().decode(Arrays.copyOf(bytes, bytes.length - PADDING_BYTES));
     } catch (MalformedFrame e) {
       throw new IllegalStateException(
           "the saved value is not a " + initial.getClass().getSimpleName(), e);
@@ -53,7 +53,7 @@ public final class DurableRecord<R extends Record> {
   /// @param saved the callback to run once this record or a later one is durable
   public void save(R record, Runnable saved) {
     byte[] bytes = codec().encode(record);
-    value.save(Arrays.copyOf(bytes, bytes.length + END_BYTES), saved);
+    value.save(Arrays.copyOf(bytes, bytes.length + PADDING_BYTES), saved);
   }
 
   @SuppressWarnings("unchecked") // A record's class is final, so it is the class of every R.

@@ -60,13 +60,13 @@ public interface Host {
     return channel(PlainMessages.table(messages), carrier, receiver);
   }
 
-  /// Creates a set of timers, each identified by a key. When a timer fires, `due` is called with
-  /// its key.
-  <K> Timers<K> timers(Consumer<K> due);
+  /// Creates a set of timers, each identified by a key. When a timer fires, `onFired` is called
+  /// with its key.
+  <K> Timers<K> timers(Consumer<K> onFired);
 
   /// Runs the action now and then once every period. Call it in [Service#start] or later.
   default void every(Duration period, Runnable action) {
-    new Repetition(this, period, action).turn();
+    new Repetition(this, period, action).runAndReschedule();
   }
 
   /// Creates a value that survives restarts. Call it in the service's constructor.
@@ -112,16 +112,16 @@ public interface Host {
 
   /// Registers the handler for one type of [Question] that the application asks its node.
   ///
-  /// @param by the handler. It receives the question and a callback, and must call the callback
+  /// @param handler a function that receives the question and a callback. It must call the callback
   ///   once with the answer, either immediately or later
   /// @throws IllegalArgumentException if another service already answers this type
-  <A, Q extends Question<A>> void answer(Class<Q> question, BiConsumer<Q, Consumer<A>> by);
+  <A, Q extends Question<A>> void answer(Class<Q> question, BiConsumer<Q, Consumer<A>> handler);
 
   /// Emits a trace event for logs and checkers.
   void trace(TraceEvent event);
 
   /// Emits a trace event with free text, such as `got the lease`.
-  default void trace(String what) {
-    trace(new Remark(what));
+  default void trace(String text) {
+    trace(new Remark(text));
   }
 }

@@ -10,37 +10,37 @@ final class PlainMessages {
   private static final ClassValue<MessageTable<?>> TABLES =
       new ClassValue<>() {
         @Override
-        protected MessageTable<?> computeValue(Class<?> family) {
-          return build(family);
+        protected MessageTable<?> computeValue(Class<?> baseType) {
+          return build(baseType);
         }
       };
 
   private PlainMessages() {}
 
-  /// @param family a record, or a sealed interface of records
-  @SuppressWarnings("unchecked") // It is made for this class.
-  static <M> MessageTable<M> table(Class<M> family) {
-    return (MessageTable<M>) TABLES.get(family);
+  /// Returns the message table for `baseType`, which is a record or a sealed interface of records.
+  @SuppressWarnings("unchecked") // The cached table was built for this type.
+  static <M> MessageTable<M> table(Class<M> baseType) {
+    return (MessageTable<M>) TABLES.get(baseType);
   }
 
-  private static <M> MessageTable<M> build(Class<M> family) {
+  private static <M> MessageTable<M> build(Class<M> baseType) {
     MessageTable.Builder<M> table = new MessageTable.Builder<>();
     int code = Channel.CODE_MIN;
-    for (Class<? extends M> message : records(family)) {
-      require(code < MessageTable.CODES, family, "has too many messages");
+    for (Class<? extends M> message : records(baseType)) {
+      require(code < MessageTable.CODES, baseType, "has too many messages");
       table.plain(code++, message.getSimpleName(), message);
     }
     return table.build();
   }
 
-  private static <M> List<Class<? extends M>> records(Class<M> family) {
-    if (family.isRecord()) {
-      return List.of(family);
+  private static <M> List<Class<? extends M>> records(Class<M> baseType) {
+    if (baseType.isRecord()) {
+      return List.of(baseType);
     }
-    require(family.isSealed(), family, "is neither a record nor a sealed interface of records");
+    require(baseType.isSealed(), baseType, "is neither a record nor a sealed interface of records");
     List<Class<? extends M>> records = new ArrayList<>();
-    for (Class<?> each : family.getPermittedSubclasses()) {
-      records.addAll(records(each.asSubclass(family)));
+    for (Class<?> subtype : baseType.getPermittedSubclasses()) {
+      records.addAll(records(subtype.asSubclass(baseType)));
     }
     return records;
   }

@@ -11,13 +11,13 @@ final class Repetition {
   private final Runnable action;
 
   Repetition(Host host, Duration period, Runnable action) {
-    this.timers = host.timers(_ -> turn());
+    this.timers = host.timers(_ -> runAndReschedule());
     this.periodNanos = period.toNanos();
     this.action = action;
   }
 
   /// Runs the action, and schedules the next run.
-  void turn() {
+  void runAndReschedule() {
     action.run();
     timers.set(true, periodNanos);
   }

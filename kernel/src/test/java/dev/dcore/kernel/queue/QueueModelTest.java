@@ -91,11 +91,11 @@ class QueueModelTest {
           changed(
               held(number, by).stream().filter(job -> model.remove(job.number()) != null).count());
       case QueueCommand.Release(String _, long number, long by, long delay) ->
-          set(held(number, by).stream().map(job -> job.free(now + delay)).toList());
+          set(held(number, by).stream().map(job -> job.released(now + delay)).toList());
       case QueueCommand.Fail(String queue, long number, long by, long delay, String _) ->
           expected(new QueueCommand.Release(queue, number, by, delay));
       case QueueCommand.Extend(String _, long number, long by, long nanos) ->
-          set(held(number, by).stream().map(job -> job.due(now + nanos)).toList());
+          set(held(number, by).stream().map(job -> job.withDueTime(now + nanos)).toList());
       case QueueCommand.Retry(String _, long number) ->
           set(dead(number).stream().map(job -> job.retried(now)).toList());
       case QueueCommand.Delete(String _, long number) -> {

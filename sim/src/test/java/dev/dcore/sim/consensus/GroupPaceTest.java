@@ -95,7 +95,7 @@ final class GroupPaceTest {
     write(node, 60, 1_000);
 
     String stopped = group.status(node).stopped();
-    assertTrue(stopped.contains("its log has reached its largest size"), stopped);
+    assertTrue(stopped.contains("its log has reached its maximum size"), stopped);
   }
 
   private SimProcess started() {

@@ -18,8 +18,8 @@ class AccessMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "restore-compares-the-counters-of-two-installations",
               "kernel/src/main/java/dev/dcore/kernel/secrets/Secrets.java",
-              "long clock = dated ? Math.max(clock(), wallMillis - 1) : clock();\n"
-                  + "return new Secrets(kept, horizon).mergeBackup(backup);",
+              "long clock = timestamped ? Math.max(clock(), wallMillis - 1) : clock();\n"
+                  + "return new Secrets(result, horizon).mergeBackup(backup);",
               "long clock = clock();\nreturn mergeBackup(backup);",
               8),
           new Mutant(

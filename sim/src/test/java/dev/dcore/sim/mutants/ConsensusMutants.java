@@ -28,8 +28,8 @@ final class ConsensusMutants {
           new Mutant(
               "vote-is-answered-before-it-is-saved",
               GROUP_LOG,
-              "} else if (rests == Durability.BALLOT && durableBallot < lastBallot) {",
-              "} else if (rests == Durability.BALLOT && durableBallot > lastBallot) {",
+              "} else if (dependency == Durability.BALLOT && durableBallot < lastBallot) {",
+              "} else if (dependency == Durability.BALLOT && durableBallot > lastBallot) {",
               3),
           new Mutant(
               "second-vote-in-a-term",
@@ -58,9 +58,9 @@ final class ConsensusMutants {
           new Mutant(
               "acknowledged-before-the-sync",
               GROUP_LOG,
-              "if (rests == Durability.LOG && (durableWrite < lastWrite || durableBallot <"
+              "if (dependency == Durability.LOG && (durableWrite < lastWrite || durableBallot <"
                   + " lastBallot)) {",
-              "if (rests == Durability.LOG && durableBallot < lastBallot) {",
+              "if (dependency == Durability.LOG && durableBallot < lastBallot) {",
               4),
           new Mutant(
               "leader-counts-itself-before-the-sync",

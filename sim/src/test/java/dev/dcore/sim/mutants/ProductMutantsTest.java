@@ -18,9 +18,9 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "takes-a-resources-token-back-by-a-restore",
               KERNEL + "resources/Inventory.java",
-              "return resource.ownedBy(next, run, why, Math.max(resource.epoch(), reached -"
+              "return resource.ownedBy(host, run, reason, Math.max(resource.epoch(), floor -"
                   + " created) + 1);",
-              "return resource.ownedBy(next, run, why, resource.epoch() + 1);",
+              "return resource.ownedBy(host, run, reason, resource.epoch() + 1);",
               678),
           new Mutant(
               "numbers-a-topics-messages-again-after-a-restore",
@@ -63,7 +63,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "gives-old-tokens-after-a-second-restore",
               KERNEL + "restore/EraClock.java",
-              "boolean clockLeads = clock > known && clock <= POSITION_MAX;",
+              "boolean clockLeads = clock > highestKnown && clock <= POSITION_MAX;",
               "boolean clockLeads = false;",
               814),
           new Mutant(

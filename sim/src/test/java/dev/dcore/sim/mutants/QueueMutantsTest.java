@@ -23,13 +23,13 @@ class QueueMutantsTest {
           new Mutant(
               "job-that-a-worker-has-is-given-to-the-next",
               STATE,
-              "return new KeyRange(order(queue, last, 0, 0), order(queue, last, nowNanos + 1, 0));",
-              "return new KeyRange(order(queue, last, 0, 0), order(queue, last, nowNanos * 2, 0));",
+              "return new KeyRange(order(queue, dead, 0, 0), order(queue, dead, nowNanos + 1, 0));",
+              "return new KeyRange(order(queue, dead, 0, 0), order(queue, dead, nowNanos * 2, 0));",
               1),
           new Mutant(
               "id-of-a-finished-job-is-forgotten",
               STATE,
-              "keepFinished(id(ack.queue(), job.id()));",
+              "rememberFinishedId(id(ack.queue(), job.id()));",
               "var _ = state.erase(id(ack.queue(), job.id()));",
               1));
 

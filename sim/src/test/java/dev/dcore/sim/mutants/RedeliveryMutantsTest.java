@@ -18,7 +18,7 @@ final class RedeliveryMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "late-worker-overwrites-the-last-failure",
               KERNEL + "queue/QueueState.java",
-              "if (held(fail.queue(), fail.number(), fail.taken()) != null) {",
+              "if (findHeld(fail.queue(), fail.number(), fail.taken()) != null) {",
               "if (true) {",
               1),
           new Mutant(

@@ -17,9 +17,9 @@ class ResourceMutantsTest {
           new Mutant(
               "gives-a-resource-away-before-it-has-stopped",
               PACKAGE + "Hosting.java",
-              "if (leaves || tenancy.givenUp != null || tenancy.token != kept.fencingToken()) {",
-              "if (leaves) { tenancy.stage = Stage.STOPPED; yield false; }"
-                  + " if (tenancy.token != kept.fencingToken()) {",
+              "if (mustStop || local.giveUpReason != null || local.token != stored.fencingToken()) {",
+              "if (mustStop) { local.stage = Stage.STOPPED; yield false; }"
+                  + " if (local.token != stored.fencingToken()) {",
               2),
           new Mutant(
               "begins-to-count-owners-anew-after-a-deletion",

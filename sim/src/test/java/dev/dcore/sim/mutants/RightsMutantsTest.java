@@ -13,7 +13,7 @@ class RightsMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "leader-proposes-a-write-without-its-guard",
               SERVER,
-              "? refusalBy(guard)",
+              "? checkGuard(guard)",
               "? null",
               1),
           new Mutant(

@@ -11,7 +11,7 @@ class WorkerMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "take-drops-its-acknowledgement",
               "kernel/src/main/java/dev/dcore/kernel/queue/QueueMachine.java",
-              "both.flatMap(AckAndTake::ack).ifPresent(queues::ack);",
+              "combined.flatMap(AckAndTake::ack).ifPresent(queues::ack);",
               "",
               1),
           new Mutant(
