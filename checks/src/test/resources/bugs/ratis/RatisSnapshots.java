@@ -3,7 +3,7 @@
 // finding: ratis-2
 // options: --faults crash,power-loss,partition,disk-stalls,connection-reset
 // seed:    1
-// fails:   fails again and again.*the snapshot does not match its checksum
+// fails:   fails repeatedly.*the snapshot does not match its checksum
 
 /// The promises of [RatisLog] hold while servers take and install snapshots, and a fourth joins.
 class RatisSnapshots {
