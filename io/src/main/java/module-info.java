@@ -1,8 +1,9 @@
 import org.jspecify.annotations.NullMarked;
 
-/// Implements the kernel's ports with real threads, sockets, files, clocks and entropy.
+/// Implements the kernel module's I/O interfaces (its "ports") with real threads, sockets, files,
+/// clocks and entropy.
 @NullMarked
-@SuppressWarnings("module") // The modules that packages are exported to are compiled later.
+@SuppressWarnings("module") // The targets of the qualified exports are compiled after this module.
 module dev.dcore.io {
   requires static transitive org.jspecify;
   requires transitive dev.dcore.kernel;

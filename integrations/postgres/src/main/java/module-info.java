@@ -1,6 +1,7 @@
 import org.jspecify.annotations.NullMarked;
 
-/// A real PostgreSQL in the simulator. Start with [dev.dcore.postgres.SimulatedPostgres].
+/// Runs a real PostgreSQL server under the control of the simulator. Start with
+/// [dev.dcore.postgres.SimulatedPostgres].
 @NullMarked
 module dev.dcore.postgres {
   requires static transitive org.jspecify;

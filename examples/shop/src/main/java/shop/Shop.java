@@ -81,7 +81,7 @@ public class Shop {
         if (http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 204) {
           return;
         }
-        throw new IOException("the bank has refused");
+        throw new IOException("the bank refused the charge");
       } catch (IOException e) {
         if (attempt == ATTEMPTS) {
           throw e;

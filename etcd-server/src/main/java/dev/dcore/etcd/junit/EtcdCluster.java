@@ -24,7 +24,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 ///
 /// If a class is annotated, all its tests share one cluster and its keys, and killed members are
 /// restarted before each test. If a method is annotated, that test gets its own cluster.
-// JUnit is not a transitive dependency: any module that uses this type already requires it.
+// Suppress the warning that this type exposes JUnit types although JUnit is not a transitive
+// dependency. Any module that uses this type already requires JUnit.
 @Api
 @SuppressWarnings("exports")
 @Target({ElementType.TYPE, ElementType.METHOD})

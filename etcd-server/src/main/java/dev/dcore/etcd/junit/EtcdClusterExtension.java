@@ -35,9 +35,9 @@ public final class EtcdClusterExtension implements ParameterResolver, BeforeEach
   @Override
   public void beforeEach(ExtensionContext context) throws NodeFailed, InterruptedException {
     ExtensionContext owner = owner(context);
-    LocalEtcd started = owner.getStore(NAMESPACE).get(owner.getUniqueId(), LocalEtcd.class);
-    if (started != null) {
-      started.recover();
+    LocalEtcd cluster = owner.getStore(NAMESPACE).get(owner.getUniqueId(), LocalEtcd.class);
+    if (cluster != null) {
+      cluster.recover();
     }
   }
 
@@ -55,8 +55,8 @@ public final class EtcdClusterExtension implements ParameterResolver, BeforeEach
 
   /// Returns the context of the nearest method or class that is annotated with [EtcdCluster].
   private static ExtensionContext owner(ExtensionContext context) {
-    boolean owns =
+    boolean annotated =
         context.getElement().filter(e -> e.isAnnotationPresent(EtcdCluster.class)).isPresent();
-    return owns ? context : owner(context.getParent().orElseThrow());
+    return annotated ? context : owner(context.getParent().orElseThrow());
   }
 }

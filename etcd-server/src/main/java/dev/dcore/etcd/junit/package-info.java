@@ -1,4 +1,4 @@
-/// Gives a JUnit test an etcd in its own JVM. Start with `EtcdCluster`.
+/// Runs an etcd-compatible cluster inside the JVM of a JUnit test. Start with `EtcdCluster`.
 ///
 /// Invariant: no other package of this module needs JUnit.
 @NullMarked

@@ -115,28 +115,30 @@ final class Conventions extends AnnotationIntrospectorPair {
   /// by its simple class name.
   @Override
   public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
-      MapperConfig<?> config, Annotated on) {
-    JsonTypeInfo.Value own = super.findPolymorphicTypeInfo(config, on);
-    return own == null && hasVariants(on) ? BY_NAME : own;
+      MapperConfig<?> config, Annotated element) {
+    JsonTypeInfo.Value declared = super.findPolymorphicTypeInfo(config, element);
+    return declared == null && hasVariants(element) ? BY_NAME : declared;
   }
 
   @Override
-  public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated of) {
-    List<NamedType> own = super.findSubtypes(config, of);
-    return (own == null || own.isEmpty()) && hasVariants(of)
-        ? Variants.of(of.getRawType()).values().stream().map(NamedType::new).toList()
-        : own;
+  public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated element) {
+    List<NamedType> declared = super.findSubtypes(config, element);
+    return (declared == null || declared.isEmpty()) && hasVariants(element)
+        ? Variants.of(element.getRawType()).values().stream().map(NamedType::new).toList()
+        : declared;
   }
 
+  /// If an annotation gives a variant a custom deserializer, wraps that deserializer so that it
+  /// checks the stored type name.
   @Override
-  public @Nullable Object findDeserializer(MapperConfig<?> config, Annotated of) {
-    Object own = super.findDeserializer(config, of);
-    return own instanceof Class<?> using
-            && of instanceof AnnotatedClass type
-            && config instanceof DeserializationConfig reading
+  public @Nullable Object findDeserializer(MapperConfig<?> config, Annotated element) {
+    Object declared = super.findDeserializer(config, element);
+    return declared instanceof Class<?> deserializerClass
+            && element instanceof AnnotatedClass type
+            && config instanceof DeserializationConfig readConfig
             && !Variants.sealedAbove(type.getRawType()).isEmpty()
-        ? VariantCheck.ofAnnotation(using, type, reading)
-        : own;
+        ? VariantCheck.wrapCustomDeserializer(deserializerClass, type, readConfig)
+        : declared;
   }
 
   private boolean hasVariants(Annotated type) {
@@ -147,22 +149,25 @@ final class Conventions extends AnnotationIntrospectorPair {
   }
 
   /// Returns whether the application has its own JSON format for the sealed type. That is the case
-  /// if a Jackson module provides a deserializer for the type, and at least one variant is written
-  /// in a form that cannot include a type name.
+  /// if both of these hold:
+  ///
+  /// - A Jackson module provides a deserializer for the type.
+  /// - At least one variant is written in a form that cannot include a type name.
   private boolean hasOwnFormat(Class<?> sealed) {
     try {
       return !(readerOf(sealed) instanceof AbstractDeserializer)
-          && !Variants.of(sealed).values().stream().allMatch(this::canBeNamed);
+          && !Variants.of(sealed).values().stream().allMatch(this::supportsTypeName);
     } catch (JacksonException _) {
-      return false; // The call that needs the class reports what is wrong with it.
+      return false; // Jackson reports the error later, when the class is encoded or decoded.
     }
   }
 
-  private boolean canBeNamed(Class<?> variant) {
+  /// Returns whether the variant can be written together with its type name, and read back.
+  private boolean supportsTypeName(Class<?> variant) {
     ValueSerializer<?> writer = original._serializationContext().findValueSerializer(variant);
     boolean scalar =
         writer instanceof StdScalarSerializer || writer instanceof ToStringSerializerBase;
-    return writesNames(writer) && (!scalar || readsScalars(variant));
+    return overridesSerializeWithType(writer) && (!scalar || readsScalars(variant));
   }
 
   private ValueDeserializer<?> readerOf(Class<?> type) {
@@ -171,7 +176,7 @@ final class Conventions extends AnnotationIntrospectorPair {
         .findNonContextualValueDeserializer(original.constructType(type));
   }
 
-  private static boolean writesNames(ValueSerializer<?> writer) {
+  private static boolean overridesSerializeWithType(ValueSerializer<?> writer) {
     return Stream.of(writer.getClass().getMethods())
         .anyMatch(
             each ->
@@ -193,16 +198,16 @@ final class Conventions extends AnnotationIntrospectorPair {
   /// Adds the Java name of a record's field as an alias. The default codec stores fields under
   /// those names, regardless of annotations and naming strategies.
   @Override
-  public @Nullable List<PropertyName> findPropertyAliases(MapperConfig<?> config, Annotated of) {
-    List<PropertyName> own = super.findPropertyAliases(config, of);
+  public @Nullable List<PropertyName> findPropertyAliases(MapperConfig<?> config, Annotated element) {
+    List<PropertyName> declared = super.findPropertyAliases(config, element);
     String name =
-        of instanceof AnnotatedMember member && member.getDeclaringClass().isRecord()
+        element instanceof AnnotatedMember member && member.getDeclaringClass().isRecord()
             ? findImplicitPropertyName(config, member)
             : null;
     if (name == null) {
-      return own;
+      return declared;
     }
-    List<PropertyName> aliases = new ArrayList<>(own == null ? List.of() : own);
+    List<PropertyName> aliases = new ArrayList<>(declared == null ? List.of() : declared);
     aliases.add(PropertyName.construct(name));
     return aliases;
   }

@@ -15,8 +15,8 @@ abstract class Decorator extends DelegatingDeserializer {
     super(reader.handledType() == null ? new Typed(reader) : reader);
   }
 
-  /// Contextualizes the delegate directly. The inherited method would replace the type in the
-  /// context, and so lose its type arguments.
+  /// Calls the delegate's `createContextual` directly. The inherited method would first replace the
+  /// context's current type with a raw class, so the delegate would not see the type arguments.
   @Override
   public ValueDeserializer<?> createContextual(
       DeserializationContext context, @Nullable BeanProperty property) {

@@ -48,7 +48,7 @@ final class DefaultSpellings extends ValueDeserializerModifier {
         .addModule(
             new SimpleModule("dcore-spellings")
                 .setDeserializerModifier(new DefaultSpellings(mapper)))
-        .addHandler(new IsoTexts())
+        .addHandler(new StringFallback())
         .build();
   }
 
@@ -80,8 +80,10 @@ final class DefaultSpellings extends ValueDeserializerModifier {
     };
   }
 
-  /// Returns an enum's constants, keyed by their Java names. Names that Jackson itself uses as the
-  /// spelling of any constant are omitted, because Jackson can already read those.
+  /// Returns the constants of an enum whose Java names Jackson would not recognize, keyed by those
+  /// names.
+  ///
+  /// @param spelling returns the text that Jackson writes for a constant
   private static Map<String, Object> renamed(JavaType type, Function<Object, String> spelling) {
     Object[] constants = type.getRawClass().getEnumConstants();
     if (constants == null) {
@@ -121,7 +123,7 @@ final class DefaultSpellings extends ValueDeserializerModifier {
             true,
             (object, tokens, _) ->
                 names.stream().anyMatch(name -> object.path(name).isObject())
-                    ? nested(object, tokens, type, names)
+                    ? readNestedForm(object, tokens, type, names)
                     : null);
   }
 
@@ -129,16 +131,18 @@ final class DefaultSpellings extends ValueDeserializerModifier {
   /// objects.
   ///
   /// @return null if the object is in Jackson's form, or cannot be decoded
-  private @Nullable Object nested(
+  private @Nullable Object readNestedForm(
       JsonNode object, TokenBuffer tokens, Class<?> type, List<String> unwrapped) {
     try {
       Object value = Codec.JSON_RECORDS.decode(writer.writeValueAsBytes(tokens), type);
-      Set<String> ofJackson = new HashSet<>(writer.valueToTree(value).propertyNames());
+      // Find the property names that Jackson writes for the unwrapped components. If the object has
+      // any of them, it is in Jackson's form.
+      Set<String> flattenedNames = new HashSet<>(writer.valueToTree(value).propertyNames());
       Stream.of(type.getRecordComponents())
           .map(RecordComponent::getName)
           .filter(name -> !unwrapped.contains(name))
-          .forEach(ofJackson::remove);
-      return ofJackson.stream().anyMatch(object::has) ? null : value;
+          .forEach(flattenedNames::remove);
+      return flattenedNames.stream().anyMatch(object::has) ? null : value;
     } catch (IOException _) {
       return null;
     }
@@ -167,10 +171,10 @@ final class DefaultSpellings extends ValueDeserializerModifier {
   }
 
   /// Falls back to the default codec for a string that Jackson cannot parse, such as an ISO date.
-  private static final class IsoTexts extends DeserializationProblemHandler {
+  private static final class StringFallback extends DeserializationProblemHandler {
     @Override
     public Object handleWeirdStringValue(
-        DeserializationContext context, Class<?> type, String text, String why) {
+        DeserializationContext context, Class<?> type, String text, String message) {
       try {
         return JsonRecords.isText(type) ? JsonRecords.MESSAGES.decodeTree(text, type) : NOT_HANDLED;
       } catch (IOException _) {

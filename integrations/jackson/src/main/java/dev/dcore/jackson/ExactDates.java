@@ -20,8 +20,8 @@ import tools.jackson.databind.ser.std.StdScalarSerializer;
 import tools.jackson.databind.util.StdDateFormat;
 
 /// Writes a `Date` or `Calendar` as epoch milliseconds if the mapper's date format would lose
-/// precision. Every mapper can read that number, whereas a mapper with a custom format would reject
-/// ISO 8601 text.
+/// precision. The fallback is a number because every mapper can read it. ISO 8601 text would be
+/// rejected by a mapper with a custom date format.
 @SuppressWarnings("JavaUtilDate") // Users declare such fields.
 final class ExactDates extends StdScalarSerializer<Object> {
   private final ValueSerializer<?> standard;
@@ -33,7 +33,7 @@ final class ExactDates extends StdScalarSerializer<Object> {
 
   /// Returns a copy of `mapper` that uses this serializer, or `mapper` itself if it has Jackson's
   /// standard date format.
-  static JsonMapper writtenBy(JsonMapper mapper) {
+  static JsonMapper applyTo(JsonMapper mapper) {
     return mapper.serializationConfig().getDateFormat() instanceof StdDateFormat
         ? mapper
         : mapper
@@ -46,8 +46,8 @@ final class ExactDates extends StdScalarSerializer<Object> {
   @Override
   public ValueSerializer<?> createContextual(
       SerializationContext context, @Nullable BeanProperty property) {
-    ValueSerializer<?> own = standard.createContextual(context, property);
-    return own.equals(standard) ? this : own;
+    ValueSerializer<?> contextual = standard.createContextual(context, property);
+    return contextual.equals(standard) ? this : contextual;
   }
 
   @Override
@@ -68,11 +68,11 @@ final class ExactDates extends StdScalarSerializer<Object> {
 
     @Override
     public ValueSerializer<?> modifySerializer(
-        SerializationConfig config, BeanDescription.Supplier type, ValueSerializer<?> found) {
-      return found.getClass() == JavaUtilDateSerializer.class
-              || found.getClass() == JavaUtilCalendarSerializer.class
-          ? new ExactDates(found)
-          : found;
+        SerializationConfig config, BeanDescription.Supplier type, ValueSerializer<?> serializer) {
+      return serializer.getClass() == JavaUtilDateSerializer.class
+              || serializer.getClass() == JavaUtilCalendarSerializer.class
+          ? new ExactDates(serializer)
+          : serializer;
     }
   }
 }

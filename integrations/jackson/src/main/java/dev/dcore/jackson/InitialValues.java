@@ -41,23 +41,24 @@ final class InitialValues extends ValueDeserializerModifier {
       Map<String, Field> fields = new HashMap<>();
       for (BeanPropertyDefinition property : bean.findProperties()) {
         for (AnnotatedField field : bean.getClassInfo().fields()) {
-          if (holds(field, property) && isAlwaysWritten(config, bean, property, field)) {
+          if (isBackingField(field, property) && isAlwaysWritten(config, bean, property, field)) {
             fields.put(property.getName(), field.getAnnotated());
           }
         }
       }
-      builder.setValueInstantiator(new Completing((StdValueInstantiator) creator, fields));
+      builder.setValueInstantiator(new DefaultingInstantiator((StdValueInstantiator) creator, fields));
     }
     return builder;
   }
 
-  private static boolean holds(AnnotatedField field, BeanPropertyDefinition property) {
+  private static boolean isBackingField(AnnotatedField field, BeanPropertyDefinition property) {
     String name = property.hasField() ? property.getField().getName() : property.getInternalName();
     return field.getName().equals(name) && field.getRawType() == property.getRawPrimaryType();
   }
 
-  /// Whether the field is written whatever its value. If the class omits nulls or zeros, a missing
-  /// field stands for null or zero, and must not get its initial value.
+  /// Returns whether Jackson writes the field regardless of its value. Only such a field may be
+  /// filled in: if the class omits nulls or zeros, a missing field means that null or zero was
+  /// stored.
   private static boolean isAlwaysWritten(
       DeserializationConfig config,
       BeanDescription bean,
@@ -79,11 +80,11 @@ final class InitialValues extends ValueDeserializerModifier {
   }
 
   /// An instantiator that replaces missing constructor arguments with the fields' initial values.
-  private static final class Completing extends StdValueInstantiator {
+  private static final class DefaultingInstantiator extends StdValueInstantiator {
     /// The fields, by property name.
     private final Map<String, Field> fields;
 
-    Completing(StdValueInstantiator creator, Map<String, Field> fields) {
+    DefaultingInstantiator(StdValueInstantiator creator, Map<String, Field> fields) {
       super(creator);
       this.fields = fields;
     }
@@ -92,20 +93,22 @@ final class InitialValues extends ValueDeserializerModifier {
     public Object createFromObjectWith(
         DeserializationContext context,
         SettableBeanProperty[] parameters,
-        PropertyValueBuffer given) {
-      Object[] arguments = given.getParameters(context, parameters);
-      Object blank = null; // One for each value, because initial values may be mutable.
+        PropertyValueBuffer buffer) {
+      Object[] arguments = buffer.getParameters(context, parameters);
+      // The initial values are copied from this instance. It is not reused between calls, because
+      // the values may be mutable.
+      Object prototype = null;
       for (SettableBeanProperty parameter : parameters) {
         Field field = fields.get(parameter.getName());
         if (field == null
-            || given.hasParameter(parameter)
+            || buffer.hasParameter(parameter)
             || parameter.getInjectableValueId() != null) {
           continue;
         }
         Object initial = builderDefault(field);
         if (initial == null) {
-          blank = blank == null ? blank() : blank;
-          initial = blank == null ? null : valueOf(field, blank);
+          prototype = prototype == null ? newPrototype() : prototype;
+          initial = prototype == null ? null : valueOf(field, prototype);
         }
         if (initial != null) {
           arguments[parameter.getCreatorIndex()] = initial;
@@ -114,28 +117,28 @@ final class InitialValues extends ValueDeserializerModifier {
       return createFromObjectWith(context, arguments);
     }
 
-    private @Nullable Object blank() {
-      return ifPossible(() -> opened(getValueClass().getDeclaredConstructor()).newInstance());
+    private @Nullable Object newPrototype() {
+      return callOrNull(() -> makeAccessible(getValueClass().getDeclaredConstructor()).newInstance());
     }
   }
 
   private static @Nullable Object builderDefault(Field field) {
     String name = "$default$" + field.getName();
-    return ifPossible(() -> opened(field.getDeclaringClass().getDeclaredMethod(name)).invoke(null));
+    return callOrNull(() -> makeAccessible(field.getDeclaringClass().getDeclaredMethod(name)).invoke(null));
   }
 
   private static @Nullable Object valueOf(Field field, Object owner) {
-    return ifPossible(() -> opened(field).get(owner));
+    return callOrNull(() -> makeAccessible(field).get(owner));
   }
 
-  private static <T extends AccessibleObject> T opened(T member) {
+  private static <T extends AccessibleObject> T makeAccessible(T member) {
     boolean _ = member.trySetAccessible();
     return member;
   }
 
   /// Runs a reflective call, and returns null if the member is missing or inaccessible. The field
   /// is then treated as having no initial value.
-  private static @Nullable Object ifPossible(Callable<@Nullable Object> reflection) {
+  private static @Nullable Object callOrNull(Callable<@Nullable Object> reflection) {
     try {
       return reflection.call();
     } catch (Exception _) {

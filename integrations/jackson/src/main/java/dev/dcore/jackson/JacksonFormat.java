@@ -26,12 +26,12 @@ final class JacksonFormat extends CheckedFormat implements Codec {
 
   /// A fallback mapper that skips read-only properties. It is tried if [#mapper] fails, because a
   /// stored read-only property cannot always be deserialized.
-  private final JsonMapper skipping;
+  private final JsonMapper fallbackMapper;
 
   private final JacksonRules rules;
 
-  /// The generic type given to [#forType], or null. When a caller passes the corresponding raw
-  /// class, this type is used instead.
+  /// The generic type that was passed to [#forType], such as `List<Order>`, or null. It replaces
+  /// the raw class (`List.class`) when a value is encoded or decoded.
   private final @Nullable JavaType generic;
 
   private final Codec defaultCodec;
@@ -39,8 +39,8 @@ final class JacksonFormat extends CheckedFormat implements Codec {
   JacksonFormat(JsonMapper mapper) {
     this.generic = null;
     this.defaultCodec = JSON_RECORDS;
-    this.mapper = ReadOnlyProperties.readBy(ExactDates.writtenBy(mapper));
-    this.skipping = mapper;
+    this.mapper = ReadOnlyProperties.applyTo(ExactDates.applyTo(mapper));
+    this.fallbackMapper = mapper;
     this.rules = new JacksonRules(mapper);
   }
 
@@ -49,7 +49,7 @@ final class JacksonFormat extends CheckedFormat implements Codec {
     this.generic = raw.mapper.constructType(generic);
     this.defaultCodec = JSON_RECORDS.forType(generic);
     this.mapper = raw.mapper;
-    this.skipping = raw.skipping;
+    this.fallbackMapper = raw.fallbackMapper;
     this.rules = raw.rules;
   }
 
@@ -83,9 +83,9 @@ final class JacksonFormat extends CheckedFormat implements Codec {
     try {
       return read(mapper, bytes, type);
     } catch (JacksonException e) {
-      T legacyValue = storedByDefaultCodec(bytes, type);
+      T legacyValue = tryDefaultCodec(bytes, type);
       try {
-        return legacyValue != null ? legacyValue : read(skipping, bytes, type);
+        return legacyValue != null ? legacyValue : read(fallbackMapper, bytes, type);
       } catch (JacksonException _) {
         throw failure(e);
       }
@@ -99,7 +99,7 @@ final class JacksonFormat extends CheckedFormat implements Codec {
   /// Tries to decode with the default codec, and returns null on failure. This handles a value that
   /// was stored before its class got a custom Jackson format. The default codec skips unknown
   /// fields, so its result is trusted only if it encodes back to the same bytes.
-  private <T> @Nullable T storedByDefaultCodec(byte[] bytes, Class<T> type) {
+  private <T> @Nullable T tryDefaultCodec(byte[] bytes, Class<T> type) {
     try {
       T value = defaultCodec.decode(bytes, type);
       boolean roundTrips =
@@ -126,8 +126,8 @@ final class JacksonFormat extends CheckedFormat implements Codec {
             .filter(Objects::nonNull)
             .limit(PATH_NAMES_MAX)
             .collect(Collectors.joining("."));
-    String why = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("") + remedy(e);
-    return new IOException(path.isEmpty() ? why : path + ": " + why, e);
+    String reason = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("") + remedy(e);
+    return new IOException(path.isEmpty() ? reason : path + ": " + reason, e);
   }
 
   private static String remedy(JacksonException e) {

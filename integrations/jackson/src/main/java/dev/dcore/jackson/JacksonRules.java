@@ -25,25 +25,27 @@ import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
 import tools.jackson.databind.util.ClassUtil;
 
-/// Rules for comparing a value with the copy that was read back from its JSON: which fields the
-/// class's annotations exclude, and how to compare JSON trees. Jackson's own list of ignored
-/// properties cannot be used, because it includes read-only ones.
+/// The codec checks each value that it writes by reading it back and comparing the copy with the
+/// original. This class tells the comparison which fields to skip, and how to compare JSON trees.
+///
+/// It finds the ignored fields by reading the annotations itself. Jackson's own list of ignored
+/// properties also contains the read-only ones, which must be compared.
 final class JacksonRules implements Comparison.Rules {
   /// A summary of the Jackson annotations on a field and its accessors.
   ///
   /// @param ignoredInside the properties of the field's value that are not serialized
-  private record Marks(boolean ignored, boolean backReference, Set<String> ignoredInside) {}
+  private record FieldAnnotations(boolean ignored, boolean backReference, Set<String> ignoredInside) {}
 
-  private static final Marks NONE = new Marks(false, false, Set.of());
+  private static final FieldAnnotations NONE = new FieldAnnotations(false, false, Set.of());
 
   private final JsonMapper mapper;
   private final SerializationConfig config;
 
-  private final ClassValue<Map<String, Marks>> marks =
+  private final ClassValue<Map<String, FieldAnnotations>> annotationsByClass =
       new ClassValue<>() {
         @Override
-        protected Map<String, Marks> computeValue(Class<?> type) {
-          return marksOf(type);
+        protected Map<String, FieldAnnotations> computeValue(Class<?> type) {
+          return readAnnotations(type);
         }
       };
 
@@ -56,13 +58,13 @@ final class JacksonRules implements Comparison.Rules {
   /// Jackson fills it in when it reads the copy.
   @Override
   public boolean exempts(Class<?> owner, String field, @Nullable Object value) {
-    Marks found = marks.get(owner).getOrDefault(field, NONE);
+    FieldAnnotations found = annotationsByClass.get(owner).getOrDefault(field, NONE);
     return found.ignored || (found.backReference && value == null);
   }
 
   @Override
   public Set<String> exemptInside(Class<?> owner, String field) {
-    return marks.get(owner).getOrDefault(field, NONE).ignoredInside;
+    return annotationsByClass.get(owner).getOrDefault(field, NONE).ignoredInside;
   }
 
   @Override
@@ -114,7 +116,7 @@ final class JacksonRules implements Comparison.Rules {
     };
   }
 
-  private Map<String, Marks> marksOf(Class<?> type) {
+  private Map<String, FieldAnnotations> readAnnotations(Class<?> type) {
     AnnotationIntrospector annotations = config.getAnnotationIntrospector();
     ClassIntrospector classes = config.classIntrospectorInstance().forOperation(config);
     JavaType resolved = config.constructType(type);
@@ -123,7 +125,7 @@ final class JacksonRules implements Comparison.Rules {
     for (var property : classes.introspectForSerialization(resolved, annotated).findProperties()) {
       jsonNames.put(property.getInternalName(), property.getName());
     }
-    Map<String, Marks> all = new LinkedHashMap<>();
+    Map<String, FieldAnnotations> byField = new LinkedHashMap<>();
     for (AnnotatedField field : annotated.fields()) {
       String name = field.getName();
       boolean ignored =
@@ -140,9 +142,9 @@ final class JacksonRules implements Comparison.Rules {
           inside.addAll(listed.findIgnoredForSerialization());
         }
       }
-      all.put(name, new Marks(ignored, hasBackReference, inside));
+      byField.put(name, new FieldAnnotations(ignored, hasBackReference, inside));
     }
-    return all;
+    return byField;
   }
 
   /// Whether `@JsonIgnoreProperties` or `@JsonIncludeProperties` on the class excludes the field.
@@ -161,7 +163,7 @@ final class JacksonRules implements Comparison.Rules {
         || Boolean.TRUE.equals(config.getAnnotationIntrospector().isIgnorableType(config, type));
   }
 
-  /// Returns the field with the accessors and constructor parameters that are named after it.
+  /// Returns the field, together with the accessors and constructor parameters of the same name.
   private List<AnnotatedMember> membersOf(AnnotatedField field, AnnotatedClass owner) {
     List<AnnotatedMember> members = new ArrayList<>(List.of(field));
     String name = field.getName();

@@ -24,6 +24,8 @@ final class Lookahead extends Decorator {
   private final Inspector inspector;
   private final boolean afterTypeId;
 
+  /// Wraps the deserializer `reader`.
+  ///
   /// @param afterTypeId whether to also inspect an object whose type id Jackson has already read
   Lookahead(ValueDeserializer<?> reader, boolean afterTypeId, Inspector inspector) {
     super(reader);

@@ -25,16 +25,16 @@ final class ReadOnlyProperties extends AnnotationIntrospectorPair {
   }
 
   /// Returns a copy of the mapper that also deserializes read-only properties.
-  static JsonMapper readBy(JsonMapper mapper) {
+  static JsonMapper applyTo(JsonMapper mapper) {
     JsonMapper.Builder copy = mapper.rebuild();
     return copy.annotationIntrospector(new ReadOnlyProperties(copy.annotationIntrospector()))
         .build();
   }
 
   @Override
-  public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated of) {
-    JsonProperty.Access own = super.findPropertyAccess(config, of);
-    return own == JsonProperty.Access.READ_ONLY ? JsonProperty.Access.READ_WRITE : own;
+  public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated element) {
+    JsonProperty.Access declared = super.findPropertyAccess(config, element);
+    return declared == JsonProperty.Access.READ_ONLY ? JsonProperty.Access.READ_WRITE : declared;
   }
 
   /// Makes the mapper also deserialize properties that are read-only because of
@@ -42,17 +42,18 @@ final class ReadOnlyProperties extends AnnotationIntrospectorPair {
   /// field to restore, so Jackson would pass them to a `@JsonAnySetter`.
   @Override
   public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(
-      MapperConfig<?> config, Annotated of) {
-    JsonIgnoreProperties.Value own = super.findPropertyIgnoralByName(config, of);
-    if (own == null || !own.getAllowGetters()) {
-      return own;
+      MapperConfig<?> config, Annotated element) {
+    JsonIgnoreProperties.Value declared = super.findPropertyIgnoralByName(config, element);
+    if (declared == null || !declared.getAllowGetters()) {
+      return declared;
     }
-    Set<String> computed = new LinkedHashSet<>(own.getIgnored());
+    Set<String> computed = new LinkedHashSet<>(declared.getIgnored());
+    // Separators are stripped so that a JSON name like `first_name` matches the field `firstName`.
     computed.removeIf(
         name ->
-            !(of instanceof AnnotatedClass)
-                || hasField(of.getRawType(), name.replaceAll("[-_]", "")));
-    return own.withIgnored(computed);
+            !(element instanceof AnnotatedClass)
+                || hasField(element.getRawType(), name.replaceAll("[-_]", "")));
+    return declared.withIgnored(computed);
   }
 
   private static boolean hasField(Class<?> type, String name) {

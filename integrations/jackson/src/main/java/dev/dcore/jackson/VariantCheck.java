@@ -32,32 +32,32 @@ final class VariantCheck extends ValueDeserializerModifier {
     }
     List<BeanPropertyDefinition> properties = bean.get().findProperties();
     if (properties.stream().anyMatch(each -> each.getName().equals(Variants.FIELD))) {
-      return reader; // The field is the application's own.
+      return reader; // The class uses the type field's name for a property of its own.
     }
-    return checked(reader, type, config, object -> fits(object, properties));
+    return withTypeCheck(reader, type, config, object -> fits(object, properties));
   }
 
   /// Adds the check to a custom deserializer that is specified in an annotation. This needs its own
   /// entry point, because Jackson does not call `modifyDeserializer` for such deserializers.
-  static ValueDeserializer<?> ofAnnotation(
-      Class<?> using, AnnotatedClass variant, DeserializationConfig config) {
+  static ValueDeserializer<?> wrapCustomDeserializer(
+      Class<?> deserializerClass, AnnotatedClass variant, DeserializationConfig config) {
     var factory = config.getHandlerInstantiator();
     ValueDeserializer<?> reader =
-        factory == null ? null : factory.deserializerInstance(config, variant, using);
+        factory == null ? null : factory.deserializerInstance(config, variant, deserializerClass);
     if (reader == null) {
       reader =
           (ValueDeserializer<?>)
-              ClassUtil.createInstance(using, config.canOverrideAccessModifiers());
+              ClassUtil.createInstance(deserializerClass, config.canOverrideAccessModifiers());
     }
-    return checked(reader, variant.getRawType(), config, _ -> true);
+    return withTypeCheck(reader, variant.getRawType(), config, _ -> true);
   }
 
-  private static ValueDeserializer<?> checked(
+  private static ValueDeserializer<?> withTypeCheck(
       ValueDeserializer<?> reader,
       Class<?> type,
       DeserializationConfig config,
       Predicate<JsonNode> fits) {
-    Map<String, Class<?>> annotated = annotatedNames(type, config);
+    Map<String, Class<?>> variantsByName = annotatedNames(type, config);
     return new Lookahead(
         reader,
         false,
@@ -66,12 +66,12 @@ final class VariantCheck extends ValueDeserializerModifier {
             return null;
           }
           String name = object.path(Variants.FIELD).asString();
-          Class<?> named = annotated.get(name);
-          boolean another =
-              named == null
+          Class<?> storedType = variantsByName.get(name);
+          boolean isOtherVariant =
+              storedType == null
                   ? Variants.namesAnother(name, type, fits.test(object))
-                  : !type.isAssignableFrom(named);
-          return another
+                  : !type.isAssignableFrom(storedType);
+          return isOtherVariant
               ? context.reportInputMismatch(
                   type, "it is of type %s, not %s", name, type.getSimpleName())
               : null;
@@ -95,6 +95,7 @@ final class VariantCheck extends ValueDeserializerModifier {
     return names;
   }
 
+  /// Returns the class of the objects that a builder creates.
   private static Class<?> builtBy(BeanDescription.Supplier builder, DeserializationConfig config) {
     var names =
         config.getAnnotationIntrospector().findPOJOBuilderConfig(config, builder.getClassInfo());
@@ -102,6 +103,8 @@ final class VariantCheck extends ValueDeserializerModifier {
     return build == null ? builder.getBeanClass() : build.getRawReturnType();
   }
 
+  /// Returns whether the object's fields match these properties. If they do, an unknown type name
+  /// is assumed to be a former name of the class.
   private static boolean fits(JsonNode object, List<BeanPropertyDefinition> properties) {
     return Variants.fits(
         object.size(),

@@ -1,8 +1,9 @@
 /// Encodes ordinary classes with Jackson. Start with [dev.dcore.jackson.JacksonCodec].
-/// `Conventions` aligns a mapper with the default codec, and `JacksonFormat` reads and writes.
+/// `Conventions` configures a mapper to write the same JSON as the default codec, and
+/// `JacksonFormat` reads and writes values.
 ///
-/// Invariant: this package never lets stored bytes choose a class that the declared type does not
-/// name.
+/// Invariant: stored bytes can never make this package instantiate an arbitrary class. They can
+/// select only a class that the declared type refers to.
 @NullMarked
 package dev.dcore.jackson;
 

@@ -11,7 +11,8 @@ import java.util.Objects;
 /// and all random numbers.
 ///
 /// ```java
-/// SimulatedPostgres db = SimulatedPostgres.on(Simulated.machine("db")).script("schema.sql").start();
+/// SimulatedPostgres db =
+/// SimulatedPostgres.on(Simulated.machine("db")).script("schema.sql").start();
 /// Simulated.machine("orders").environment("DATABASE_URL", db.jdbcUrl()).startJar("orders.jar");
 /// ```
 ///
@@ -27,18 +28,18 @@ public final class SimulatedPostgres {
     this.database = Database.on(machine.name());
   }
 
-  /// Returns the server on this machine. It runs once you call [#start], and is subject to the
-  /// machine's faults.
+  /// Returns the PostgreSQL server for the given machine. The server does not run until you call
+  /// [#start]. Faults injected into the machine affect the server.
   public static SimulatedPostgres on(SimulatedMachine machine) {
     return new SimulatedPostgres(machine);
   }
 
-  /// Adds a script that prepares the database. `psql` runs the scripts in order, with a superuser's
-  /// rights. Each run gets a copy of the result.
+  /// Adds a script that prepares the database. `psql` runs the scripts in order, with superuser
+  /// rights. Each simulation run starts with its own copy of the prepared database.
   ///
-  /// @param path the path of a real file in UTF-8 or UTF-16
+  /// @param path the path of a UTF-8 or UTF-16 file on the real file system
   /// @throws IllegalArgumentException if the file cannot be read, or is not text
-  /// @throws IllegalStateException after [#start]
+  /// @throws IllegalStateException if called after [#start]
   public SimulatedPostgres script(String path) {
     database.add(() -> Script.read(path));
     return this;
@@ -51,17 +52,18 @@ public final class SimulatedPostgres {
     return this;
   }
 
-  /// Starts the server as its machine's process, and waits until it listens at port 5432. If the
-  /// test has stopped or killed the machine, the server recovers its data.
+  /// Starts the server on its machine, and waits until it listens on port 5432. Call this again
+  /// after stopping or killing the machine, and the server recovers its data.
   ///
-  /// @throws IllegalStateException if a program is missing, a script fails, or the machine has a
-  ///   process already
+  /// @throws IllegalStateException if PostgreSQL or the C compiler is missing, a script fails, or
+  ///   the machine is already running a process
   public SimulatedPostgres start() throws InterruptedException {
     database.start(machine);
     return this;
   }
 
-  /// Returns the URL of the database `test` for its owner `test`. Any password is accepted.
+  /// Returns the JDBC URL. It connects to the database `test` as the user `test`, who owns that
+  /// database. Any password is accepted.
   public String jdbcUrl() {
     return "jdbc:postgresql://" + machine.name() + ":" + Database.PORT + "/test?user=test";
   }

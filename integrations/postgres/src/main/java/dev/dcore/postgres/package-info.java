@@ -1,4 +1,5 @@
-/// A real PostgreSQL as a machine of a simulated run. Start with [SimulatedPostgres].
+/// Runs a real PostgreSQL server as one of the machines in a simulation. Start with
+/// [SimulatedPostgres].
 ///
 /// Invariant: this package never uses a server that it has not started.
 package dev.dcore.postgres;

@@ -38,9 +38,9 @@ final class BeanClasses {
     this.beans = beans;
   }
 
-  /// Scans a factory method's bytecode for subtypes of `declared`: classes that the method
-  /// instantiates, and return types of the methods that it calls.
-  List<Class<?>> madeBy(Method factory, Class<?> declared) {
+  /// Returns the subtypes of `declared` that a factory method might return. It scans the method's
+  /// bytecode for constructor calls, and for the return types of other calls.
+  List<Class<?>> possibleResultTypes(Method factory, Class<?> declared) {
     List<Class<?>> candidates = new ArrayList<>();
     MethodVisitor calls =
         new MethodVisitor(SpringAsmInfo.ASM_VERSION) {

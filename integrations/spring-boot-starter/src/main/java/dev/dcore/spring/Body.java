@@ -16,7 +16,8 @@ import org.springframework.util.ClassUtils;
 ///
 /// @param type the type, with variables and wildcards resolved
 record Body(ResolvableType type) {
-  /// The type arguments that a codec need not know, because plain JSON decodes to them anyway.
+  /// Types that JSON decodes to by default. If all type arguments are in this list, as in
+  /// `List<String>`, the codec needs only the raw class.
   private static final List<Class<?>> PLAIN = List.of(Object.class, String.class, Boolean.class);
 
   private record ArrayOf(Type item) implements GenericArrayType {
@@ -63,7 +64,7 @@ record Body(ResolvableType type) {
     return isGeneric() ? topic.as(type.getType()) : topic;
   }
 
-  @SuppressWarnings("unchecked") // Only the method receives the bodies, by reflection.
+  @SuppressWarnings("unchecked") // Payloads are only passed to the handler, by reflection.
   private Class<Object> raw() {
     return (Class<Object>) type.toClass();
   }
@@ -82,21 +83,21 @@ record Body(ResolvableType type) {
         || areCompatible(type, other.type);
   }
 
-  private static boolean areCompatible(ResolvableType one, ResolvableType other) {
-    if (one.equals(other)
-        || isUntyped(one)
+  private static boolean areCompatible(ResolvableType first, ResolvableType other) {
+    if (first.equals(other)
+        || isUntyped(first)
         || isUntyped(other)
-        || (isNumber(one) && isNumber(other))) {
+        || (isNumber(first) && isNumber(other))) {
       return true;
-    } else if (itemOf(one).resolve() != null && itemOf(other).resolve() != null) {
-      return areCompatible(itemOf(one), itemOf(other));
+    } else if (elementType(first).resolve() != null && elementType(other).resolve() != null) {
+      return areCompatible(elementType(first), elementType(other));
     }
-    return isCompatibleSupertype(one, other) || isCompatibleSupertype(other, one);
+    return isCompatibleSupertype(first, other) || isCompatibleSupertype(other, first);
   }
 
-  /// Returns whether `child` is a compatible subtype of `parent`. If `parent` is sealed and has
-  /// several subtypes, none of them is compatible: a worker for one subtype could not decode the
-  /// others.
+  /// Returns whether `parent` is a supertype of `child` with compatible type arguments. Returns
+  /// false if `parent` is sealed and has other subtypes, because a worker for `child` could not
+  /// decode those.
   private static boolean isCompatibleSupertype(ResolvableType parent, ResolvableType child) {
     Class<?> raw = parent.toClass();
     if (!raw.isAssignableFrom(child.toClass())
@@ -113,7 +114,7 @@ record Body(ResolvableType type) {
     return true;
   }
 
-  private static ResolvableType itemOf(ResolvableType type) {
+  private static ResolvableType elementType(ResolvableType type) {
     return type.isArray() ? type.getComponentType() : type.asCollection().getGeneric();
   }
 

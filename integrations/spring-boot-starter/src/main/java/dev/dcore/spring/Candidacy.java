@@ -53,9 +53,9 @@ final class Candidacy {
 
   private final String name;
   private final Lookup lookup;
-  private final Consumer<Term> serve;
+  private final Consumer<Term> onElected;
   private final Thread thread;
-  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /// Whether a failure has been logged since the last term. Confined to the candidacy's thread.
   private boolean warned;
@@ -69,11 +69,11 @@ final class Candidacy {
 
   /// Creates a candidacy without starting it.
   ///
-  /// @param serve the callback to run on the candidacy's thread at the start of each term
-  Candidacy(String name, Lookup lookup, Consumer<Term> serve) {
+  /// @param onElected the callback to run on the candidacy's thread at the start of each term
+  Candidacy(String name, Lookup lookup, Consumer<Term> onElected) {
     this.name = name;
     this.lookup = lookup;
-    this.serve = serve;
+    this.onElected = onElected;
     // Use a platform thread, because the application's code runs on it. A long computation on a
     // virtual thread would occupy a shared carrier thread.
     this.thread = Thread.ofPlatform().daemon().name("dcore-" + name).unstarted(this::run);
@@ -100,7 +100,7 @@ final class Candidacy {
         LOG.error("This instance is no longer a candidate for {}", name, e);
       }
     } finally {
-      over.complete(null);
+      ended.complete(null);
     }
   }
 
@@ -128,14 +128,14 @@ final class Candidacy {
       LOG.warn("This instance cannot lead {}: {}", name, failure.getMessage());
     } else {
       LOG.atLevel(warned || hasResigned() ? Level.DEBUG : Level.WARN)
-          .log("The election of {} failed, and is retried: {}", name, failure.getMessage());
+          .log("The election of {} failed and will be retried: {}", name, failure.getMessage());
     }
     warned = true;
   }
 
   /// Records the new term. Returns false if the candidacy has resigned in the meantime.
   private synchronized boolean begin(Term newTerm) {
-    boolean _ = Thread.interrupted(); // A pending interrupt would abort the release.
+    boolean _ = Thread.interrupted(); // Clear the flag, or releasing the leadership would fail.
     term = newTerm;
     return !resigned;
   }
@@ -148,15 +148,15 @@ final class Candidacy {
           LOG.warn("This instance has lost the leadership of {}", name);
         });
     try {
-      serve.accept(newTerm);
+      onElected.accept(newTerm);
       return true;
     } catch (Throwable e) {
       newTerm.end();
-      LOG.error("This instance gives up the leadership of {} after a failure", name, e);
+      LOG.error("This instance is giving up the leadership of {} after a failure", name, e);
       return false;
     } finally {
       newTerm.awaitEnd();
-      boolean _ = Thread.interrupted(); // Only a resignation may end the candidacy.
+      boolean _ = Thread.interrupted(); // Clear the flag, or the campaign loop would exit.
     }
   }
 
@@ -184,26 +184,28 @@ final class Candidacy {
 
   /// Returns a future that completes when the candidacy has resigned and no longer holds the
   /// leadership.
-  CompletableFuture<Void> over() {
-    return over;
+  CompletableFuture<Void> ended() {
+    return ended;
   }
 
-  /// Whether the work of a term is running.
+  /// Returns whether the application is running work as the leader.
   synchronized boolean isWorking() {
     return term != null && term.worker() != null;
   }
 
-  /// Returns a future that completes when all the candidacies are [over][#over]. The future does
-  /// not wait for a candidacy whose application code is itself shutting the application down. That
-  /// code is blocked until the shutdown completes, so waiting for it would deadlock.
-  static CompletableFuture<Void> whenOver(Collection<Candidacy> all) {
+  /// Returns a future that completes when all the candidacies have ended.
+  ///
+  /// A leader's work may itself shut the application down, for example by calling `System.exit`.
+  /// That call blocks until the shutdown completes. To avoid a deadlock, the future does not wait
+  /// for such a candidacy.
+  static CompletableFuture<Void> whenEnded(Collection<Candidacy> candidacies) {
     Thread caller = Thread.currentThread();
     return CompletableFuture.allOf(
-        all.stream().map(each -> each.whenOver(caller)).toArray(CompletableFuture<?>[]::new));
+        candidacies.stream().map(each -> each.whenEnded(caller)).toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<Void> whenOver(Thread caller) {
-    CompletableFuture<Void> done = over.copy();
+  private CompletableFuture<Void> whenEnded(Thread caller) {
+    CompletableFuture<Void> done = ended.copy();
     Runnable watch =
         () -> {
           try {
@@ -220,9 +222,9 @@ final class Candidacy {
   /// Whether the application's code is waiting for a shutdown in progress. Neither Spring nor the
   /// JVM reports that, so this inspects the thread's stack.
   private boolean isStopping(Thread caller) {
-    Thread code = applicationThread();
-    return code.equals(caller)
-        || Stream.of(code.getStackTrace())
+    Thread worker = applicationThread();
+    return worker.equals(caller)
+        || Stream.of(worker.getStackTrace())
             .anyMatch(
                 call ->
                     SHUTDOWN_METHODS.contains(call.getClassName() + "." + call.getMethodName()));

@@ -26,7 +26,7 @@ final class Codecs {
   private Codecs() {}
 
   /// Returns the codec that the application has configured.
-  static Codec chosen(ApplicationContext context) {
+  static Codec configured(ApplicationContext context) {
     String propertyValue =
         Binder.get(context.getEnvironment())
             .bind(PROPERTY, Bindable.of(String.class))
@@ -50,7 +50,7 @@ final class Codecs {
           "set dcore.codec to jackson or to the name of such a bean");
     } else if (!ClassUtils.isPresent(
         "dev.dcore.jackson.JacksonCodec", Codecs.class.getClassLoader())) {
-      throw new Misconfigured("dcore.codec=jackson needs its library", "add dcore-jackson");
+      throw new Misconfigured("dcore.codec=jackson requires a dependency that is missing", "add dcore-jackson");
     }
     return WithJackson.codec(beans);
   }

@@ -68,7 +68,7 @@ public final class DcoreAutoConfiguration {
               .orElseGet(() -> true),
           binder
               .bind("dcore.client", DcoreProperties.Client.class)
-              .map(DcoreProperties.Client::chosen)
+              .map(DcoreProperties.Client::isConfigured)
               .orElseGet(() -> false));
     }
   }
@@ -85,7 +85,7 @@ public final class DcoreAutoConfiguration {
     }
 
     @Bean(BEAN)
-    @Lazy(false) // The other members count on this one, whether or not a bean uses it.
+    @Lazy(false) // The cluster needs this member even if no bean uses it.
     Node dcore(
         DcoreProperties properties,
         List<Application> applications,
@@ -94,8 +94,8 @@ public final class DcoreAutoConfiguration {
         ConfigurableApplicationContext context)
         throws InterruptedException {
       prepare(Mode.MEMBER, properties, context.getBeanFactory());
-      Codec codec = Codecs.chosen(context);
-      Consumer<NodeBuilder> all =
+      Codec codec = Codecs.configured(context);
+      Consumer<NodeBuilder> configure =
           builder -> {
             builder.codec(codec);
             applications.forEach(builder::application);
@@ -105,7 +105,7 @@ public final class DcoreAutoConfiguration {
           new MemberStart(
                   properties.start(context.getEnvironment()),
                   context.getEnvironment()::getProperty,
-                  all,
+                  configure,
                   temporary)
               .start();
       LOG.info(
@@ -113,8 +113,8 @@ public final class DcoreAutoConfiguration {
           node.name(),
           node.address(),
           node.dataDirectory().toAbsolutePath());
-      // Tell the other members as soon as the shutdown begins. If all instances stop at once, those
-      // that finish first then keep running until the slower ones no longer need a quorum.
+      // Announce the shutdown to the other members as soon as it begins. When all instances stop at
+      // once, this makes the faster instances stay up, so that the slower ones still have a quorum.
       context.addApplicationListener(
           event -> {
             if (event instanceof ContextClosedEvent && event.getSource().equals(context)) {
@@ -139,7 +139,7 @@ public final class DcoreAutoConfiguration {
             "dcore.client makes this instance a client, but only a member runs an Application",
             "remove either dcore.client or the beans of that type");
       }
-      Codec codec = Codecs.chosen(context);
+      Codec codec = Codecs.configured(context);
       DcoreClient client =
           ClientStart.start(properties.start(context.getEnvironment())).withCodec(codec);
       return Readiness.await(client, properties.startTimeout());
@@ -147,14 +147,14 @@ public final class DcoreAutoConfiguration {
   }
 
   private static void prepare(
-      Mode built, DcoreProperties properties, ConfigurableListableBeanFactory beans) {
+      Mode beanMode, DcoreProperties properties, ConfigurableListableBeanFactory beans) {
     requireSupported(SpringBootVersion.getVersion());
     // With Spring's AOT processing, the mode was chosen at build time, and the properties may have
     // changed since.
-    if (built != Mode.of(properties.enabled(), properties.client().chosen())) {
+    if (beanMode != Mode.of(properties.enabled(), properties.client().isConfigured())) {
       throw new Misconfigured(
           "The application was built as a "
-              + built.name().toLowerCase(Locale.ROOT)
+              + beanMode.name().toLowerCase(Locale.ROOT)
               + ", which contradicts dcore.enabled or dcore.client",
           "give Spring's AOT processing the same values of these properties");
     }

@@ -13,12 +13,12 @@ import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/// Provides Actuator's health indicator `dcore`, with one component for each [Dcore] if there are
-/// several.
+/// Registers the `dcore` health indicator with Spring Boot Actuator. If there are several [Dcore]
+/// beans, the indicator has a component for each.
 ///
 /// The indicator is not in the liveness group, because a restart would not restore a quorum. It is
-/// not in the readiness group either, because the first instance of a new cluster could then not
-/// become ready before the others start.
+/// not in the readiness group either. The first instance of a new cluster has no quorum, so a
+/// deployment that waits for it to be ready would never start the others.
 @Internal
 @AutoConfiguration(after = DcoreAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)

@@ -21,9 +21,9 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
 import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/// Provides Spring Integration's [LockRegistry], and runs an election for each of
-/// `dcore.leader.roles`. A [Candidate] bean for one of these roles is notified when leadership is
-/// granted or revoked.
+/// Provides Spring Integration's [LockRegistry], and runs a leader election for each role listed in
+/// the property `dcore.leader.roles`. If the application has a [Candidate] bean for such a role,
+/// the bean is notified when leadership is granted or revoked.
 @Internal
 @AutoConfiguration(after = DcoreAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
@@ -51,11 +51,12 @@ public final class DcoreIntegrationAutoConfiguration {
     List<Candidate> candidates = new ArrayList<>();
     for (String role : properties.leader().roles().stream().distinct().toList()) {
       if (properties.enabled()) {
+        // Reject a role that contains an unresolved placeholder.
         var _ = StartProperties.resolved("dcore.leader.roles", role);
       }
       Misconfigured.check("dcore.leader.roles", () -> Elections.requireName(role));
-      List<Candidate> own = beans.stream().filter(each -> each.getRole().equals(role)).toList();
-      candidates.addAll(own.isEmpty() ? List.of(new DefaultCandidate(role, role)) : own);
+      List<Candidate> roleCandidates = beans.stream().filter(each -> each.getRole().equals(role)).toList();
+      candidates.addAll(roleCandidates.isEmpty() ? List.of(new DefaultCandidate(role, role)) : roleCandidates);
     }
     return new LeaderRoles(
         elections,

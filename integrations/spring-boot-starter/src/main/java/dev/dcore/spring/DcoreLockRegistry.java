@@ -45,7 +45,7 @@ public final class DcoreLockRegistry implements LockRegistry<FencedLock> {
     }
   }
 
-  @SuppressWarnings("JavaUtilDate") // Its own text depends on the instance's time zone.
+  @SuppressWarnings("JavaUtilDate") // Date.toString() is avoided: it depends on the time zone.
   private static String text(Object key) {
     return switch (key) {
       case CharSequence _, Character _, Number _, Boolean _, UUID _ -> key.toString();
@@ -64,15 +64,15 @@ public final class DcoreLockRegistry implements LockRegistry<FencedLock> {
   /// Formats a record as a lock name. Each field is preceded by its length, so that different
   /// records never share a lock.
   private static String textOfFields(Record record) {
-    StringBuilder all = new StringBuilder(record.getClass().getSimpleName());
+    StringBuilder name = new StringBuilder(record.getClass().getSimpleName());
     for (RecordComponent field : record.getClass().getRecordComponents()) {
       Method accessor = field.getAccessor();
       ReflectionUtils.makeAccessible(accessor);
       Object value = ReflectionUtils.invokeMethod(accessor, record);
       String text = value == null ? "" : text(value);
-      all.append('-').append(value == null ? "" : text.length() + "." + text);
+      name.append('-').append(value == null ? "" : text.length() + "." + text);
     }
-    return all.toString();
+    return name.toString();
   }
 
   private FencedLock lock(String name) {

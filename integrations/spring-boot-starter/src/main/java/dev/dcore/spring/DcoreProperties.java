@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
 
-/// The properties below `dcore`. IDEs show the descriptions as plain text.
+/// The `dcore.*` configuration properties. IDEs show the descriptions as plain text.
 ///
 /// @param enabled Whether to start a member or a client, and to take part in elections.
 /// @param name Name of this instance, unique in the cluster. A member's default is the host name
@@ -27,16 +27,16 @@ import org.springframework.core.env.Environment;
 ///   host name stands for all of its addresses.
 /// @param expect Number of instances that bootstrap the replicated store. Required with seeds,
 ///   unless another coordinator is set. 0 leaves the choice of voters to a NodeCustomizer.
-/// @param bind HOST:PORT to listen on. The default is the port of the seeds, at the address from
-///   which this machine reaches them.
+/// @param bind HOST:PORT to listen on. The default is the local address that routes to the seeds,
+///   with the same port as the seeds.
 /// @param advertise HOST:PORT at which other members reach this one, if it differs from the bind
 ///   address.
 /// @param dataDirectory Directory for the member's identity and data, which must persist. The
 ///   default is .dcore/NAME.
 /// @param cluster Label of the cluster. Members with different labels do not join each other.
-/// @param transport Transport between members, the same on all of them.
+/// @param transport Transport between members. All members must use the same one.
 /// @param storageEngine Storage engine of the replica: memory, or rocksdb with dcore-adapters. The
-///   default is the engine used last, at first memory.
+///   default is the previously used engine, or memory on the first start.
 /// @param tags Tags that this member publishes to the others.
 /// @param admin HOST:PORT at which to serve the admin API, which the dcore command uses. Port 0
 ///   picks a free port. Off by default.
@@ -47,7 +47,7 @@ import org.springframework.core.env.Environment;
 /// @param insecure Whether to allow non-loopback addresses without a certificate. Anyone on the
 ///   network can then read and forge messages.
 /// @param coordinator System that stores keys and locks. etcd and zookeeper need dcore-adapters.
-/// @param endpoints HOST:PORT of each server of the coordinator etcd or zookeeper.
+/// @param endpoints HOST:PORT of each etcd or ZooKeeper server, if that is the coordinator.
 /// @param startTimeout How long startup waits for the cluster to be ready. The application then
 ///   starts anyway, so that instances can start one after another.
 /// @param stopTimeout How long a member waits at shutdown for running handlers before it interrupts
@@ -80,50 +80,50 @@ public record DcoreProperties(
   /// component would change a constructor that has already been released.
   static final String SHARED_KEYS = "dcore.shared-keys";
 
-  /// Treats an empty value as absent, because a Spring profile can override a property but cannot
-  /// remove it.
+  /// Treats empty values as unset. A Spring profile cannot remove a property, so overriding it with
+  /// an empty value is the only way to unset it.
   public DcoreProperties {
-    name = given(name);
-    seeds = given(seeds);
-    bind = given(bind);
-    advertise = given(advertise);
-    dataDirectory = given(dataDirectory);
-    cluster = Objects.requireNonNullElse(given(cluster), CLUSTER);
+    name = blankToNull(name);
+    seeds = withoutBlanks(seeds);
+    bind = blankToNull(bind);
+    advertise = blankToNull(advertise);
+    dataDirectory = blankToNull(dataDirectory);
+    cluster = Objects.requireNonNullElse(blankToNull(cluster), CLUSTER);
     storageEngine = keyword(storageEngine);
-    admin = given(admin);
-    credentials = given(credentials);
-    joinToken = given(joinToken);
+    admin = blankToNull(admin);
+    credentials = blankToNull(credentials);
+    joinToken = blankToNull(joinToken);
     coordinator = Objects.requireNonNullElse(keyword(coordinator), RAFT);
-    endpoints = given(endpoints);
+    endpoints = withoutBlanks(endpoints);
   }
 
   /// Converts these properties to the form that is used to start a member or a client.
   StartProperties start(Environment environment) {
-    Map<String, @Nullable Object> all = new HashMap<>();
-    all.put("name", name);
-    all.put("seeds", String.join(",", seeds));
-    all.put("expect", expect);
-    all.put("bind", bind);
-    all.put("advertise", advertise);
-    all.put("data-directory", dataDirectory);
-    all.put("cluster", cluster);
-    all.put("transport", transport.name());
-    all.put("storage-engine", storageEngine);
-    tags.forEach((tag, value) -> all.put(StartProperties.TAG + tag, value));
-    all.put("admin", admin);
-    all.put("credentials", credentials);
-    all.put("join-token", joinToken);
-    all.put("insecure", insecure);
-    all.put("coordinator", coordinator);
-    all.put("endpoints", String.join(",", endpoints));
-    all.put("shared-keys", Binder.get(environment).bind(SHARED_KEYS, String.class).orElse(""));
-    all.put("stop-timeout", stopTimeout);
-    all.put("client.agents", String.join(",", client.agents()));
-    all.put("client.token", client.token());
-    all.put("client.authority", client.authority());
-    all.put("client.directory", client.directory());
+    Map<String, @Nullable Object> values = new HashMap<>();
+    values.put("name", name);
+    values.put("seeds", String.join(",", seeds));
+    values.put("expect", expect);
+    values.put("bind", bind);
+    values.put("advertise", advertise);
+    values.put("data-directory", dataDirectory);
+    values.put("cluster", cluster);
+    values.put("transport", transport.name());
+    values.put("storage-engine", storageEngine);
+    tags.forEach((tag, value) -> values.put(StartProperties.TAG + tag, value));
+    values.put("admin", admin);
+    values.put("credentials", credentials);
+    values.put("join-token", joinToken);
+    values.put("insecure", insecure);
+    values.put("coordinator", coordinator);
+    values.put("endpoints", String.join(",", endpoints));
+    values.put("shared-keys", Binder.get(environment).bind(SHARED_KEYS, String.class).orElse(""));
+    values.put("stop-timeout", stopTimeout);
+    values.put("client.agents", String.join(",", client.agents()));
+    values.put("client.token", client.token());
+    values.put("client.authority", client.authority());
+    values.put("client.directory", client.directory());
     Map<String, String> texts = new HashMap<>();
-    all.forEach((property, value) -> texts.put(property, Objects.toString(value, "")));
+    values.forEach((property, value) -> texts.put(property, Objects.toString(value, "")));
     return new StartProperties(texts);
   }
 
@@ -141,14 +141,14 @@ public record DcoreProperties(
       @Nullable String authority,
       @Nullable String directory) {
     public Client {
-      agents = given(agents);
-      token = given(token);
-      authority = given(authority);
-      directory = given(directory);
+      agents = withoutBlanks(agents);
+      token = blankToNull(token);
+      authority = blankToNull(authority);
+      directory = blankToNull(directory);
     }
 
     // Returns whether any client property is set.
-    boolean chosen() {
+    boolean isConfigured() {
       return !agents.isEmpty() || token != null || authority != null || directory != null;
     }
 
@@ -163,26 +163,26 @@ public record DcoreProperties(
   /// method.
   ///
   /// @param roles Spring Integration roles for which this instance is a candidate.
-  /// @param lease How long it takes for another instance to take over the roles and scheduled
-  ///   methods after their leader has died or been cut off. From 2s to 366d.
+  /// @param lease Duration of a leader's lease, from 2s to 366d. If the leader dies or loses
+  ///   contact with the cluster, another instance takes over after this time.
   public record Leader(@DefaultValue List<String> roles, @DefaultValue("10s") Duration lease) {
     public Leader {
       roles = StartProperties.elements(roles);
     }
   }
 
-  private static @Nullable String given(@Nullable String value) {
+  private static @Nullable String blankToNull(@Nullable String value) {
     return value == null || StartProperties.unquoted(value).isEmpty() ? null : value.strip();
   }
 
-  private static List<String> given(List<String> values) {
-    return values.stream().filter(each -> given(each) != null).map(String::strip).toList();
+  private static List<String> withoutBlanks(List<String> values) {
+    return values.stream().filter(each -> blankToNull(each) != null).map(String::strip).toList();
   }
 
-  /// Converts a value to lower case, or to null if it is empty. These values look like enum
-  /// constants to users, and Spring ignores the case of those.
+  /// Converts a value to lower case, or to null if it is empty. This makes values such as `rocksdb`
+  /// case-insensitive, like Spring's enum properties.
   private static @Nullable String keyword(@Nullable String value) {
-    return value == null ? null : given(value.toLowerCase(Locale.ROOT));
+    return value == null ? null : blankToNull(value.toLowerCase(Locale.ROOT));
   }
 
   /// Omits the tokens.

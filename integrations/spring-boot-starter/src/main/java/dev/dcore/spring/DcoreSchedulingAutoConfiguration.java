@@ -42,19 +42,20 @@ public final class DcoreSchedulingAutoConfiguration {
     return DcoreSchedulingAutoConfiguration::replaceProcessor;
   }
 
+  /// Replaces Spring's processor of `@Scheduled` with a subclass that supports `@OnOneInstance`.
   private static void replaceProcessor(BeanDefinitionRegistry registry) {
     if (registry.containsBeanDefinition(PROCESSOR)
-        && isSprings(registry.getBeanDefinition(PROCESSOR))) {
-      RootBeanDefinition ours = new RootBeanDefinition(OneInstanceProcessor.class);
-      ours.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+        && isStandardProcessor(registry.getBeanDefinition(PROCESSOR))) {
+      RootBeanDefinition replacement = new RootBeanDefinition(OneInstanceProcessor.class);
+      replacement.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
       registry.removeBeanDefinition(PROCESSOR);
-      registry.registerBeanDefinition(PROCESSOR, ours);
+      registry.registerBeanDefinition(PROCESSOR, replacement);
     }
   }
 
-  /// Whether this is Spring's standard processor, from `@EnableScheduling` or its XML form, rather
-  /// than one that the application has customized.
-  private static boolean isSprings(BeanDefinition processor) {
+  /// Returns whether the definition is Spring's standard processor, as registered by
+  /// `@EnableScheduling` or its XML equivalent. Returns false if the application has customized it.
+  private static boolean isStandardProcessor(BeanDefinition processor) {
     return processor instanceof AnnotatedBeanDefinition annotated
         ? annotated.getMetadata().getClassName().equals(SchedulingConfiguration.class.getName())
         : ScheduledAnnotationBeanPostProcessor.class.getName().equals(processor.getBeanClassName())

@@ -55,8 +55,8 @@ public final class DcoreWorkersAutoConfiguration {
     return new HandlerBeans(context, beans);
   }
 
-  /// Exempts subscriptions from global lazy initialization. One that is explicitly marked lazy
-  /// still starts on demand.
+  /// Exempts subscription beans from global lazy initialization. A bean that is explicitly marked
+  /// lazy is still created on demand.
   @Bean
   static LazyInitializationExcludeFilter dcoreEagerSubscriptions() {
     return (_, definition, type) ->

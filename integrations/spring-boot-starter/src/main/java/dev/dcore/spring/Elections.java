@@ -22,9 +22,11 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the leader elections for the application's roles and scheduled methods. Thread-safe.
 ///
-/// The elections use their own store session, for two reasons. Its lease can be configured
-/// separately. And if a leader's work is still running when the context closes, the lease can be
-/// left to expire instead of being released.
+/// The elections use a separate session with the key-value store, for two reasons:
+///
+/// - The session's lease can be configured independently.
+/// - If a leader's work is still running when the context closes, the session can be abandoned. No
+///   other instance then takes over until the lease expires.
 final class Elections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Elections.class);
 
@@ -51,6 +53,8 @@ final class Elections implements AutoCloseable {
   private @Nullable LinearizableStore session;
   private boolean closed;
 
+  /// Validates the lease. No election starts until `enter` is called.
+  ///
   /// @param dcore the application's `Dcore` bean (the primary one, if there are several), or null
   ///   if there is no such bean
   Elections(@Nullable Dcore dcore, DcoreProperties properties) {
@@ -76,15 +80,15 @@ final class Elections implements AutoCloseable {
 
   /// Makes this instance a candidate in the named election.
   ///
-  /// @param serve the work to do each time this instance becomes the leader
+  /// @param onElected the work to do each time this instance becomes the leader
   /// @return the candidacy, or empty if `dcore.enabled` is false. The instance then never leads
-  Optional<Candidacy> enter(String name, Consumer<Term> serve) {
-    return enter(name, store -> store.election(name), serve);
+  Optional<Candidacy> enter(String name, Consumer<Term> onElected) {
+    return enter(name, store -> store.election(name), onElected);
   }
 
   /// Like [#enter(String, Consumer)], with a function that creates a custom election.
   Optional<Candidacy> enter(
-      String name, Function<LinearizableStore, Election> election, Consumer<Term> serve) {
+      String name, Function<LinearizableStore, Election> election, Consumer<Term> onElected) {
     if (!enabled) {
       LOG.warn("dcore.enabled is false, so this instance never leads {}", name);
       return Optional.empty();
@@ -105,9 +109,9 @@ final class Elections implements AutoCloseable {
           "The election of " + name + " needs a store that the members share, with consensus",
           "set dcore.expect, or dcore.coordinator to etcd or zookeeper");
     }
-    Candidacy candidacy = new Candidacy(name, () -> election.apply(session()), serve);
+    Candidacy candidacy = new Candidacy(name, () -> election.apply(session()), onElected);
     candidacies.add(candidacy);
-    var _ = candidacy.over().thenRun(() -> candidacies.remove(candidacy));
+    var _ = candidacy.ended().thenRun(() -> candidacies.remove(candidacy));
     candidacy.start();
     return Optional.of(candidacy);
   }
@@ -138,20 +142,20 @@ final class Elections implements AutoCloseable {
   @Override
   public void close() {
     candidacies.forEach(Candidacy::abort);
-    boolean over = awaitCandidaciesEnded();
+    boolean ended = awaitCandidaciesEnded();
     synchronized (this) {
       closed = true;
-      if (session != null && over) {
+      if (session != null && ended) {
         // The code that is closing the application may itself be a leader's work. Keep the session
         // open until that work returns.
         CompletableFuture<?>[] working =
             candidacies.stream()
                 .filter(Candidacy::isWorking)
-                .map(Candidacy::over)
+                .map(Candidacy::ended)
                 .toArray(CompletableFuture<?>[]::new);
         var _ = CompletableFuture.allOf(working).thenRun(session::close);
       } else if (session != null) {
-        LOG.warn("Work still runs after its interrupt, so its leadership is left to expire");
+        LOG.warn("A leader's work is still running after an interrupt, so its lease is left to expire");
         session.abandon();
       }
     }
@@ -160,7 +164,7 @@ final class Elections implements AutoCloseable {
   /// Waits briefly for all candidacies to end, and returns whether they did. The wait is
   /// uninterruptible, because giving up early would make successors wait for the lease to expire.
   private boolean awaitCandidaciesEnded() {
-    return Candidacy.whenOver(candidacies)
+    return Candidacy.whenEnded(candidacies)
         .handle((_, failure) -> failure == null)
         .completeOnTimeout(false, CLEANUP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
         .join();

@@ -23,11 +23,11 @@ class ElectionsConfiguration {
 
   /// Creates the bean that runs the leader elections.
   ///
-  /// @param all not used by the method. Declaring this dependency makes Spring close this bean
-  ///   before it closes any `Dcore` bean
+  /// @param dcoreBeans not used by the method. Declaring this dependency makes Spring close this
+  ///   bean before it closes any `Dcore` bean
   @Bean
   Elections dcoreElections(
-      DcoreProperties properties, ObjectProvider<Dcore> primary, List<Dcore> all) {
+      DcoreProperties properties, ObjectProvider<Dcore> primary, List<Dcore> dcoreBeans) {
     if (!properties.leader().roles().isEmpty()
         && !ClassUtils.isPresent("org.springframework.integration.leader.Candidate", null)) {
       throw new Misconfigured(

@@ -28,9 +28,10 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.util.ClassUtils;
 
-/// Ensures that each bean with a [JobWorker], [TopicSubscriber] or [OnOneInstance] method is
-/// instantiated, even if it is lazy, scoped or a prototype. Such a method runs only while its bean
-/// exists, and usually no other bean depends on it. Thread-safe.
+/// Ensures that each bean with a handler method is instantiated, even if it is lazy, scoped or a
+/// prototype. A handler method is one annotated with [JobWorker], [TopicSubscriber] or
+/// [OnOneInstance]. It runs only while its bean exists, and Spring would not create such a bean
+/// unless another bean used it. Thread-safe.
 final class HandlerBeans
     implements DestructionAwareBeanPostProcessor,
         SmartInitializingSingleton,
@@ -41,7 +42,7 @@ final class HandlerBeans
   /// The backoff for recreating a bean after its scope has destroyed it. Even the first attempt is
   /// delayed, because the scope may still be destroying other beans, and does not report when it
   /// has finished.
-  private static final BackoffPolicy RECREATION =
+  private static final BackoffPolicy RECREATE_BACKOFF =
       new BackoffPolicy(Duration.ofSeconds(1).toNanos(), Duration.ofSeconds(30).toNanos());
 
   private final ApplicationContext context;
@@ -55,8 +56,9 @@ final class HandlerBeans
   /// The beans that are created again when their scope destroys them.
   private final Set<String> scoped = ConcurrentHashMap.newKeySet();
 
-  /// The prototype instances that this class has created, by bean name. Each one runs its handlers
-  /// until the application creates an instance of that prototype.
+  /// Temporary instances of prototype beans, by bean name. This class creates them so that their
+  /// handlers run. It destroys a stand-in when the application creates its own instance of the
+  /// bean.
   private final Map<String, Object> standIns = new ConcurrentHashMap<>();
 
   HandlerBeans(ApplicationContext context, ConfigurableListableBeanFactory beans) {
@@ -68,7 +70,7 @@ final class HandlerBeans
     try {
       return !WorkerMethods.of(type).isEmpty() || !OneInstanceCheck.methodsOf(type).isEmpty();
     } catch (IllegalStateException | LinkageError _) {
-      return false; // A bean may be lazy because a class that it needs is missing.
+      return false; // A lazy bean may refer to classes that are not on the class path.
     }
   }
 
@@ -78,7 +80,7 @@ final class HandlerBeans
     try {
       return Objects.requireNonNullElse(beans.getType(name, false), Void.class);
     } catch (BeansException | IllegalStateException | LinkageError _) {
-      return Void.class; // As in hasHandlers.
+      return Void.class; // A lazy bean may refer to classes that are not on the class path.
     }
   }
 
@@ -102,7 +104,7 @@ final class HandlerBeans
             || isRefreshedSubscription(definition, type)) {
           create(name, definition);
         } else if (!Modifier.isFinal(type.getModifiers())) {
-          createIfSubtypeHandles(name, definition, type, classes);
+          createIfSubtypeHasHandlers(name, definition, type, classes);
         }
       }
     }
@@ -114,9 +116,9 @@ final class HandlerBeans
     return "refresh".equals(definition.getScope()) && Subscription.class.isAssignableFrom(type);
   }
 
-  /// Handles a bean whose declared type has no handler methods. Its factory may return a subtype
-  /// that has some, in which case the bean is created.
-  private void createIfSubtypeHandles(
+  /// Creates a bean whose declared type has no handler methods, if its factory may return a subtype
+  /// that does have them.
+  private void createIfSubtypeHasHandlers(
       String name, RootBeanDefinition definition, Class<?> type, BeanClasses classes) {
     Method factory = definition.getResolvedFactoryMethod();
     // With the prefix "&", Spring looks up a FactoryBean itself instead of its product.
@@ -126,13 +128,13 @@ final class HandlerBeans
     } else if (beans.containsSingleton(name)
         || (definition.getFactoryMethodName() == null
             && definition.getInstanceSupplier() == null)) {
-      return; // The declared type is its class.
+      return; // The declared type is already the bean's concrete class.
     }
     Class<?> origin = factory == null ? type : factory.getDeclaringClass();
     if (origin.getName().startsWith("org.springframework.") && origin != FactoryBean.class) {
       return;
     }
-    List<Class<?>> producedTypes = factory == null ? List.of() : classes.madeBy(factory, type);
+    List<Class<?>> producedTypes = factory == null ? List.of() : classes.possibleResultTypes(factory, type);
     if (producedTypes.stream().anyMatch(this::hasHandlersCached)) {
       create(name, definition);
     } else if (producedTypes.isEmpty()
@@ -140,10 +142,12 @@ final class HandlerBeans
       try {
         create(name, definition);
       } catch (BeansException | Misconfigured e) {
+        // The package scan was only a guess. Fail startup only if the bean turned out to have
+        // handlers, or is misconfigured.
         if (created.contains(name) || e.getCause() instanceof Misconfigured) {
           throw e;
         }
-        LOG.warn("{} cannot be created, so any worker or scheduled method of it is idle", name, e);
+        LOG.warn("{} cannot be created, so its worker and scheduled methods will not run", name, e);
       }
     }
   }
@@ -213,7 +217,7 @@ final class HandlerBeans
   private void recreate(String name) {
     try {
       for (int retries = 0;
-          !closed.await(RECREATION.pauseNanos(retries, Math::max), TimeUnit.NANOSECONDS);
+          !closed.await(RECREATE_BACKOFF.pauseNanos(retries, Math::max), TimeUnit.NANOSECONDS);
           retries++) {
         if (tryRecreate(name)) {
           return;
@@ -245,8 +249,8 @@ final class HandlerBeans
     }
   }
 
-  /// Stops recreating beans. Spring calls this even after a failed start, when it publishes no
-  /// [ContextClosedEvent].
+  /// Stops recreating beans. This also covers a failed start, after which Spring calls this method
+  /// but publishes no [ContextClosedEvent].
   @Override
   public synchronized void destroy() {
     closed.countDown();

@@ -30,15 +30,17 @@ final class HandlerMethod {
   private final String subject;
   private final Method method;
 
-  /// What each parameter receives: one of [#EXTRAS], or `Object` for the body.
-  private final List<Class<?>> roles = new ArrayList<>();
+  /// The kind of each parameter, in order: one of [#EXTRAS], or `Object.class` for the body.
+  private final List<Class<?>> parameterKinds = new ArrayList<>();
 
   private final Body body;
 
-  /// @param subject the description of the method with which each error message starts
+  /// Validates the method's signature, and determines the type of the body.
+  ///
+  /// @param subject a description of the method, used as the prefix of error messages
   /// @param owner the bean's class, used to resolve type variables in the method's parameters
-  /// @param declared the type in the bean's definition, used to resolve type variables that the
-  ///   class leaves open
+  /// @param declared the type in the bean's definition, which supplies the type arguments if
+  ///   `owner` is generic
   /// @param extras the parameter types allowed in addition to the body
   /// @throws Misconfigured if the method cannot be a handler
   HandlerMethod(
@@ -53,35 +55,37 @@ final class HandlerMethod {
     ResolvableType body = ResolvableType.forClass(byte[].class);
     for (int i = 0; i < method.getParameterCount(); i++) {
       ResolvableType type = parameter(method, i, owner, declared);
-      Class<?> role = EXTRAS.contains(type.toClass()) ? type.toClass() : Object.class;
-      if (roles.contains(role) || (role != Object.class && !extras.contains(role))) {
+      Class<?> kind = EXTRAS.contains(type.toClass()) ? type.toClass() : Object.class;
+      if (parameterKinds.contains(kind) || (kind != Object.class && !extras.contains(kind))) {
         throw new Misconfigured(
-            subject + " cannot get its parameter of type " + type.toClass().getSimpleName(),
+            subject + " has an unsupported or duplicate parameter of type " + type.toClass().getSimpleName(),
             "declare at most one each of: the body, "
                 + extras.stream().map(Class::getSimpleName).collect(Collectors.joining(", ")));
       }
-      if (role == Object.class) {
+      if (kind == Object.class) {
         body = type;
-      } else if (role == Job.class
-          && !roles.contains(Object.class)
+      } else if (kind == Job.class
+          && !parameterKinds.contains(Object.class)
           && type.getGeneric().resolve() != null) {
         body = type.getGeneric();
       }
-      roles.add(role);
+      parameterKinds.add(kind);
     }
     this.body = Body.of(body);
   }
 
   private static ResolvableType parameter(
       Method method, int index, Class<?> owner, ResolvableType declared) {
-    ResolvableType stated = declared.as(method.getDeclaringClass());
+    ResolvableType declaringType = declared.as(method.getDeclaringClass());
     return owner.getTypeParameters().length > 0
-            && stated.hasGenerics()
-            && !stated.hasUnresolvableGenerics()
-        ? ResolvableType.forType(method.getGenericParameterTypes()[index], stated)
+            && declaringType.hasGenerics()
+            && !declaringType.hasUnresolvableGenerics()
+        ? ResolvableType.forType(method.getGenericParameterTypes()[index], declaringType)
         : ResolvableType.forMethodParameter(method, index, owner);
   }
 
+  /// Checks that the method is `void`, and neither `@Async` nor a Kotlin suspending function.
+  ///
   /// @throws Misconfigured if the method may return before its work is done
   static void requireSynchronous(String subject, Class<?> owner, Method method) {
     if (KotlinDetector.isSuspendingFunction(method)) {
@@ -105,18 +109,22 @@ final class HandlerMethod {
   }
 
   boolean takes(Class<?> extra) {
-    return roles.contains(extra);
+    return parameterKinds.contains(extra);
   }
 
-  /// Calls the method of one bean.
+  /// A handler method that is bound to a bean.
   @FunctionalInterface
   interface Bound {
+    /// Invokes the method.
+    ///
     /// @param extras an object for each parameter other than the body
-    /// @throws Exception what the method throws
+    /// @throws Exception if the method throws
     void call(@Nullable Object body, Object... extras) throws Exception;
   }
 
-  /// @param bean the bean as it is injected, including its proxy
+  /// Binds the method to a bean.
+  ///
+  /// @param bean the bean, or its proxy if it has one
   /// @throws Misconfigured if the proxy cannot forward the call
   Bound bind(Object bean) {
     Method invocable;
@@ -131,17 +139,17 @@ final class HandlerMethod {
     ReflectionUtils.makeAccessible(invocable);
     return (body, extras) -> {
       try {
-        invocable.invoke(bean, roles.stream().map(role -> argument(role, body, extras)).toArray());
+        invocable.invoke(bean, parameterKinds.stream().map(kind -> argument(kind, body, extras)).toArray());
       } catch (InvocationTargetException e) {
         ReflectionUtils.rethrowException(e.getTargetException());
       }
     };
   }
 
-  private static @Nullable Object argument(Class<?> role, @Nullable Object body, Object[] extras) {
-    return role == Object.class
+  private static @Nullable Object argument(Class<?> kind, @Nullable Object body, Object[] extras) {
+    return kind == Object.class
         ? body
-        : Arrays.stream(extras).filter(role::isInstance).findFirst().orElseThrow();
+        : Arrays.stream(extras).filter(kind::isInstance).findFirst().orElseThrow();
   }
 
   private Misconfigured unreachable(@Nullable Throwable cause) {

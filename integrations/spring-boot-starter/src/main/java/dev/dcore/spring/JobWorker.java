@@ -23,8 +23,9 @@ import java.lang.annotation.Target;
 ///
 /// - the job's body, decoded to the parameter's type
 /// - the [dev.dcore.node.Job], with its number, attempt and fencing token
-/// - a [dev.dcore.node.TextTransaction] of the store, which also acknowledges the job, so that its
-///   writes take effect exactly once. After a conflict the method is called again
+/// - a [dev.dcore.node.TextTransaction] on the key-value store. The job is acknowledged in the same
+///   transaction, so the writes take effect exactly once. If the transaction conflicts, the method
+///   is called again
 ///
 /// Text attributes may contain `${…}` placeholders and `#{…}` expressions.
 @Api
@@ -42,8 +43,8 @@ public @interface JobWorker {
   /// it is not empty, it overrides the numeric attribute.
   String concurrencyString() default "";
 
-  /// How long other workers must wait before they can take over a job whose instance has died, such
-  /// as `2m`. The minimum is one second, and the default is 30 seconds. It does not limit how long
-  /// the method may run.
+  /// The time after which another worker can take over a job if this instance dies, for example
+  /// `2m`. The minimum is one second, and the default is 30 seconds. It does not limit how long the
+  /// method may run.
   String visibilityTimeout() default "";
 }

@@ -27,7 +27,8 @@ public final class LeaderContext implements Context {
     return term.isOpen();
   }
 
-  /// Ends this term. The instance becomes a candidate again, behind those that are waiting.
+  /// Gives up the leadership. This instance rejoins the election at the back of the queue of
+  /// candidates.
   @Override
   public void yield() {
     term.abort();

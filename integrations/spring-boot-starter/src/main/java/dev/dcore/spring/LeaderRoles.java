@@ -55,7 +55,7 @@ final class LeaderRoles implements SmartLifecycle {
     AtomicBoolean granted = new AtomicBoolean();
     CompletableFuture<Void> endpointStopper =
         CompletableFuture.runAsync(
-            () -> stopEndpointsAtOverrun(role, term),
+            () -> stopEndpointsIfCallbackOverruns(role, term),
             Thread.ofVirtual().name("dcore-role-" + role)::start);
     try {
       term.run(
@@ -77,7 +77,7 @@ final class LeaderRoles implements SmartLifecycle {
   /// Stops the role's endpoints if the leadership term ends while an `onGranted` callback or
   /// listener is still running. Normally the revocation event stops them. But that event is
   /// published only after the callback returns, which can take long if it ignores its interrupt.
-  private void stopEndpointsAtOverrun(String role, Term term) {
+  private void stopEndpointsIfCallbackOverruns(String role, Term term) {
     try {
       if (term.awaitOverrun()) {
         endpoints.ifAvailable(controller -> controller.stopLifecyclesInRole(role));
@@ -121,7 +121,7 @@ final class LeaderRoles implements SmartLifecycle {
   public void stop(Runnable callback) {
     running = false;
     candidacies.forEach(Candidacy::abort);
-    var _ = Candidacy.whenOver(candidacies).thenRun(callback);
+    var _ = Candidacy.whenEnded(candidacies).thenRun(callback);
   }
 
   @Override

@@ -39,7 +39,8 @@ public @interface OnOneInstance {
   /// default is `APPLICATION/BEAN.METHOD`, or `BEAN.METHOD` if `spring.application.name` is not
   /// set.
   ///
-  /// Before you rename the application, bean or method, set this attribute to the old default.
-  /// Otherwise old and new instances both run the method.
+  /// Renaming the application, bean or method changes the default. In that case, set this attribute
+  /// to the old name. Otherwise old and new instances hold separate elections during an upgrade,
+  /// and both run the method.
   String value() default "";
 }

@@ -96,14 +96,15 @@ final class OneInstanceProcessor extends ScheduledAnnotationBeanPostProcessor {
     }
     String cron = resolve(SCHEDULE.get().cron());
     if (cron.equals(Scheduled.CRON_DISABLED)) {
-      return originalTask; // It is never called here, so this instance must not lead.
+      return originalTask; // Disabled on this instance, so stay out of the election.
     }
     ScheduledJobs scheduledJobs = Objects.requireNonNull(beans).getBean(ScheduledJobs.class);
     jobs = scheduledJobs;
     String explicitName = annotation.value().isEmpty() ? null : resolve(annotation.value());
     ScheduledJob job = scheduledJobs.job(explicitName, BEAN_NAME.get(), target, method);
-    // Wrap the work in a ScheduledMethodRunnable, so that the qualifier selects the scheduler. The
-    // wrapper records no metrics: `originalTask` already does, and skipped calls should not count.
+    // Wrap the work in a ScheduledMethodRunnable, from which Spring reads the qualifier that
+    // selects the scheduler. The wrapper records no metrics, because `originalTask` records them
+    // whenever the method actually runs.
     UnaryOperator<Runnable> asTask =
         work ->
             new ScheduledMethodRunnable(target, method, qualifier, () -> ObservationRegistry.NOOP) {

@@ -53,9 +53,9 @@ final class Readiness {
       return Health.ready(node).reasons();
     }
     Dcore withTimeout = dcore instanceof DcoreClient client ? client.within(CLIENT_TIMEOUT) : dcore;
-    // Read on another thread, because a client tries its agents one after another, which can take
-    // longer than a probe waits. The read is not interrupted on timeout, because it shares its
-    // connection with the application's calls.
+    // Read on another thread to enforce the overall timeout: a client tries its servers (agents)
+    // one after another, which can take longer than a health probe waits. Do not interrupt the read
+    // on timeout, because it shares its connection with the application's calls.
     FutureTask<?> read = new FutureTask<>(() -> withTimeout.keyValues().get(PROBE_KEY));
     Thread.ofVirtual().name("dcore-health").start(read);
     try {
@@ -66,13 +66,13 @@ final class Readiness {
         onReadFailure.accept(cause);
         return List.of(
             cause.code().isDenial()
-                ? "the client's token is withdrawn, expired or unknown (%s): %s"
+                ? "the client's token is revoked, expired or unknown (%s): %s"
                     .formatted(cause.sentence(), NEW_TOKEN_ADVICE)
                 : cause.sentence());
       }
       return List.of(String.valueOf(e.getCause()));
     } catch (TimeoutException _) {
-      return List.of("no agent answers a read: they are unreachable, or their store has no leader");
+      return List.of("no agent answered a read: the agents are unreachable, or the store has no leader");
     }
   }
 
@@ -89,7 +89,7 @@ final class Readiness {
         }
         requireRunning(dcore);
         if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
-          LOG.warn("The application starts before its cluster is ready: {}", problems.getFirst());
+          LOG.warn("The application is starting before its cluster is ready: {}", problems.getFirst());
           break;
         }
         Thread.sleep(POLL);

@@ -12,25 +12,39 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The stored run history of one [OnOneInstance] method. A *tick* is a time that a cron expression
-/// matches. `dcore schedules` reads the first of these keys:
+/// Stores the run history of one [OnOneInstance] method in the key-value store, so that a new
+/// leader can resume the method's schedule. A *tick* is a time that a cron expression matches.
+///
+/// Each method has two keys:
 ///
 /// ```text
-/// dcore/scheduled-run/NAME    the last run: STATE BEGAN ENDED TOKEN INSTANCE. STATE is running,
-///                             succeeded or failed. Before the first run it is none, and BEGAN is
-///                             when the method first had a leader. While running, ENDED = BEGAN
-/// dcore/scheduled/NAME        the latest tick that has begun: 2026-01-01T03:00:00Z
-/// dcore/scheduled-copy/NAME   COPY ORIGINAL: the latest tick that was copied to the unqualified
-///                             name, and the latest tick that really ran under that name
+/// dcore/scheduled/NAME        the latest tick whose run has started, such as 2026-01-01T03:00:00Z
+/// dcore/scheduled-run/NAME    the last run, as STATE BEGAN ENDED TOKEN INSTANCE
 /// ```
 ///
-/// Release 0.3 knows only the second key, and uses an [unqualified name][ScheduledName] that lacks
-/// the application's name. Each tick is therefore copied to the unqualified key, so that a rollback
-/// to 0.3 does not repeat the tick. Several applications may share that key. They ignore each
-/// other's copies, but skip a tick that really ran under the unqualified name.
+/// STATE is `running`, `succeeded` or `failed`. While a run is in progress, ENDED equals BEGAN.
+/// Before the first run, STATE is `none` and BEGAN is the time at which the first leader was
+/// elected. The command `dcore schedules` displays this record. A value that cannot be parsed is
+/// treated as absent.
 ///
-/// Nothing is copied if the access token has no permission for the unqualified name. A value that
-/// cannot be parsed counts as absent.
+/// ## Compatibility with release 0.3
+///
+/// NAME normally starts with the application's name. Release 0.3 stores its tick under an
+/// [unqualified name][ScheduledName], without that prefix. This class copies each tick to the old
+/// key, so that the tick does not run again after a rollback to 0.3. It also skips any tick that an
+/// old instance has already run.
+///
+/// Several applications can have the same unqualified name, and must not mistake each other's
+/// copies for runs of an old instance. A third key tells the two apart:
+///
+/// ```text
+/// dcore/scheduled-copy/UNQUALIFIED    COPY ORIGINAL
+/// ```
+///
+/// COPY is the latest tick that was copied to the old key. ORIGINAL is the latest tick that
+/// actually ran under the unqualified name.
+///
+/// Nothing is copied if the access token has no permission for the unqualified name.
 final class RunHistory {
   private static final Logger LOG = LoggerFactory.getLogger(RunHistory.class);
 
@@ -50,7 +64,7 @@ final class RunHistory {
   /// @param began the start of the last run
   /// @param ended the end of the last run
   /// @param since the time from which missed ticks are caught up. Earlier ones are skipped.
-  record Past(Instant tick, Instant began, Instant ended, Instant since) {}
+  record Snapshot(Instant tick, Instant began, Instant ended, Instant since) {}
 
   private final String runKey;
   private final String tickKey;
@@ -61,7 +75,7 @@ final class RunHistory {
   /// Whether ticks are also read and copied under the unqualified name.
   private volatile boolean copyingEnabled;
 
-  private interface Change<T> {
+  private interface TransactionBody<T> {
     T apply(TextTransaction keys, boolean copying) throws DcoreException, InterruptedException;
   }
 
@@ -74,10 +88,9 @@ final class RunHistory {
     this.copyingEnabled = name.isQualified();
   }
 
-  /// Reads the history, and writes an initial record if the method has none. Here and below,
-  /// `token` is the leader's fencing token.
-  Past open(Instant now, long token) throws DcoreException, InterruptedException {
-    String initialRecord = line(NONE, now, now, token);
+  /// Reads the history, and writes an initial record if the method has none.
+  Snapshot open(Instant now, long fencingToken) throws DcoreException, InterruptedException {
+    String initialRecord = line(NONE, now, now, fencingToken);
     return transact(
         (keys, copying) -> {
           Optional<String> stored = keys.get(runKey);
@@ -87,14 +100,14 @@ final class RunHistory {
           String run = stored.orElse(initialRecord);
           Instant tick = latestTick(keys, copying);
           return run.startsWith(NONE)
-              ? new Past(tick, NEVER, NEVER, time(run, 1))
-              : new Past(tick, time(run, 1), time(run, 2), time(run, 1));
+              ? new Snapshot(tick, NEVER, NEVER, parseTime(run, 1))
+              : new Snapshot(tick, parseTime(run, 1), parseTime(run, 2), parseTime(run, 1));
         });
   }
 
   /// Records the start of a run that was not triggered by a cron tick.
-  void begin(Instant began, long token) throws DcoreException, InterruptedException {
-    dcore.get().keyValues().put(runKey, running(began, token));
+  void begin(Instant began, long fencingToken) throws DcoreException, InterruptedException {
+    dcore.get().keyValues().put(runKey, running(began, fencingToken));
   }
 
   /// Records the start of the run for `tick`, and returns true. Returns false if a run for that
@@ -102,9 +115,9 @@ final class RunHistory {
   ///
   /// It is safe to retry with the same arguments if the outcome is unknown, because the retry
   /// recognizes the record of the first attempt.
-  boolean claim(Instant tick, Instant began, long token)
+  boolean claim(Instant tick, Instant began, long fencingToken)
       throws DcoreException, InterruptedException {
-    String run = running(began, token);
+    String run = running(began, fencingToken);
     Optional<Instant> conflictingTick =
         transact(
             (keys, copying) -> {
@@ -118,8 +131,8 @@ final class RunHistory {
                 return Optional.empty();
               }
               // Check whether an earlier attempt of this same claim wrote the record.
-              boolean own = latest.equals(tick) && keys.get(runKey).equals(Optional.of(run));
-              return own ? Optional.empty() : Optional.of(latest);
+              boolean isRetry = latest.equals(tick) && keys.get(runKey).equals(Optional.of(run));
+              return isRetry ? Optional.empty() : Optional.of(latest);
             });
     if (conflictingTick.isPresent() && conflictingTick.get().isAfter(tick.plus(SKEW_MAX))) {
       LOG.warn(
@@ -132,15 +145,15 @@ final class RunHistory {
   }
 
   /// Records the end of a run, unless a later leader has already begun another run.
-  void end(Instant began, Instant ended, long token, boolean succeeded)
+  void end(Instant began, Instant ended, long fencingToken, boolean succeeded)
       throws DcoreException, InterruptedException {
-    String run = line(succeeded ? "succeeded" : "failed", began, ended, token);
-    var _ = dcore.get().keyValues().compareAndSet(runKey, running(began, token), run);
+    String run = line(succeeded ? "succeeded" : "failed", began, ended, fencingToken);
+    var _ = dcore.get().keyValues().compareAndSet(runKey, running(began, fencingToken), run);
   }
 
   /// Runs `change` in a transaction. If permission is denied, retries without the keys of the
   /// unqualified name.
-  private <T> T transact(Change<T> change) throws DcoreException, InterruptedException {
+  private <T> T transact(TransactionBody<T> change) throws DcoreException, InterruptedException {
     if (copyingEnabled) {
       try {
         return dcore.get().keyValues().transact(keys -> change.apply(keys, true));
@@ -151,52 +164,52 @@ final class RunHistory {
       }
     }
     T result = dcore.get().keyValues().transact(keys -> change.apply(keys, false));
-    copyingEnabled =
-        false; // Only this success shows that the refusal concerned the unqualified name.
+    // The transaction succeeded without the old keys, so any denial above was caused by them.
+    copyingEnabled = false;
     return result;
   }
 
   private Instant latestTick(TextTransaction keys, boolean copying)
       throws DcoreException, InterruptedException {
-    Instant own = time(keys.get(tickKey).orElse(""), 0);
-    return copying ? later(own, original(keys)) : own;
+    Instant tick = parseTime(keys.get(tickKey).orElse(""), 0);
+    return copying ? later(tick, latestUnqualifiedRun(keys)) : tick;
   }
 
   /// Returns the latest tick that really ran under the unqualified name, ignoring ticks that were
   /// only copied there.
-  private Instant original(TextTransaction keys) throws DcoreException, InterruptedException {
-    Instant tick = time(keys.get(unqualifiedKey).orElse(""), 0);
+  private Instant latestUnqualifiedRun(TextTransaction keys) throws DcoreException, InterruptedException {
+    Instant tick = parseTime(keys.get(unqualifiedKey).orElse(""), 0);
     String copied = keys.get(copyKey).orElse("");
-    return tick.equals(time(copied, 0)) ? time(copied, 1) : tick;
+    return tick.equals(parseTime(copied, 0)) ? parseTime(copied, 1) : tick;
   }
 
   private void copy(Instant tick, TextTransaction keys)
       throws DcoreException, InterruptedException {
-    if (tick.isAfter(time(keys.get(unqualifiedKey).orElse(""), 0))) {
-      keys.put(copyKey, tick + " " + original(keys));
+    if (tick.isAfter(parseTime(keys.get(unqualifiedKey).orElse(""), 0))) {
+      keys.put(copyKey, tick + " " + latestUnqualifiedRun(keys));
       keys.put(unqualifiedKey, tick.toString());
     }
   }
 
-  private String running(Instant began, long token) {
-    return line("running", began, began, token);
+  private String running(Instant began, long fencingToken) {
+    return line("running", began, began, fencingToken);
   }
 
-  private String line(String state, Instant began, Instant ended, long token) {
-    return state + " " + began + " " + ended + " " + token + " " + dcore.get().name();
+  private String line(String state, Instant began, Instant ended, long fencingToken) {
+    return state + " " + began + " " + ended + " " + fencingToken + " " + dcore.get().name();
   }
 
   /// Parses the word at the given index as a time. Returns `NEVER` if it is missing or malformed.
-  private static Instant time(String line, int word) {
+  private static Instant parseTime(String line, int index) {
     String[] words = line.strip().split(" ", -1);
     try {
-      return word < words.length ? Instant.parse(words[word]) : NEVER;
+      return index < words.length ? Instant.parse(words[index]) : NEVER;
     } catch (DateTimeParseException _) {
       return NEVER;
     }
   }
 
-  static Instant later(Instant one, Instant other) {
-    return one.isAfter(other) ? one : other;
+  static Instant later(Instant first, Instant second) {
+    return first.isAfter(second) ? first : second;
   }
 }

@@ -19,20 +19,22 @@ sealed interface Schedule {
     /// EARLY_FRACTION` of the interval between ticks.
     private static final int EARLY_FRACTION = 10;
 
-    /// A call that is earlier than this is never attributed to the upcoming tick. The limit exceeds
-    /// any normal clock correction.
+    /// The maximum time by which a call may be early and still count for the upcoming tick. It
+    /// exceeds any normal clock correction.
     private static final Duration EARLY_MAX = Duration.ofMinutes(1);
 
     /// How far back to search for a tick. This exceeds the longest cron interval: February 29 falls
     /// on a given weekday every 28 or 40 years.
     private static final Duration INTERVAL_MAX = Duration.ofDays(100 * 365);
 
-    /// Determines which tick triggered the scheduler's current call, since Spring does not say. All
-    /// instances of the application must arrive at the same tick, although each is called at a
-    /// slightly different time.
+    /// Returns the tick for which the scheduler is calling the method, which Spring does not
+    /// report. All instances of the application must compute the same tick, although their
+    /// schedulers fire at slightly different times.
     ///
-    /// @param planned when the scheduler planned the call. If any ticks have passed since then, the
-    ///   latest of them is returned, no matter how close the next tick is
+    /// The result is normally the most recent tick. It is the upcoming tick only if the call is
+    /// early: no tick has passed since `planned`, and the next tick is very close.
+    ///
+    /// @param planned the time at which the scheduler queued this call
     Instant tickOfCall(Instant planned, Clock clock) {
       ZonedDateTime now = local(clock.instant(), clock);
       Instant last = latest(now);
@@ -62,8 +64,8 @@ sealed interface Schedule {
     /// the search starts in the past, twice as far back with each attempt.
     private @Nullable Instant latest(ZonedDateTime now) {
       Instant last = null;
-      for (long back = 1; last == null && back < INTERVAL_MAX.toSeconds(); back *= 2) {
-        ZonedDateTime tick = expression.next(now.minusSeconds(back));
+      for (long lookbackSeconds = 1; last == null && lookbackSeconds < INTERVAL_MAX.toSeconds(); lookbackSeconds *= 2) {
+        ZonedDateTime tick = expression.next(now.minusSeconds(lookbackSeconds));
         for (; tick != null && !tick.isAfter(now); tick = expression.next(tick)) {
           last = tick.toInstant();
         }
@@ -81,9 +83,10 @@ sealed interface Schedule {
   /// @param period the rate or delay, or zero if there is only an `initialDelay`
   /// @param fromEnd whether the period starts at the end of a run, as with `fixedDelay`
   record Periodic(Duration period, boolean fromEnd) implements Schedule {
-    /// Returns when the next run is due. A fixed rate counts from when the last run was due, so
-    /// that it does not drift. If that run was late by a whole period, the rate counts from its
-    /// actual start.
+    /// Returns when the next run is due, given when the last run was due, began and ended.
+    ///
+    /// A fixed rate is measured from `due`, so that it does not drift. If the last run was at least
+    /// a whole period late, the rate is measured from `began` instead.
     Instant next(Instant due, Instant began, Instant ended) {
       if (fromEnd) {
         return ended.plus(period);

@@ -55,7 +55,8 @@ final class ScheduledJob {
   private final RunHistory history;
   private final Supplier<Clock> clock;
 
-  // Guarded by this, like the fields of the triggers.
+  // One trigger for each `@Scheduled` annotation of the method. The list and the triggers' fields
+  // are guarded by this job's monitor.
   private final List<Trigger> triggers = new ArrayList<>();
   private @Nullable Term term;
 
@@ -92,7 +93,7 @@ final class ScheduledJob {
     }
     newTerm.awaitEnd();
     synchronized (this) {
-      triggers.forEach(Trigger::disarm); // A scheduler may wait for them when it shuts down.
+      triggers.forEach(Trigger::disarm); // Pending alarms could delay the scheduler's shutdown.
     }
   }
 
@@ -100,8 +101,8 @@ final class ScheduledJob {
     return clock.get().instant();
   }
 
-  /// Whether a stored tick matches one of the current cron schedules. If not, the schedule has
-  /// changed, and the tick cannot show whether a run was missed.
+  /// Returns whether a stored tick matches one of the current cron schedules. A mismatch means that
+  /// the schedule has changed since the tick was stored, so missed runs are not caught up.
   private synchronized boolean hasTick(Instant tick) {
     return triggers.stream()
         .anyMatch(it -> it.schedule instanceof Schedule.Cron c && c.hasTick(tick, clock.get()));
@@ -119,10 +120,10 @@ final class ScheduledJob {
     private final Runnable method;
     private final Alarm alarm;
 
-    /// The time at which the scheduler last worked out when to call next. Null until the scheduler
-    /// is ready.
+    /// The time at which the scheduler queued its next call. Null until the scheduler is ready.
     private @Nullable Instant plannedAt;
 
+    /// Whether a run has been requested and has not started yet.
     private boolean pending;
 
     /// The latest tick that was requested.
@@ -155,7 +156,7 @@ final class ScheduledJob {
       }
     }
 
-    /// Handles a regular call by the scheduler, and throws what the method throws.
+    /// Handles a regular call from the scheduler. Exceptions from the method are propagated.
     void onCall() {
       synchronized (ScheduledJob.this) {
         request(
@@ -185,16 +186,16 @@ final class ScheduledJob {
     }
 
     private void work() {
-      Term open;
+      Term currentTerm;
       synchronized (ScheduledJob.this) {
-        open = term;
-        if (busy || open == null || !open.isOpen()) {
+        currentTerm = term;
+        if (busy || currentTerm == null || !currentTerm.isOpen()) {
           return;
         }
         busy = true;
       }
       try {
-        open.run(() -> runIfDue(open));
+        currentTerm.run(() -> runIfDue(currentTerm));
       } finally {
         synchronized (ScheduledJob.this) {
           busy = false;
@@ -203,12 +204,12 @@ final class ScheduledJob {
       }
     }
 
-    private void runIfDue(Term open) {
+    private void runIfDue(Term currentTerm) {
       Run run;
       try {
-        run = begin(open);
+        run = begin(currentTerm);
       } catch (DcoreException | RuntimeException e) {
-        onStoreFailure("waits for the store", e);
+        onStoreFailure("is waiting for the store", e);
         synchronized (ScheduledJob.this) {
           due = now().plus(RETRY);
         }
@@ -217,25 +218,25 @@ final class ScheduledJob {
         Thread.currentThread().interrupt();
         return;
       }
-      if (run == null || !open.held()) {
+      if (run == null || !currentTerm.held()) {
         return;
       }
       boolean succeeded = false;
       try {
-        new ScheduledRun(open.fencingToken(), open::held, run.tick()).execute(method::run);
+        new ScheduledRun(currentTerm.fencingToken(), currentTerm::held, run.tick()).execute(method::run);
         succeeded = true;
       } finally {
-        end(run, open, succeeded);
+        end(run, currentTerm, succeeded);
       }
     }
 
     /// Returns the run that is due, after recording its start in the store. Returns null if no run
     /// is due, or if another run has already claimed the tick.
-    private @Nullable Run begin(Term open) throws DcoreException, InterruptedException {
-      if (!open.equals(historyReadInTerm)) {
-        resume(history.open(now(), open.fencingToken()), open);
+    private @Nullable Run begin(Term currentTerm) throws DcoreException, InterruptedException {
+      if (!currentTerm.equals(historyReadInTerm)) {
+        resume(history.open(now(), currentTerm.fencingToken()), currentTerm);
       }
-      Run run = takeDueRun(open);
+      Run run = takeDueRun(currentTerm);
       if (run == null) {
         return null;
       }
@@ -262,20 +263,20 @@ final class ScheduledJob {
     /// Continues where earlier leaders left off. A periodic schedule becomes due one period after
     /// the last recorded run. A cron schedule catches up on its latest tick if that tick was
     /// missed.
-    private void resume(RunHistory.Past past, Term open) {
+    private void resume(RunHistory.Snapshot snapshot, Term currentTerm) {
       synchronized (ScheduledJob.this) {
-        historyReadInTerm = open;
+        historyReadInTerm = currentTerm;
         switch (schedule) {
           case Schedule.Periodic periodic -> {
-            Instant next = periodic.next(past.began(), past.began(), past.ended());
-            due = past.began().equals(NEVER) ? NEVER : RunHistory.later(now(), next);
+            Instant next = periodic.next(snapshot.began(), snapshot.began(), snapshot.ended());
+            due = snapshot.began().equals(NEVER) ? NEVER : RunHistory.later(now(), next);
           }
           case Schedule.Cron cron -> {
             Instant latest = cron.latest(clock.get());
-            boolean first = past.tick().equals(NEVER);
+            boolean neverRan = snapshot.tick().equals(NEVER);
             if (latest != null
-                && latest.isAfter(RunHistory.later(tick, first ? past.since() : past.tick()))
-                && (first || hasTick(past.tick()))) {
+                && latest.isAfter(RunHistory.later(tick, neverRan ? snapshot.since() : snapshot.tick()))
+                && (neverRan || hasTick(snapshot.tick()))) {
               request(latest);
             }
           }
@@ -283,13 +284,14 @@ final class ScheduledJob {
       }
     }
 
-    private @Nullable Run takeDueRun(Term open) {
+    private @Nullable Run takeDueRun(Term currentTerm) {
       synchronized (ScheduledJob.this) {
         Instant now = now();
         boolean early = false;
         if (schedule instanceof Schedule.Periodic periodic) {
+          // Wait at most one period, in case `due` was computed from a clock that was ahead.
           Instant latest = now.plus(periodic.period());
-          due = due.isAfter(latest) ? latest : due; // A clock was ahead.
+          due = due.isAfter(latest) ? latest : due;
           early = due.isAfter(now);
         } else {
           due = NEVER;
@@ -301,7 +303,7 @@ final class ScheduledJob {
         Run earlier = unconfirmed;
         unconfirmed = null;
         Run run =
-            new Run(schedule instanceof Schedule.Cron ? tick : null, now, open.fencingToken());
+            new Run(schedule instanceof Schedule.Cron ? tick : null, now, currentTerm.fencingToken());
         return earlier != null && tick.equals(earlier.tick()) ? earlier : run;
       }
     }
@@ -320,14 +322,14 @@ final class ScheduledJob {
       }
     }
 
-    private void end(Run run, Term open, boolean succeeded) {
+    private void end(Run run, Term currentTerm, boolean succeeded) {
       Instant ended = now();
       if (schedule instanceof Schedule.Periodic periodic) {
         synchronized (ScheduledJob.this) {
           due = periodic.next(due, run.began(), ended);
         }
       }
-      if (!lastRecordedStart.equals(run.began()) || !open.held()) {
+      if (!lastRecordedStart.equals(run.began()) || !currentTerm.held()) {
         return;
       }
       try {
@@ -341,11 +343,11 @@ final class ScheduledJob {
 
     /// Sets the alarm if there is work to do. A running trigger calls this again when it finishes.
     private void arm() {
-      Term open = term;
-      if (busy || plannedAt == null || open == null || !open.isOpen()) {
+      Term currentTerm = term;
+      if (busy || plannedAt == null || currentTerm == null || !currentTerm.isOpen()) {
         return;
       }
-      if (!pending && open.equals(historyReadInTerm)) {
+      if (!pending && currentTerm.equals(historyReadInTerm)) {
         return;
       }
       Instant at = RunHistory.later(now(), due);

@@ -39,8 +39,8 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
     }
 
     /// Returns whether this entry's method belongs to the given bean instance.
-    @SuppressWarnings("ReferenceEquality") // Equal beans are still two beans.
-    boolean isOf(Object object) {
+    @SuppressWarnings("ReferenceEquality") // Beans are compared by identity.
+    boolean belongsTo(Object object) {
       return target == object;
     }
 
@@ -97,14 +97,14 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
       entry = new Entry(bean, target, method, new ScheduledJob(name, history, () -> clock));
       entries.put(name.text(), entry);
       if (running) {
-        enter(entry);
+        joinElection(entry);
       }
     } else if (!entry.bean.equals(bean) || !entry.method.equals(method)) {
       throw new Misconfigured(
           "%s.%s and %s.%s are both @OnOneInstance(\"%s\")"
               .formatted(entry.bean, entry.method, bean, method, name.text()),
           "give each method its own name");
-    } else if (!entry.isOf(target)) {
+    } else if (!entry.belongsTo(target)) {
       throw new Misconfigured(
           "Several beans named %s have the @OnOneInstance method %s, and only one would run it"
               .formatted(bean, method),
@@ -120,23 +120,23 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
   /// Unregisters the methods of a bean that is being destroyed, so that another instance takes
   /// over.
   synchronized void remove(String bean, Object target) {
-    Predicate<Entry> destroyed = each -> each.bean.equals(bean) || each.isOf(target);
+    Predicate<Entry> destroyed = each -> each.bean.equals(bean) || each.belongsTo(target);
     entries.values().stream().filter(destroyed).forEach(Entry::resign);
     entries.values().removeIf(destroyed);
   }
 
   @Override
   public void start() {
-    context.getBeanProvider(TaskScheduler.class).ifUnique(only -> clock = only.getClock());
+    context.getBeanProvider(TaskScheduler.class).ifUnique(scheduler -> clock = scheduler.getClock());
     Elections _ = elections.obtain();
     synchronized (this) {
       running = true;
-      entries.values().forEach(this::enter);
+      entries.values().forEach(this::joinElection);
     }
   }
 
   /// Makes this instance a candidate in the job's election.
-  private void enter(Entry entry) {
+  private void joinElection(Entry entry) {
     ScheduledName name = entry.job.name();
     entry.candidacy =
         elections.obtain().enter(name.election(), name::electionIn, entry.job::lead).orElse(null);
@@ -162,7 +162,7 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
         candidacies.add(entry.candidacy);
       }
     }
-    var _ = Candidacy.whenOver(candidacies).thenRun(callback);
+    var _ = Candidacy.whenEnded(candidacies).thenRun(callback);
   }
 
   @Override

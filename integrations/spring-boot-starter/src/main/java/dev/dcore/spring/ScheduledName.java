@@ -16,16 +16,18 @@ import org.springframework.core.KotlinDetector;
 
 /// The name of the election that decides which application instance runs an [OnOneInstance] method.
 ///
-/// The default name is prefixed with the application's name. Release 0.3 uses an *unqualified* name
-/// without that prefix, so its instances join a different election. To keep them from running the
-/// method concurrently, the leader also holds the *vacancy* of the unqualified election. A vacancy
-/// is a lock that prevents anyone from winning an election. It is a shared lock, so several
-/// applications can hold it at once.
+/// The default name is `application/bean.method`. Release 0.3 uses the *unqualified* name
+/// `bean.method`. During a rolling upgrade, old and new instances therefore join different
+/// elections, and both winners could run the method at once.
 ///
-/// Invariant: no instance leads the election `text` while another leads the election `unqualified`.
-/// This does not hold for an instance whose access token has no permission for the unqualified
-/// name. A token issued to one team usually lacks that permission, because the team could use it to
-/// block other teams' methods.
+/// To prevent that, a new leader also acquires the old election's *vacancy lock*. While that lock
+/// is held, nobody can win the old election. The lock is shared, so applications with the same
+/// unqualified name do not block each other.
+///
+/// Invariant: the elections `text` and `unqualified` never have different leaders at the same time.
+/// The exception is an instance whose access token has no permission for the unqualified name, and
+/// which therefore cannot take the lock. Tokens issued to a single team usually lack this
+/// permission, because it would let the team block other teams' methods.
 ///
 /// @param text the full name
 /// @param unqualified the name that release 0.3 gives the same method
@@ -72,10 +74,10 @@ record ScheduledName(String text, String unqualified) {
       }
 
       @Override
-      public Grant lead(Duration atMost) throws KvStoreFailed, InterruptedException {
-        Grant leadership = mainElection.lead(atMost);
+      public Grant lead(Duration timeout) throws KvStoreFailed, InterruptedException {
+        Grant leadership = mainElection.lead(timeout);
         try {
-          return new Both(leadership, holdVacancy(store, atMost));
+          return new CombinedGrant(leadership, holdVacancy(store, timeout));
         } catch (Throwable e) {
           leadership.close();
           throw e;
@@ -84,54 +86,53 @@ record ScheduledName(String text, String unqualified) {
     };
   }
 
-  private Grant holdVacancy(LinearizableStore store, Duration atMost)
+  private Grant holdVacancy(LinearizableStore store, Duration timeout)
       throws KvStoreFailed, InterruptedException {
     try {
-      return awaitVacancy(store.vacancy(ELECTION + unqualified), atMost);
+      return awaitVacancy(store.vacancy(ELECTION + unqualified), timeout);
     } catch (KvStoreFailed e) {
       if (e.code() != ErrorCode.PERMISSION_DENIED) {
         throw e;
       }
-      // We lack permission for the unqualified name, but still need a fresh fencing token. Get one
-      // by acquiring the vacancy of an unused election. The leadership's token will not do: it was
-      // issued when this instance became a candidate, so it can be lower than the token that the
-      // previous leader got from its vacancy.
-      Grant substitute = store.vacancy(text).acquire(atMost);
+      // This instance may not lock the old election, but it still needs a fencing token that is
+      // higher than the previous leader's. The token of its own leadership may be too low, because
+      // it was issued when this instance became a candidate. So lock an election that nobody uses
+      // (`text` without the ELECTION prefix), only to obtain a new token.
+      Grant substitute = store.vacancy(text).acquire(timeout);
       LOG.info(
-          "{} does not exclude instances of release 0.3, or without an application name: if there"
-              + " are any, add --write locks:{} to the token's grant",
+          "{} may also run on instances that use release 0.3 or have no application name:" + " if there are any, add --write locks:{} to the token's grant",
           text,
           unqualified);
       return substitute;
     }
   }
 
-  private Grant awaitVacancy(Lock vacancy, Duration atMost)
+  private Grant awaitVacancy(Lock vacancy, Duration timeout)
       throws KvStoreFailed, InterruptedException {
     try {
       return vacancy.acquire(Duration.ZERO);
     } catch (NotGranted e) {
       LOG.warn(
-          "{} waits until no instance competes as {}, as those of release 0.3 do: {}",
+          "{} is waiting for all instances to leave the election {}, which release 0.3 uses: {}",
           text,
           unqualified,
           e.getMessage());
-      return vacancy.acquire(atMost);
+      return vacancy.acquire(timeout);
     }
   }
 
-  /// A grant that is held only while both the leadership and the vacancy are held.
-  private static final class Both extends Grant {
+  /// A grant that is held only while both the leadership and the vacancy lock are held.
+  private static final class CombinedGrant extends Grant {
     private final Grant leadership;
     private final Grant vacancy;
 
-    Both(Grant leadership, Grant vacancy) {
+    CombinedGrant(Grant leadership, Grant vacancy) {
       this.leadership = leadership;
       this.vacancy = vacancy;
     }
 
-    /// Returns the vacancy's token. The vacancy is acquired after the leadership, so its token is
-    /// higher than that of any earlier leader in either election.
+    /// Returns the vacancy lock's token. That lock is acquired after the leadership, so its token
+    /// is higher than that of any earlier leader in either election.
     @Override
     public long fencingToken() {
       return vacancy.fencingToken();

@@ -17,12 +17,12 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.function.ThrowingSupplier;
 
-/// Captures the workers and subscribers that are started while a [Subscription] bean is created,
-/// and registers them with [Workers].
+/// Registers the job workers and topic subscribers of [Subscription] beans with [Workers], so that
+/// they start and stop with the application context.
 ///
-/// To do so, it wraps the code that creates the bean. A bean post-processor would be too late,
-/// because the worker would already have requested a job. It also could not find workers that the
-/// bean hides in a lambda.
+/// This class wraps the code that creates such a bean, and captures every worker that the code
+/// starts. A bean post-processor would run too late, when the worker has already requested a job.
+/// It would also miss a worker that is referenced only from a lambda.
 final class SubscriptionBeans implements BeanFactoryPostProcessor {
   /// Whether a bean of this type is a subscription, or a collection of them.
   static boolean matches(ResolvableType type) {
@@ -35,7 +35,7 @@ final class SubscriptionBeans implements BeanFactoryPostProcessor {
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     if (beans instanceof AbstractAutowireCapableBeanFactory factory) {
-      factory.setInstantiationStrategy(new FactoryMethods(factory.getInstantiationStrategy()));
+      factory.setInstantiationStrategy(new CapturingStrategy(factory.getInstantiationStrategy()));
     }
     // Also wrap instance suppliers. Beans that are registered programmatically or by AOT processing
     // are created by a supplier instead of a factory method.
@@ -43,30 +43,30 @@ final class SubscriptionBeans implements BeanFactoryPostProcessor {
       if (beans.getBeanDefinition(name) instanceof AbstractBeanDefinition definition
           && definition.getInstanceSupplier() != null
           && matches(definition.getResolvableType())) {
-        definition.setInstanceSupplier(new Supplied(definition.getInstanceSupplier()));
+        definition.setInstanceSupplier(new CapturingSupplier(definition.getInstanceSupplier()));
       }
     }
   }
 
-  /// Wraps a bean's original supplier, `plain`, to capture the workers that it starts.
-  private record Supplied(Supplier<?> plain) implements InstanceSupplier<Object> {
+  /// Wraps a bean's supplier to capture the workers that it starts.
+  private record CapturingSupplier(Supplier<?> delegate) implements InstanceSupplier<Object> {
     @Override
     public Object get(RegisteredBean bean) {
-      Supplier<?> code =
-          plain instanceof InstanceSupplier<?> supplier
+      Supplier<?> createBean =
+          delegate instanceof InstanceSupplier<?> supplier
               ? ThrowingSupplier.of(() -> supplier.get(bean))
-              : plain;
-      return bean.getBeanFactory().getBean(Workers.class).collect(code);
+              : delegate;
+      return bean.getBeanFactory().getBean(Workers.class).collect(createBean);
     }
 
     @Override
     public @Nullable Method getFactoryMethod() {
-      return plain instanceof InstanceSupplier<?> supplier ? supplier.getFactoryMethod() : null;
+      return delegate instanceof InstanceSupplier<?> supplier ? supplier.getFactoryMethod() : null;
     }
   }
 
-  /// Wraps Spring's original strategy, `plain`, to capture the workers that factory methods start.
-  private record FactoryMethods(InstantiationStrategy plain) implements InstantiationStrategy {
+  /// Wraps Spring's instantiation strategy to capture the workers that factory methods start.
+  private record CapturingStrategy(InstantiationStrategy delegate) implements InstantiationStrategy {
     @Override
     public Object instantiate(
         RootBeanDefinition definition,
@@ -75,17 +75,17 @@ final class SubscriptionBeans implements BeanFactoryPostProcessor {
         @Nullable Object factory,
         Method method,
         @Nullable Object... arguments) {
-      Supplier<Object> code =
-          () -> plain.instantiate(definition, name, beans, factory, method, arguments);
+      Supplier<Object> createBean =
+          () -> delegate.instantiate(definition, name, beans, factory, method, arguments);
       return matches(ResolvableType.forMethodReturnType(method))
-          ? beans.getBean(Workers.class).collect(code)
-          : code.get();
+          ? beans.getBean(Workers.class).collect(createBean)
+          : createBean.get();
     }
 
     @Override
     public Object instantiate(
         RootBeanDefinition definition, @Nullable String name, BeanFactory beans) {
-      return plain.instantiate(definition, name, beans);
+      return delegate.instantiate(definition, name, beans);
     }
 
     @Override
@@ -95,13 +95,13 @@ final class SubscriptionBeans implements BeanFactoryPostProcessor {
         BeanFactory beans,
         Constructor<?> constructor,
         Object... arguments) {
-      return plain.instantiate(definition, name, beans, constructor, arguments);
+      return delegate.instantiate(definition, name, beans, constructor, arguments);
     }
 
     @Override
     public Class<?> getActualBeanClass(
         RootBeanDefinition definition, @Nullable String name, BeanFactory beans) {
-      return plain.getActualBeanClass(definition, name, beans);
+      return delegate.getActualBeanClass(definition, name, beans);
     }
   }
 }

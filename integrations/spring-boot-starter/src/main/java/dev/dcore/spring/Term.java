@@ -81,7 +81,7 @@ final class Term {
     await(() -> ended && worker == null);
   }
 
-  /// Waits until the term has ended, and returns whether its work still runs.
+  /// Waits until the term has ended, and returns true if work is still running at that point.
   synchronized boolean awaitOverrun() {
     await(() -> ended);
     return worker != null;

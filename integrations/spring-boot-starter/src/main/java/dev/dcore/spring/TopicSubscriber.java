@@ -24,8 +24,9 @@ import java.lang.annotation.Target;
 ///
 /// - the message's body, decoded to the parameter's type
 /// - the [dev.dcore.node.KeptMessage], with its number and time
-/// - a [dev.dcore.node.TextTransaction] of the store, which also acknowledges the message, so that
-///   its writes take effect exactly once. After a conflict the method is called again
+/// - a [dev.dcore.node.TextTransaction] on the key-value store. The message is acknowledged in the
+///   same transaction, so the writes take effect exactly once. If the transaction conflicts, the
+///   method is called again
 ///
 /// Attributes may contain `${…}` placeholders and `#{…}` expressions.
 @Api

@@ -14,9 +14,9 @@ import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.ClassUtils;
 
-/// Parses the `dcore.*` properties leniently if they are booleans, numbers, enums or durations. A
-/// value may be empty, quoted, padded with spaces, or written like `1m30s`. The application's other
-/// properties keep Spring's rules.
+/// Parses boolean, numeric, enum and duration properties under `dcore.*` more leniently than Spring
+/// does. A value may be empty, quoted or padded with spaces, and a duration may be written like
+/// `1m30s`. The application's other properties are not affected.
 final class TypedValues extends AbstractBindHandler {
   private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("dcore");
 
@@ -29,7 +29,7 @@ final class TypedValues extends AbstractBindHandler {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // onSuccess returns a T again.
+  @SuppressWarnings("unchecked") // onSuccess converts the raw value to a T.
   public <T> @Nullable Bindable<T> onStart(
       ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
     Class<?> type = target.getType().toClass();

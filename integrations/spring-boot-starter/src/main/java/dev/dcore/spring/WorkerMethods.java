@@ -45,7 +45,7 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
   /// A method with its display name.
   ///
   /// @param path the name, in the form `BEAN.METHOD`
-  private record Named(String path, Method method) {}
+  private record NamedMethod(String path, Method method) {}
 
   private record QueueWorker(Object bean, String path, String queue, Body body) {}
 
@@ -54,7 +54,7 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
   private final Map<Class<?>, List<Method>> methods = new ConcurrentHashMap<>();
 
   /// The subscriber methods, keyed by topic and subscriber name.
-  private final Map<List<String>, Named> subscribers = new ConcurrentHashMap<>();
+  private final Map<List<String>, NamedMethod> subscribers = new ConcurrentHashMap<>();
 
   /// The [JobWorker] methods with a concurrency above 0. Guarded by this.
   private final List<QueueWorker> queueWorkers = new ArrayList<>();
@@ -89,7 +89,7 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
 
   @Override
   public boolean requiresDestruction(Object bean) {
-    return !(bean instanceof AopInfrastructureBean) // A scoped proxy's target is a bean too.
+    return !(bean instanceof AopInfrastructureBean) // Skip scoped proxies; use their targets.
         && !methods.computeIfAbsent(typeOf(bean), WorkerMethods::of).isEmpty();
   }
 
@@ -116,17 +116,17 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
         starters.add(subscriber(subscriber, path, type, declared, method, exposedBean));
       }
     }
-    Workers all = beans.getBean(Workers.class);
-    workers = all;
-    all.add(name, targetOf(bean), dcore -> starters.forEach(starter -> starter.accept(dcore)));
+    Workers registry = beans.getBean(Workers.class);
+    workers = registry;
+    registry.add(name, targetOf(bean), dcore -> starters.forEach(starter -> starter.accept(dcore)));
     return bean;
   }
 
   @Override
   public void postProcessBeforeDestruction(Object bean, String name) {
-    Workers all = workers;
-    if (all != null) {
-      all.remove(targetOf(bean));
+    Workers registry = workers;
+    if (registry != null) {
+      registry.remove(targetOf(bean));
       removeQueueWorkers(targetOf(bean));
     }
   }
@@ -169,6 +169,7 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
     return target == null ? bean : targetOf(target);
   }
 
+  /// Validates a worker method, and returns a callback that starts its workers.
   private Consumer<Dcore> worker(
       JobWorker worker,
       String path,
@@ -233,6 +234,7 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
                 });
   }
 
+  /// Validates a subscriber method, and returns a callback that subscribes it to its topic.
   private Consumer<Dcore> subscriber(
       TopicSubscriber subscriber,
       String path,
@@ -246,8 +248,8 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
             subject, type, declared, method, List.of(KeptMessage.class, TextTransaction.class));
     String topic = resolve(subject, subscriber.topic());
     String name = resolve(subject, subscriber.name());
-    Named candidate = new Named(path, method);
-    Named other = subscribers.putIfAbsent(List.of(topic, name), candidate);
+    NamedMethod candidate = new NamedMethod(path, method);
+    NamedMethod other = subscribers.putIfAbsent(List.of(topic, name), candidate);
     if (other != null && !other.equals(candidate)) {
       throw new Misconfigured(
           "%s and %s both subscribe to \"%s\" as \"%s\", so only one would get its messages"

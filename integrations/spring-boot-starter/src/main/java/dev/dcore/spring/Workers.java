@@ -33,14 +33,14 @@ final class Workers implements SmartLifecycle, DisposableBean {
   /// A bean with annotated methods, whose workers and subscribers will be created when the context
   /// starts.
   ///
-  /// @param open the callback that creates them
-  private record Pending(String name, Object bean, Consumer<Dcore> open) {}
+  /// @param createWorkers the callback that creates them
+  private record PendingBean(String name, Object bean, Consumer<Dcore> createWorkers) {}
 
   private final ApplicationContext context;
 
   // Guarded by this.
   private final List<Entry> entries = new ArrayList<>();
-  private final List<Pending> pending = new ArrayList<>();
+  private final List<PendingBean> pending = new ArrayList<>();
   private boolean running;
   private boolean keptAlive;
   private boolean expectsReplacements;
@@ -71,18 +71,18 @@ final class Workers implements SmartLifecycle, DisposableBean {
 
   /// Registers the annotated methods of a bean. Their workers are not created before the context
   /// starts, because the `Dcore` bean may itself depend on this bean.
-  void add(String name, Object bean, Consumer<Dcore> open) {
-    Pending methods = new Pending(name, bean, open);
+  void add(String name, Object bean, Consumer<Dcore> createWorkers) {
+    PendingBean methods = new PendingBean(name, bean, createWorkers);
     synchronized (this) {
       if (!running) {
         pending.add(methods);
         return;
       }
     }
-    open(methods);
+    createWorkers(methods);
   }
 
-  private void open(Pending methods) {
+  private void createWorkers(PendingBean methods) {
     if (!context.getBean(DcoreProperties.class).enabled()) {
       LOG.warn("dcore.enabled is false, so {} gets no jobs or messages", methods.name());
       return;
@@ -97,7 +97,7 @@ final class Workers implements SmartLifecycle, DisposableBean {
         collect(
             methods.bean(),
             () -> {
-              methods.open().accept(dcore);
+              methods.createWorkers().accept(dcore);
               return true;
             });
   }
@@ -124,14 +124,14 @@ final class Workers implements SmartLifecycle, DisposableBean {
   /// Creates all workers before starting any, so that no job is taken if a method is misconfigured.
   @Override
   public void start() {
-    for (Pending next = startUnlessPending(); next != null; next = startUnlessPending()) {
-      open(next);
+    for (PendingBean next = pollPendingOrStartAll(); next != null; next = pollPendingOrStartAll()) {
+      createWorkers(next);
     }
   }
 
   /// Removes and returns the next pending bean. If none is left, starts all workers and returns
   /// null.
-  private synchronized @Nullable Pending startUnlessPending() {
+  private synchronized @Nullable PendingBean pollPendingOrStartAll() {
     if (!pending.isEmpty()) {
       return pending.removeFirst();
     }

@@ -1,10 +1,11 @@
-/// The Spring Boot starter. [dev.dcore.spring.DcoreAutoConfiguration] starts a member or a client
-/// from [dev.dcore.spring.DcoreProperties], and the other auto-configurations build on that bean.
-/// For scheduled methods, start with [dev.dcore.spring.OnOneInstance], and for workers and
-/// subscribers with `Workers`.
+/// The Spring Boot starter. [dev.dcore.spring.DcoreAutoConfiguration] starts a cluster member or a
+/// client, as configured by [dev.dcore.spring.DcoreProperties]. The other auto-configurations build
+/// on that bean. For scheduled methods, start with [dev.dcore.spring.OnOneInstance]. For job
+/// workers and topic subscribers, start with `Workers`.
 ///
-/// Invariant: this package never uses more than the public API and `node.properties`, and never
-/// loads a class of Actuator, Jackson or Spring Integration unless the application has it.
+/// Invariant: this package uses only dcore's public API and the package `node.properties`. It never
+/// loads Actuator, Jackson or Spring Integration classes unless they are on the application's class
+/// path.
 @NullMarked
 package dev.dcore.spring;
 

@@ -703,7 +703,7 @@ class WorkersTest {
     return Stream.of(
         Arguments.of(Returns.class, "name=q", "handle returns the type String"),
         Arguments.of(Detached.class, "name=q", "@Async"),
-        Arguments.of(TwoBodies.class, "name=q", "its parameter of type int"),
+        Arguments.of(TwoBodies.class, "name=q", "duplicate parameter of type int"),
         Arguments.of(Unrelated.class, "name=q", "two(Paid) both work on the queue"),
         Arguments.of(UnrelatedItems.class, "name=q", "two(List<Paid>) both work on the queue"),
         Arguments.of(

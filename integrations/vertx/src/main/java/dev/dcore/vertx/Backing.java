@@ -15,9 +15,11 @@ import org.slf4j.LoggerFactory;
 
 /// The dcore member or client that a [DcoreClusterManager] uses, and the manager's settings.
 ///
-/// @param owned the temporary directory, if the manager started `dcore` itself. Null if the
-///   application supplied `dcore`, in which case the application also closes it
-record Backing(Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirectory owned) {
+/// @param keys the layout of this Vert.x cluster's keys in the store
+/// @param lease how long a Vert.x instance stays in the cluster after it stops responding
+/// @param ownedDirectory the temporary directory to delete on release. It is null if the
+///   application supplied `dcore`, in which case the application must close `dcore` itself
+record Backing(Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirectory ownedDirectory) {
   private static final Logger LOG = LoggerFactory.getLogger(Backing.class);
 
   static final String DEFAULT_CLUSTER = "default";
@@ -30,7 +32,7 @@ record Backing(Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirect
   private static final Duration LEASE_MAX = Duration.ofDays(1);
 
   /// Wraps a member or client that the application supplied and still owns.
-  static Backing lent(Dcore dcore, String cluster, Duration lease) {
+  static Backing wrap(Dcore dcore, String cluster, Duration lease) {
     return new Backing(dcore, new Keys(cluster), requireValidLease(lease), null);
   }
 
@@ -57,18 +59,18 @@ record Backing(Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirect
 
   private static Duration requireValidLease(Duration lease) {
     if (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(LEASE_MAX) > 0) {
-      throw new IllegalArgumentException("the lease must last a second to a day, not " + lease);
+      throw new IllegalArgumentException("the lease must be between 1 second and 1 day, not " + lease);
     }
     return lease;
   }
 
   /// Closes the member or client, if the manager has started it.
   void release() {
-    if (owned != null) {
+    if (ownedDirectory != null) {
       try {
         dcore.close();
       } finally {
-        delete(owned);
+        delete(ownedDirectory);
       }
     }
   }

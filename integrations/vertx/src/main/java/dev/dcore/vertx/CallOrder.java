@@ -17,22 +17,23 @@ final class CallOrder {
   private record Call(@Nullable ByteBuffer key, boolean writes, Runnable task) {}
 
   /// The unfinished calls of one map.
-  private static final class Lane {
-    /// The oldest unfinished `clear`, followed by all later calls, which must wait for it.
-    final Queue<Call> held = new ArrayDeque<>();
+  private static final class MapState {
+    /// The calls that are blocked by a `clear`. The head of the queue is the `clear` itself, which
+    /// stays there until it has finished.
+    final Queue<Call> blockedByClear = new ArrayDeque<>();
 
     /// For each key that is being written, the calls that wait for that write.
-    final Map<ByteBuffer, Queue<Call>> behind = new HashMap<>();
+    final Map<ByteBuffer, Queue<Call>> waitingByKey = new HashMap<>();
 
-    /// The number of calls that have started or are waiting in `behind`, and have not finished. A
-    /// `clear` starts only when this is zero.
+    /// The number of calls that have started or are waiting in `waitingByKey`, and have not
+    /// finished. A `clear` starts only when this is zero.
     int admitted;
   }
 
   private final Executor executor;
 
   /// Maps each map's key prefix to its unfinished calls. Guarded by this.
-  private final Map<ByteBuffer, Lane> lanes = new HashMap<>();
+  private final Map<ByteBuffer, MapState> states = new HashMap<>();
 
   CallOrder(Executor executor) {
     this.executor = executor;
@@ -46,41 +47,42 @@ final class CallOrder {
   ///   it
   synchronized void add(byte[] map, byte @Nullable [] key, boolean writes, Runnable task) {
     ByteBuffer id = ByteBuffer.wrap(map);
-    Lane lane = lanes.computeIfAbsent(id, _ -> new Lane());
-    lane.held.add(new Call(key == null ? null : ByteBuffer.wrap(key), writes, task));
-    admit(id, lane);
+    MapState state = states.computeIfAbsent(id, _ -> new MapState());
+    state.blockedByClear.add(new Call(key == null ? null : ByteBuffer.wrap(key), writes, task));
+    admit(id, state);
   }
 
-  /// Takes calls from `held` up to the next `clear`. Each one either starts, or waits behind the
-  /// running write to its key. The `clear` itself starts once all earlier calls have finished.
-  private void admit(ByteBuffer id, Lane lane) {
-    for (Call call = lane.held.peek(); call != null; call = lane.held.peek()) {
+  /// Takes calls from `blockedByClear` up to the next `clear`. Each one either starts, or waits
+  /// behind the running write to its key. The `clear` itself starts once all earlier calls have
+  /// finished.
+  private void admit(ByteBuffer id, MapState state) {
+    for (Call call = state.blockedByClear.peek(); call != null; call = state.blockedByClear.peek()) {
       ByteBuffer key = call.key();
       if (key == null) {
-        if (lane.admitted == 0) {
-          lane.admitted++;
-          start(id, lane, call);
+        if (state.admitted == 0) {
+          state.admitted++;
+          start(id, state, call);
         }
         return;
       }
-      lane.held.remove();
-      lane.admitted++;
-      Queue<Call> waiting = lane.behind.get(key);
+      state.blockedByClear.remove();
+      state.admitted++;
+      Queue<Call> waiting = state.waitingByKey.get(key);
       if (waiting != null) {
         waiting.add(call);
       } else {
         if (call.writes()) {
-          lane.behind.put(key, new ArrayDeque<>(0));
+          state.waitingByKey.put(key, new ArrayDeque<>(0));
         }
-        start(id, lane, call);
+        start(id, state, call);
       }
     }
   }
 
-  private void start(ByteBuffer id, Lane lane, Call first) {
+  private void start(ByteBuffer id, MapState state, Call first) {
     executor.execute(
         () -> {
-          for (Call call = first; call != null; call = next(id, lane, first)) {
+          for (Call call = first; call != null; call = next(id, state, first)) {
             call.task().run();
           }
         });
@@ -91,20 +93,20 @@ final class CallOrder {
   ///
   /// @param first the call that this thread began with. If it was a write, the thread also runs all
   ///   calls that have queued up for the same key
-  private synchronized @Nullable Call next(ByteBuffer id, Lane lane, Call first) {
-    lane.admitted--;
+  private synchronized @Nullable Call next(ByteBuffer id, MapState state, Call first) {
+    state.admitted--;
     if (first.key() == null) {
-      lane.held.remove();
+      state.blockedByClear.remove();
     } else if (first.writes()) {
-      Queue<Call> waiting = lane.behind.get(first.key());
+      Queue<Call> waiting = state.waitingByKey.get(first.key());
       if (waiting != null && !waiting.isEmpty()) {
         return waiting.remove();
       }
-      lane.behind.remove(first.key());
+      state.waitingByKey.remove(first.key());
     }
-    admit(id, lane);
-    if (lane.admitted == 0) {
-      lanes.remove(id);
+    admit(id, state);
+    if (state.admitted == 0) {
+      states.remove(id);
     }
     return null;
   }

@@ -28,7 +28,7 @@ final class Calls {
 
   private final Vertx vertx;
   private final Executor executor;
-  private final Semaphore room = new Semaphore(WAITING_MAX);
+  private final Semaphore queuePermits = new Semaphore(WAITING_MAX);
   private final CallOrder order;
 
   interface Call<T extends @Nullable Object> {
@@ -64,7 +64,7 @@ final class Calls {
   }
 
   private <T extends @Nullable Object> Future<T> submit(Call<T> call, Consumer<Runnable> queue) {
-    if (!room.tryAcquire()) {
+    if (!queuePermits.tryAcquire()) {
       return failed(overloaded(WAITING_MAX + " calls are waiting for the store"));
     }
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -72,9 +72,9 @@ final class Calls {
     long deadlineNanos = System.nanoTime() + WAIT_MAX.toNanos();
     queue.accept(
         () -> {
-          room.release();
+          queuePermits.release();
           if (System.nanoTime() - deadlineNanos > 0) {
-            result.completeExceptionally(overloaded("the call has waited a minute behind others"));
+            result.completeExceptionally(overloaded("the call was queued for over a minute"));
           } else {
             call.runInto(result);
           }
@@ -92,6 +92,6 @@ final class Calls {
   }
 
   private static DcoreException overloaded(String reason) {
-    return new DcoreException(ErrorCode.OVERLOADED, reason + ": wait until some have completed");
+    return new DcoreException(ErrorCode.OVERLOADED, reason + ": retry when earlier calls have completed");
   }
 }

@@ -26,7 +26,7 @@ final class ClusterLocks {
 
   private final LinearizableStore session;
   private final Threads threads;
-  private final Semaphore room = new Semaphore(WAITERS_MAX);
+  private final Semaphore waiterPermits = new Semaphore(WAITERS_MAX);
 
   /// The releases still in progress, by lock name. A new request for the same lock waits for the
   /// release first. Otherwise a caller could time out on a lock that it has just released itself.
@@ -37,20 +37,20 @@ final class ClusterLocks {
     this.threads = threads;
   }
 
-  /// Starts acquiring a lock, and completes `granted` with the lock or the failure.
+  /// Starts acquiring a lock, and completes `result` with the lock or the failure.
   ///
   /// @param name the lock's name in the store
-  void acquire(String name, Duration timeout, Context context, Completable<Lock> granted) {
-    if (!room.tryAcquire()) {
-      granted.fail(
+  void acquire(String name, Duration timeout, Context context, Completable<Lock> result) {
+    if (!waiterPermits.tryAcquire()) {
+      result.fail(
           new DcoreException(
-              ErrorCode.OVERLOADED, WAITERS_MAX + " requests are waiting for locks already"));
+              ErrorCode.OVERLOADED, WAITERS_MAX + " requests are already waiting for locks"));
       return;
     }
-    Thread _ = threads.start("lock", () -> await(name, timeout, context, granted));
+    Thread _ = threads.start("lock", () -> await(name, timeout, context, result));
   }
 
-  private void await(String name, Duration timeout, Context context, Completable<Lock> granted) {
+  private void await(String name, Duration timeout, Context context, Completable<Lock> result) {
     Grant grant;
     try {
       CompletableFuture<Void> release = releases.get(name);
@@ -59,10 +59,10 @@ final class ClusterLocks {
       }
       grant = session.lock(name).acquire(timeout);
     } catch (DcoreException | InterruptedException | RuntimeException e) {
-      granted.fail(e);
+      result.fail(e);
       return;
     } finally {
-      room.release();
+      waiterPermits.release();
     }
     CompletableFuture<Void> lost = new CompletableFuture<>();
     grant.onLoss(
@@ -72,7 +72,7 @@ final class ClusterLocks {
           }
           lost.complete(null);
         });
-    granted.succeed(
+    result.succeed(
         new DcoreLock(
             grant, Future.fromCompletionStage(lost, context), () -> release(name, grant)));
   }

@@ -21,10 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// Implements Vert.x's asynchronous map on top of the store. Each method encodes its arguments
 /// before it returns, so the caller may modify them afterwards.
 ///
-/// A call for a key runs after all earlier writes to that key. The boolean argument of `runInOrder`
-/// says whether the call is itself a write.
+/// A call for a key runs after all earlier writes to that key.
 @SuppressWarnings({
-  "unchecked", // A map holds whatever its users have put.
+  "unchecked", // Stored keys and values are assumed to be of types K and V.
   "NullAway" // Vert.x's futures do not declare which of their results may be null.
 })
 final class ClusterMap<K, V> implements AsyncMap<K, V> {
@@ -38,12 +37,12 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<V> get(K key) {
-    return guarded(
+    return catching(
         () -> {
           StoredMap.Key mapKey = map.key(key);
           ClassLoader loader = Values.callersLoader();
           return calls.runInOrder(
-              map, mapKey.canonical(), false, () -> (V) map.get(mapKey, loader));
+              map, mapKey.canonical(), /* writes= */ false, () -> (V) map.get(mapKey, loader));
         });
   }
 
@@ -54,13 +53,12 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<Void> put(K key, V value, long ttl) {
-    return guarded(
+    return catching(
         () -> {
           StoredMap.Write write = write(key, value, ttl);
           return calls.runInOrder(
               map,
-              write.key().canonical(),
-              true,
+              write.key().canonical(), /* writes= */ true,
               () -> {
                 map.put(write);
                 return null;
@@ -75,17 +73,17 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<V> putIfAbsent(K key, V value, long ttl) {
-    return previous(Objects::isNull, key, value, ttl);
+    return getAndWriteIf(Objects::isNull, key, value, ttl);
   }
 
   @Override
   public Future<V> remove(K key) {
-    return guarded(
+    return catching(
         () -> {
           StoredMap.Key mapKey = map.key(key);
           ClassLoader loader = Values.callersLoader();
           return calls.runInOrder(
-              map, mapKey.canonical(), true, () -> (V) map.remove(mapKey, loader));
+              map, mapKey.canonical(), /* writes= */ true, () -> (V) map.remove(mapKey, loader));
         });
   }
 
@@ -101,7 +99,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<V> replace(K key, V value, long ttl) {
-    return previous(Objects::nonNull, key, value, ttl);
+    return getAndWriteIf(Objects::nonNull, key, value, ttl);
   }
 
   @Override
@@ -114,14 +112,14 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
     return compareAndWrite(key, expected, value, ttl);
   }
 
-  private Future<V> previous(Predicate<Object> condition, K key, V value, long ttl) {
-    return guarded(() -> writeIf(condition, write(key, value, ttl)).map(done -> (V) done.found()));
+  private Future<V> getAndWriteIf(Predicate<Object> condition, K key, V value, long ttl) {
+    return catching(() -> writeIf(condition, write(key, value, ttl)).map(outcome -> (V) outcome.found()));
   }
 
   /// Writes `value` if the current value matches `expected`. Values match if they are equal or have
   /// the same encoding, because not every class implements `equals`.
   private Future<Boolean> compareAndWrite(K key, V expected, @Nullable V value, long ttl) {
-    return guarded(
+    return catching(
         () -> {
           byte[] encoded = Values.encode(expected);
           ClassLoader loader = Values.callersLoader();
@@ -137,7 +135,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   private Future<StoredMap.Outcome> writeIf(Predicate<Object> condition, StoredMap.Write write) {
     ClassLoader loader = Values.callersLoader();
     return calls.runInOrder(
-        map, write.key().canonical(), true, () -> map.writeIf(condition, write, loader));
+        map, write.key().canonical(), /* writes= */ true, () -> map.writeIf(condition, write, loader));
   }
 
   private StoredMap.Write write(K key, @Nullable V value, long ttl) {
@@ -147,7 +145,8 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
     return new StoredMap.Write(map.key(key), value == null ? null : Values.encode(value), ttl);
   }
 
-  private <T> Future<T> guarded(Supplier<Future<T>> call) {
+  /// Turns an exception thrown by `call` into a failed future.
+  private <T> Future<T> catching(Supplier<Future<T>> call) {
     try {
       return call.get();
     } catch (RuntimeException e) {
@@ -158,9 +157,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   @Override
   public Future<Void> clear() {
     return calls.runInOrder(
-        map,
-        null,
-        true,
+        map, /* key= */ null, /* writes= */ true,
         () -> {
           map.clear();
           return null;

@@ -17,9 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One instance's view of its Vert.x cluster: the members, their addresses and their event bus
-/// consumers. Each member has a store lease, and publishes its address and consumers as *records*
-/// under the lease's id. [ClusterWatch] feeds this class the [Keys] below `live/`. Confined to the
-/// loop thread of [Membership].
+/// consumers.
+///
+/// Each member holds a lease in the key-value store. It publishes its address and each of its
+/// consumers as a *record*: a key made of the lease id and a record number (see [Keys]).
+/// [ClusterWatch] watches the store and passes the changes to this class.
+///
+/// Confined to the loop thread of [Membership].
 final class ClusterView {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterView.class);
 
@@ -31,8 +35,10 @@ final class ClusterView {
   /// Maps each member's lease id to its serialized [NodeInfo].
   private final Map<Long, byte[]> infos = new HashMap<>();
 
-  /// @param onLeaseEnded a callback that receives the lease id of each member that leaves. It also
-  ///   receives the id of any lease that has records but belongs to no member
+  /// Creates an empty view.
+  ///
+  /// @param onLeaseEnded called with the lease id of each member that leaves. It is also called for
+  ///   orphaned records in a snapshot, whose lease no longer belongs to any member
   ClusterView(Keys keys, Members members, Subscriptions subscriptions, LongConsumer onLeaseEnded) {
     this.keys = keys;
     this.members = members;

@@ -41,8 +41,8 @@ final class ClusterWatch {
   /// Confined to the thread that calls [#follow].
   private boolean needsSnapshot = true;
 
-  // The fields below are guarded by this.
-  private long applied;
+  // The latest store revision that was applied to the view. Guarded by `this`, as is `lookups`.
+  private long appliedRevision;
 
   /// The lookups that are waiting for the next read of the store, or null if no thread is serving
   /// lookups.
@@ -89,7 +89,7 @@ final class ClusterWatch {
   }
 
   private KeyWatch open() throws DcoreException, InterruptedException {
-    CompletableFuture<KeyWatch> opening = store.watch(keys.live(), applied() + 1);
+    CompletableFuture<KeyWatch> opening = store.watch(keys.live(), appliedRevision() + 1);
     try {
       return Dcore.await(opening);
     } catch (InterruptedException e) {
@@ -103,13 +103,13 @@ final class ClusterWatch {
   private void apply(long revision, Runnable change) throws DcoreException, InterruptedException {
     Dcore.await(CompletableFuture.runAsync(change, loop));
     synchronized (this) {
-      applied = revision;
+      appliedRevision = revision;
       notifyAll();
     }
   }
 
-  private synchronized long applied() {
-    return applied;
+  private synchronized long appliedRevision() {
+    return appliedRevision;
   }
 
   /// Runs `lookup`, a query of the view, on the view's thread. It first waits until the view
@@ -128,7 +128,7 @@ final class ClusterWatch {
       try {
         catchUp(System.nanoTime() + CATCH_UP_MAX.toNanos());
       } catch (DcoreException | InterruptedException | RuntimeException _) {
-        // While the store is down, the event bus keeps working with the consumers that it knows.
+        // The store is unavailable. Use the stale view, so that the event bus keeps working.
       }
       batch.forEach(loop::execute);
     }
@@ -140,16 +140,16 @@ final class ClusterWatch {
     return batch;
   }
 
-  /// Waits until the view is current, or until `endNanos`. Each Vert.x instance has a member key,
-  /// which it rewrites with every change that it publishes. So the view is current once it has
+  /// Waits until the view is current, or until `deadlineNanos`. Each Vert.x instance has a member
+  /// key, which it rewrites with every change that it publishes. So the view is current once it has
   /// reached the highest revision of any member key.
-  private void catchUp(long endNanos) throws DcoreException, InterruptedException {
+  private void catchUp(long deadlineNanos) throws DcoreException, InterruptedException {
     var read = store.list(keys.members(), null, Pages.KEYS, ReadLevel.LINEARIZABLE);
     long latest =
-        Threads.await(read, endNanos).items().stream().mapToLong(KvItem::revision).max().orElse(0);
+        Threads.await(read, deadlineNanos).items().stream().mapToLong(KvItem::revision).max().orElse(0);
     synchronized (this) {
-      while (applied < latest && endNanos - System.nanoTime() > 0) {
-        TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+      while (appliedRevision < latest && deadlineNanos - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
       }
     }
   }

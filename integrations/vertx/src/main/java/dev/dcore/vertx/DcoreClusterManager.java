@@ -27,24 +27,26 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Clusters Vert.x instances through the shared store of a [Node] or a client. Thread-safe.
+/// A Vert.x cluster manager that keeps its state in dcore's replicated store, which it reaches
+/// through a [Node] or a client. Thread-safe.
 ///
-/// `Vertx.builder().buildClustered()` finds this manager by itself, and configures it [from
-/// properties][#DcoreClusterManager()]. To use a node or client that you have, pass it in:
+/// `Vertx.builder().buildClustered()` discovers this manager automatically, and configures it [from
+/// properties][#DcoreClusterManager()]. To use an existing node or client, pass it in:
 ///
 /// ```java
 /// Vertx vertx =
 ///     Vertx.builder().withClusterManager(new DcoreClusterManager(node)).buildClustered().await();
 /// ```
 ///
-/// Each Vert.x instance needs a manager of its own, but several managers can share a node. Closing
-/// Vert.x does not close a node that was passed in, so close Vert.x first. Its locks are
-/// [DcoreLock]s.
+/// Each Vert.x instance needs its own manager, but several managers can share a node. If you pass
+/// in a node, you must close it yourself, after closing Vert.x.
+///
+/// The locks that this manager returns are [DcoreLock]s.
 @Api
 public final class DcoreClusterManager implements ClusterManager {
   /// The node or client that was passed to the constructor. If this is null, the manager starts one
   /// itself whenever Vert.x joins.
-  private final @Nullable Backing lent;
+  private final @Nullable Backing suppliedBacking;
 
   private final String nodeId = UUID.randomUUID().toString();
 
@@ -65,9 +67,8 @@ public final class DcoreClusterManager implements ClusterManager {
 
   /// The objects that are created each time Vert.x joins the cluster.
   ///
-  /// @param lookups the event loop context on which lookups of event bus consumers complete. They
-  ///   do not use the context of the message's sender, because that may be a worker thread that is
-  ///   blocked.
+  /// @param lookups the event loop context that completes lookups of event bus consumers. The
+  ///   sender's context is not used for this, because it may be a blocked worker thread.
   private record Instance(
       Backing backing,
       Vertx vertx,
@@ -86,7 +87,7 @@ public final class DcoreClusterManager implements ClusterManager {
   /// file. An invalid property fails the join.
   public DcoreClusterManager() {
     requireVertx5();
-    this.lent = null;
+    this.suppliedBacking = null;
     this.registrationListener = Subscriptions.NO_LISTENER;
   }
 
@@ -97,7 +98,8 @@ public final class DcoreClusterManager implements ClusterManager {
 
   /// Creates a manager with a lease of [LinearizableStore#LEASE].
   ///
-  /// @param cluster any text; clusters with different names share nothing but the store
+  /// @param cluster the name of the Vert.x cluster, which can be any string. Clusters with
+  ///   different names are independent, even if they use the same store
   public DcoreClusterManager(Dcore dcore, String cluster) {
     this(dcore, cluster, LinearizableStore.LEASE);
   }
@@ -108,7 +110,7 @@ public final class DcoreClusterManager implements ClusterManager {
   ///   one second to one day
   public DcoreClusterManager(Dcore dcore, String cluster, Duration lease) {
     requireVertx5();
-    this.lent = Backing.lent(dcore, cluster, lease);
+    this.suppliedBacking = Backing.wrap(dcore, cluster, lease);
     this.registrationListener = Subscriptions.NO_LISTENER;
   }
 
@@ -180,8 +182,8 @@ public final class DcoreClusterManager implements ClusterManager {
 
   private void join(Vertx owner, Threads threads) throws DcoreException, InterruptedException {
     Backing backing =
-        lent != null
-            ? lent
+        suppliedBacking != null
+            ? suppliedBacking
             : Backing.start(
                 new PropertySources(System.getProperties(), System.getenv(), Values.callersLoader())
                     .read());
@@ -241,8 +243,8 @@ public final class DcoreClusterManager implements ClusterManager {
     }
   }
 
-  /// Releases this instance's locks and ends its membership. It succeeds even if the store is
-  /// unreachable, in which case both expire with the lease.
+  /// Releases this instance's locks and ends its membership. This succeeds even if the store is
+  /// unreachable. The locks and the membership then end when the lease expires.
   @Override
   public void leave(Completable<Void> done) {
     Instance leaving = instance;
@@ -297,7 +299,7 @@ public final class DcoreClusterManager implements ClusterManager {
   @Override
   public @Nullable String clusterPublicHost() {
     Instance joined = instance;
-    Backing backing = joined == null ? lent : joined.backing();
+    Backing backing = joined == null ? suppliedBacking : joined.backing();
     return backing != null && backing.dcore() instanceof Node node ? node.address().host() : null;
   }
 
@@ -378,14 +380,14 @@ public final class DcoreClusterManager implements ClusterManager {
     Context context = instance().calls().context();
     instance()
         .locks()
-        .acquire(keys().primitive(name), Duration.ofMillis(timeout), context, granted);
+        .acquire(keys().lockOrCounterName(name), Duration.ofMillis(timeout), context, granted);
   }
 
   @Override
   public void getCounter(String name, Completable<Counter> done) {
     Instance joined = instance();
     done.succeed(
-        new ClusterCounter(joined.session().counter(keys().primitive(name)), joined.calls()));
+        new ClusterCounter(joined.session().counter(keys().lockOrCounterName(name)), joined.calls()));
   }
 
   private Instance instance() {

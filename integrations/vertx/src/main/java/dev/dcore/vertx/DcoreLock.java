@@ -23,8 +23,9 @@ public final class DcoreLock implements Lock {
     this.releaser = releaser;
   }
 
-  /// Returns a number that increases with each holder. Pass it to the resource that the lock
-  /// protects, and have the resource reject lower numbers than it has seen.
+  /// Returns the fencing token, a number that increases with each new holder of the lock. Pass it
+  /// to the resource that the lock protects. The resource should reject any token that is lower
+  /// than the highest it has seen.
   public long fencingToken() {
     return grant.fencingToken();
   }

@@ -14,8 +14,9 @@ import java.util.concurrent.Future;
 /// deletes its entries. Entries that expire at about the same time share a lease, which outlasts
 /// all of them. Thread-safe.
 final class ExpiryLeases {
-  /// Controls how coarsely expiry times are rounded up. A lease outlives an entry by at most `1 /
-  /// STEPS` of the entry's time to live, plus two seconds.
+  /// Expiry times are rounded up so that entries can share a lease. The rounding step is at most an
+  /// entry's time to live divided by this number, or [#STEP_MILLIS_MIN] if that is larger. A lease
+  /// outlives an entry by at most `1 / STEPS` of its time to live, plus two seconds.
   private static final int STEPS = 8;
 
   /// The smallest rounding step. It is also added to each lease, so that the entry's write has time
@@ -34,13 +35,13 @@ final class ExpiryLeases {
   private final long originNanos = System.nanoTime();
 
   /// The leases by expiry time. Guarded by this.
-  private final NavigableMap<Long, Shared> leases = new TreeMap<>();
+  private final NavigableMap<Long, SharedLease> leases = new TreeMap<>();
 
-  private static final class Shared {
+  private static final class SharedLease {
     private final CompletableFuture<KvAnswer.Granted> granted;
     private int entries;
 
-    Shared(CompletableFuture<KvAnswer.Granted> granted) {
+    SharedLease(CompletableFuture<KvAnswer.Granted> granted) {
       this.granted = granted;
     }
   }
@@ -59,13 +60,13 @@ final class ExpiryLeases {
     long now = Duration.ofNanos(System.nanoTime() - originNanos).toMillis();
     leases.headMap(now).clear();
     long step = Math.max(STEP_MILLIS_MIN, Long.highestOneBit(ttlMillis / STEPS));
-    long end = Math.ceilDiv(now + ttlMillis, step) * step + STEP_MILLIS_MIN;
-    Shared shared = leases.get(end);
+    long expiryMillis = Math.ceilDiv(now + ttlMillis, step) * step + STEP_MILLIS_MIN;
+    SharedLease shared = leases.get(expiryMillis);
     if (shared == null
         || shared.entries == ENTRIES_MAX
         || shared.granted.isCompletedExceptionally()) {
-      shared = new Shared(store.grantLease(Duration.ofMillis(end - now)));
-      leases.put(end, shared);
+      shared = new SharedLease(store.grantLease(Duration.ofMillis(expiryMillis - now)));
+      leases.put(expiryMillis, shared);
     }
     shared.entries++;
     return shared.granted;

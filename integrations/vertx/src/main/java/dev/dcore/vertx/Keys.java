@@ -13,19 +13,23 @@ import java.util.regex.Pattern;
 /// `dcore/vertx/CLUSTER/`.
 ///
 /// ```text
-/// live/member/NODE       an instance, attached to its lease; the value is the program's name
-/// live/record/LEASE/0    its NodeInfo, as Vert.x serializes it
-/// live/record/LEASE/N    one of its consumers: sequence:8, the address in UTF-8
+/// key                    value
+/// live/member/NODE       the name of the dcore node or client that the Vert.x instance uses
+/// live/record/LEASE/0    the instance's NodeInfo, as Vert.x serializes it
+/// live/record/LEASE/N    an event bus consumer: sequence number (8 bytes), address (UTF-8)
 /// map/NAME/KEY           an entry of an asynchronous map; see StoredMap
 /// sync/NAME/KEY          an entry of a synchronous map
 /// ```
 ///
-/// The `record` keys are not attached to the lease, because a lease holds at most 10,000 keys.
-/// Instead, a record is valid only while a `member` key is attached to the lease that the record
-/// names, and is deleted afterwards. Locks and counters are provided by
-/// [dev.dcore.io.coordinators.LinearizableStore], under the name `vertx:CLUSTER:NAME`.
+/// Each instance's `member` key is attached to a lease, so the store deletes it when the instance
+/// dies. LEASE is the id of that lease. The `record` keys are not attached, because a lease holds
+/// at most 10,000 keys. Instead, the other instances ignore and delete a member's records once its
+/// `member` key is gone.
 ///
-/// A name that is long or has special characters is replaced by `#` and its SHA-256.
+/// Locks and counters are provided by [dev.dcore.io.coordinators.LinearizableStore], under the name
+/// `vertx:CLUSTER:NAME`.
+///
+/// A name that is long or has special characters is replaced by `#` and its SHA-256 hash.
 final class Keys {
   /// The number of the record that holds a member's `NodeInfo`.
   static final long INFO = 0;
@@ -60,9 +64,8 @@ final class Keys {
   }
 
   /// Returns the error message for an access token that has no permission for this cluster.
-  String forbidden() {
-    return ("Vert.x has no right to join the cluster \"%s\": set its name (dcore.vertx.cluster) to"
-            + " the prefix of the token without the slash, or add --write '%s/' to the grant")
+  String permissionDeniedMessage() {
+    return ("Vert.x is not permitted to join the cluster \"%s\": set dcore.vertx.cluster to" + " the token's key prefix without the slash, or add --write '%s/' to the grant")
         .formatted(configuredName, cluster);
   }
 
@@ -95,7 +98,7 @@ final class Keys {
   }
 
   /// Returns the name of a lock or counter in the store.
-  String primitive(String name) {
+  String lockOrCounterName(String name) {
     return "vertx:" + cluster + ":" + segment(name);
   }
 
@@ -128,7 +131,7 @@ final class Keys {
     try {
       return MessageDigest.getInstance("SHA-256").digest(bytes);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 }

@@ -11,10 +11,12 @@ import java.util.function.LongConsumer;
 /// Renews the store lease that makes a Vert.x instance a member, and replaces the lease if it
 /// expires. Thread-safe.
 ///
-/// After four fifths of the time to live without a renewal, the lease *lapses*: the instance stops
-/// relying on it, before the store can expire it. The instance keeps trying to renew a lapsed
-/// lease. So after an outage of the whole store, all leases survive and no instance sees another
-/// one leave.
+/// If no renewal succeeds for four fifths of the time to live, the lease *lapses*. This means that
+/// the instance stops acting as a member, shortly before the store could expire the lease.
+///
+/// The instance keeps trying to renew a lapsed lease, because the lease may still exist. In
+/// particular, leases survive an outage of the whole store. After such an outage, every instance
+/// resumes its old lease, and no instance sees another one leave.
 final class MemberLease {
   /// The number of renewal periods per time to live. Three renewals may fail before the lease
   /// lapses.
@@ -33,8 +35,10 @@ final class MemberLease {
   private long lapseNanos;
   private boolean closed;
 
+  /// Creates an object that has no lease until the first call of [#renew].
+  ///
   /// @param listener called with the lease's id when the lease becomes valid, and with 0 when it
-  ///   lapses or ends; must not block
+  ///   lapses or ends. It must not block
   MemberLease(KeyValues store, Duration timeToLive, LongConsumer listener) {
     this.store = store;
     this.timeToLive = timeToLive;
@@ -46,7 +50,7 @@ final class MemberLease {
   void renew() throws DcoreException, InterruptedException {
     long currentLease = awaitRenewal();
     long requestNanos = System.nanoTime();
-    long deadlineNanos = answerDeadline(requestNanos);
+    long deadlineNanos = replyDeadline(requestNanos);
     if (currentLease == 0) {
       KvAnswer.Granted granted = Threads.await(store.grantLease(timeToLive), deadlineNanos);
       onRenewed(currentLease, granted.lease(), requestNanos);
@@ -72,7 +76,7 @@ final class MemberLease {
     return lease;
   }
 
-  private synchronized long answerDeadline(long sentNanos) {
+  private synchronized long replyDeadline(long sentNanos) {
     return valid ? lapseNanos : sentNanos + timeToLive.toNanos() - periodNanos;
   }
 

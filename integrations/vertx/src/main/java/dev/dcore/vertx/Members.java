@@ -26,7 +26,7 @@ final class Members {
 
   private final String self;
   private final Supplier<@Nullable NodeListener> listeners;
-  private final Executor announcer;
+  private final Executor listenerExecutor;
   private final ScopedValue<Event> currentEvent = ScopedValue.newInstance();
   private final CompletableFuture<Void> joined = new CompletableFuture<>();
   private volatile List<String> nodes = List.of();
@@ -43,10 +43,10 @@ final class Members {
 
   private record Event(String node, boolean added, List<String> nodes, long revision) {}
 
-  Members(String self, Supplier<@Nullable NodeListener> listeners, Executor announcer) {
+  Members(String self, Supplier<@Nullable NodeListener> listeners, Executor listenerExecutor) {
     this.self = self;
     this.listeners = listeners;
-    this.announcer = announcer;
+    this.listenerExecutor = listenerExecutor;
   }
 
   /// Completes when this instance first becomes a member.
@@ -69,7 +69,8 @@ final class Members {
     return !nodes.isEmpty();
   }
 
-  /// Inside the listener, returns the revision of the event. Elsewhere, returns `Long.MAX_VALUE`.
+  /// Returns the store revision of the current event when called from the listener, and
+  /// `Long.MAX_VALUE` otherwise.
   long visibleRevision() {
     return currentEvent.isBound() ? currentEvent.get().revision() : Long.MAX_VALUE;
   }
@@ -92,15 +93,17 @@ final class Members {
     return lease == null ? OptionalLong.empty() : OptionalLong.of(lease);
   }
 
-  /// Returns the member that has this lease, or null if there is none or it is this instance.
-  @Nullable String otherWith(long lease) {
+  /// Returns the id of the remote member that holds the lease. Returns null if the lease belongs to
+  /// this instance or to no member.
+  @Nullable String remoteMemberWithLease(long lease) {
     String node = owners.get(lease);
     return self.equals(node) ? null : node;
   }
 
   /// Records which lease this instance holds, and updates its membership accordingly.
   ///
-  /// @param lease a lease of this instance that is certain to be valid now, or 0 if there is none
+  /// @param lease the id of this instance's lease, or 0 if it has no lease that is known to be
+  ///   valid
   void onOwnLease(long lease) {
     ownLease = lease;
     updateOwnMembership();
@@ -141,7 +144,7 @@ final class Members {
       LOG.warn(
           memberNow
               ? "Vert.x instance {} is a member of its cluster again"
-              : "Vert.x instance {} has lost its membership, and rejoins when the store answers",
+              : "Vert.x instance {} has lost its membership, and will rejoin when the store responds",
           self);
     }
     announce(self, memberNow);
@@ -155,7 +158,7 @@ final class Members {
     NodeListener listener = listeners.get();
     if (listener != null && (selfIsMember || joined.isDone())) {
       Event event = new Event(node, added, nodes, revision);
-      announcer.execute(
+      listenerExecutor.execute(
           () -> ScopedValue.where(currentEvent, event).run(() -> notifyListener(listener, event)));
     }
   }

@@ -86,8 +86,8 @@ final class Membership {
     return members;
   }
 
-  /// Joins the cluster. The watch is started first, so that this instance sees its own arrival at
-  /// the same position in the sequence of events as all other instances do.
+  /// Joins the cluster. The watch starts before this instance registers itself. The instance thus
+  /// learns of its own arrival from the watch, in the same order of events as all other instances.
   void join() throws DcoreException, InterruptedException {
     long deadlineNanos = System.nanoTime() + timeToLive.multipliedBy(JOIN_LEASES).toNanos();
     try {
@@ -98,7 +98,7 @@ final class Membership {
       threads.awaitSteps(members.joined(), deadlineNanos);
     } catch (DcoreException e) {
       throw e.code() == ErrorCode.PERMISSION_DENIED
-          ? new DcoreException(e.code(), keys.forbidden(), e)
+          ? new DcoreException(e.code(), keys.permissionDeniedMessage(), e)
           : e;
     }
   }
@@ -117,7 +117,7 @@ final class Membership {
       var _ =
           Threads.await(store.deleteAll(keys.records(leaseId), Integer.MAX_VALUE), deadlineNanos);
     } catch (DcoreException | InterruptedException | RuntimeException e) {
-      LOG.debug("the lease of a Vert.x instance that leaves was not revoked, and will expire", e);
+      LOG.debug("the lease of a departing Vert.x instance was not revoked, and will expire", e);
     }
   }
 
@@ -185,14 +185,14 @@ final class Membership {
         () -> {
           List<RegistrationInfo> found = subscriptions.consumers(address);
           try {
-            context.runOnContext(_ -> answer(address, found, lookup));
+            context.runOnContext(_ -> completeConsumerLookup(address, found, lookup));
           } catch (RejectedExecutionException _) { // Vert.x is closed.
-            answer(address, found, lookup);
+            completeConsumerLookup(address, found, lookup);
           }
         });
   }
 
-  private void answer(
+  private void completeConsumerLookup(
       String address, List<RegistrationInfo> found, Completable<List<RegistrationInfo>> lookup) {
     try {
       lookup.succeed(found);
@@ -204,14 +204,14 @@ final class Membership {
   void info(String node, Completable<NodeInfo> lookup) {
     Runnable lastAttempt =
         () -> {
-          if (!answer(node, lookup)) {
+          if (!tryCompleteInfoLookup(node, lookup)) {
             lookup.fail(
                 new DcoreException(ErrorCode.NOT_FOUND, node + " is not a member of the cluster"));
           }
         };
     loop.execute(
         () -> {
-          if (!answer(node, lookup)) {
+          if (!tryCompleteInfoLookup(node, lookup)) {
             whenCurrent(lastAttempt);
           }
         });
@@ -219,7 +219,7 @@ final class Membership {
 
   /// Completes the lookup from the current view. Returns false, and leaves the lookup pending, if
   /// the view does not know the node.
-  private boolean answer(String node, Completable<NodeInfo> lookup) {
+  private boolean tryCompleteInfoLookup(String node, Completable<NodeInfo> lookup) {
     Optional<NodeInfo> info;
     try {
       info = view.info(node);

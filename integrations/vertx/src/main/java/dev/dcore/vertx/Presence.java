@@ -24,12 +24,14 @@ import java.util.concurrent.CompletableFuture;
 
 /// Publishes one Vert.x instance in the store. A "member key", attached to a lease, shows that the
 /// instance is alive. Numbered "records" hold its `NodeInfo` and its event bus consumers (see
-/// [Keys]). All of them are written again whenever the instance gets a new lease. Thread-safe.
+/// [Keys]). All these keys are written again whenever the instance gets a new lease. Thread-safe.
 ///
-/// Every transaction rewrites the member key, and succeeds only if that key's revision is still the
-/// expected one. This gives three guarantees. A delayed, outdated request has no effect. No record
-/// is written after its lease has ended. And a reader can tell from the member key's revision
-/// whether it has seen all of that member's records.
+/// Every transaction rewrites the member key, and succeeds only if that key still has the expected
+/// revision. This gives three guarantees:
+///
+/// - A delayed, outdated request has no effect.
+/// - No record is written after its lease has ended.
+/// - A reader that has caught up to the member key's revision has seen all of the member's records.
 final class Presence {
   static final int RECORD_BYTES_MAX = StoreLimits.DEFAULT.valueBytesMax();
 
@@ -39,8 +41,8 @@ final class Presence {
 
   private final KeyValues store;
   private final Keys keys;
-  private final byte[] member;
-  private final byte[] label;
+  private final byte[] memberKey;
+  private final byte[] memberValue;
   private final MemberLease leases;
 
   // The current value of each record, by record number. This field and those below are guarded by
@@ -63,23 +65,22 @@ final class Presence {
   private long highestSent;
 
   /// Whether the member key was written under this lease.
-  private boolean entered;
+  private boolean memberKeyWritten;
 
   /// The last known revision of the member key, or 0 if it does not exist.
   private long revision;
 
   /// A caller that waits until all changes up to `ticket` are stored.
-  private record Waiter(long ticket, boolean removes, CompletableFuture<Void> written) {}
+  private record Waiter(long ticket, boolean isRemoval, CompletableFuture<Void> written) {}
 
   private record Batch(
       long lease, KvCompare unchanged, List<KvOp> steps, Map<Long, Long> tickets) {}
 
-  /// @param label the value of the member key
-  Presence(KeyValues store, Keys keys, String node, byte[] label, MemberLease leases) {
+  Presence(KeyValues store, Keys keys, String node, byte[] memberValue, MemberLease leases) {
     this.store = store;
     this.keys = keys;
-    this.member = keys.member(node);
-    this.label = label;
+    this.memberKey = keys.member(node);
+    this.memberValue = memberValue;
     this.leases = leases;
   }
 
@@ -91,7 +92,7 @@ final class Presence {
   synchronized CompletableFuture<Void> put(long number, byte[] value) {
     records.put(number, value);
     change(number);
-    return whenWritten(false);
+    return whenWritten(/* isRemoval= */ false);
   }
 
   /// Removes a record.
@@ -105,7 +106,7 @@ final class Presence {
     } else {
       change(number);
     }
-    return whenWritten(true);
+    return whenWritten(/* isRemoval= */ true);
   }
 
   private void change(long number) {
@@ -113,8 +114,8 @@ final class Presence {
     notifyAll();
   }
 
-  private CompletableFuture<Void> whenWritten(boolean removes) {
-    Waiter waiter = new Waiter(tickets, removes, new CompletableFuture<>());
+  private CompletableFuture<Void> whenWritten(boolean isRemoval) {
+    Waiter waiter = new Waiter(tickets, isRemoval, new CompletableFuture<>());
     waiters.add(waiter);
     if (leaseValid) {
       completeWritten();
@@ -127,14 +128,14 @@ final class Presence {
   /// Called when the state of the lease changes. A new lease causes all records to be written
   /// again.
   ///
-  /// @param current a lease that is certain to be valid now, or 0 if there is none
+  /// @param current the id of the lease, or 0 if there is no lease that is known to be valid
   synchronized void onLease(long current) {
     leaseValid = current != 0;
     if (!leaseValid) {
       abandonWaiters();
     } else if (current != lease) {
       lease = current;
-      entered = false;
+      memberKeyWritten = false;
       highestSent = Keys.INFO;
       unwritten.clear();
       records.keySet().forEach(this::change);
@@ -158,7 +159,7 @@ final class Presence {
     }
     if (decided.succeeded()) {
       onWritten(batch, decided.revision());
-    } else if (!adoptRevision(batch, Dcore.await(store.get(member)))) {
+    } else if (!adoptRevision(batch, Dcore.await(store.get(memberKey)))) {
       leases.discard(batch.lease());
     }
   }
@@ -183,10 +184,10 @@ final class Presence {
   }
 
   private synchronized Batch awaitBatch() throws InterruptedException {
-    while (!leaseValid || (entered && unwritten.isEmpty())) {
+    while (!leaseValid || (memberKeyWritten && unwritten.isEmpty())) {
       wait();
     }
-    List<KvOp> steps = new ArrayList<>(List.of(new KvOp.Put(member, label, lease)));
+    List<KvOp> steps = new ArrayList<>(List.of(new KvOp.Put(memberKey, memberValue, lease)));
     Map<Long, Long> batchTickets = new TreeMap<>();
     long bytes = 0;
     for (Map.Entry<Long, Long> change : unwritten.entrySet()) {
@@ -201,28 +202,28 @@ final class Presence {
       highestSent = Math.max(highestSent, change.getKey());
     }
     KvCompare unchanged =
-        revision == 0 ? KvCompare.absent(member) : KvCompare.revisionIs(member, revision);
+        revision == 0 ? KvCompare.absent(memberKey) : KvCompare.revisionIs(memberKey, revision);
     return new Batch(lease, unchanged, steps, batchTickets);
   }
 
   private synchronized void onWritten(Batch batch, long written) {
     revision = written;
     if (batch.lease() == lease) {
-      entered = true;
+      memberKeyWritten = true;
       batch.tickets().forEach(unwritten::remove);
       completeWritten();
     }
   }
 
-  /// Records the member key's actual revision after a transaction found an unexpected one. That
-  /// happens if an earlier attempt succeeded without this instance learning of it, or if a lease
-  /// has ended.
+  /// Updates the expected revision of the member key after a transaction's comparison has failed.
+  /// The comparison fails if the reply to an earlier, successful write was lost, or if a lease has
+  /// ended.
   ///
-  /// @return false if the member key was deleted, in which case the other instances treat the
-  ///   batch's lease as ended
+  /// @return false if the member key was deleted. The other instances then consider this instance
+  ///   gone, so it needs a new lease
   private synchronized boolean adoptRevision(Batch batch, Optional<KvItem> found) {
     revision = found.map(KvItem::revision).orElse(0L);
-    return !entered || (found.isPresent() && found.get().lease() == batch.lease());
+    return !memberKeyWritten || (found.isPresent() && found.get().lease() == batch.lease());
   }
 
   private void completeWritten() {
@@ -241,16 +242,16 @@ final class Presence {
   private void abandonWaiters() {
     while (!waiters.isEmpty()) {
       Waiter waiter = waiters.removeFirst();
-      if (waiter.removes()) {
+      if (waiter.isRemoval()) {
         waiter.written().complete(null);
       } else {
-        waiter.written().completeExceptionally(postponedError("this instance is not a member now"));
+        waiter.written().completeExceptionally(postponedError("this instance is not a member of its cluster"));
       }
     }
   }
 
   private static DcoreException postponedError(String reason) {
     return new DcoreException(
-        ErrorCode.INDETERMINATE, "other instances will see this change only later: " + reason);
+        ErrorCode.INDETERMINATE, "this change will reach other instances later: " + reason);
   }
 }

@@ -109,8 +109,8 @@ final class PropertySources {
   }
 
   private Properties file() {
-    String given = StartProperties.unquoted(system.getProperty(CONFIG, ""));
-    String location = given.isEmpty() ? defaultLocation() : given;
+    String configured = StartProperties.unquoted(system.getProperty(CONFIG, ""));
+    String location = configured.isEmpty() ? defaultLocation() : configured;
     Properties file = new Properties();
     if (location != null) {
       try (InputStream in = open(location)) {

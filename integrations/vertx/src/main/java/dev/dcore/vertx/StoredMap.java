@@ -21,23 +21,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One Vert.x map in the store, with blocking calls. Keys and values are [encoded][Values].
-/// Thread-safe.
+/// Stores one Vert.x map in the key-value store. Calls block. Keys and values are encoded by
+/// [Values]. Thread-safe.
+///
+/// There are three kinds of item. Field sizes are in bytes:
 ///
 /// ```text
-/// PREFIX key            expiry:8, 0:4, value
-/// PREFIX # sha256       expiry:8, length:4, key, value      for a long key
-/// PREFIX canonical key  0:8, 0:4, key in the store          a pointer
+/// kind                   store key               store value
+/// entry                  PREFIX key              expiry (8), zero (4), value
+/// entry with a long key  PREFIX '#' sha256(key)  expiry (8), key length (4), key, value
+/// pointer                PREFIX canonical-key    zero (8), zero (4), the entry's store key
 /// ```
 ///
-/// The expiry is in milliseconds since 1970, and readers ignore an entry from then on. A store
-/// lease deletes the entry later. The lease alone would be too imprecise, because it expires late
-/// and each new leader of the store restarts its timer.
+/// The expiry is in milliseconds since 1970. Readers ignore an expired entry, and a store lease
+/// deletes it later. The lease alone would be too imprecise, because it expires late and each new
+/// leader of the store restarts its timer.
 ///
-/// Equal keys can have [several serialized forms][Values#canonicalKey]. An entry is stored under
-/// the form with which it was created, because earlier releases look only under that form. If that
-/// form is not canonical, the canonical key holds a *pointer* to the entry. A pointer's expiry is
-/// 0, so earlier releases ignore it.
+/// Pointers exist because Java serialization can encode equal keys differently. Each key also has a
+/// [canonical form][Values#canonicalKey], but earlier releases do not look there. An entry is
+/// therefore stored under the form that its creator used. If that form is not canonical, a pointer
+/// under the canonical key leads to the entry, so that any equal key can find it. Earlier releases
+/// ignore pointers, which look like expired entries.
 final class StoredMap {
   /// The time to live, and the expiry, of an entry that never expires.
   static final long FOREVER = Long.MAX_VALUE;
@@ -70,12 +74,12 @@ final class StoredMap {
   /// The place where a key's entry is stored, or would be stored if it existed.
   ///
   /// @param encoded the form of the key under which the entry is stored
-  /// @param unchanged transaction conditions that fail if any key read during the lookup has
-  ///   changed since
-  /// @param pointed whether a write must also update the pointer. This is the case if the entry is
-  ///   not stored under the canonical key, and no other entry is.
+  /// @param unchanged transaction conditions that check that the keys read by the lookup have not
+  ///   changed
+  /// @param needsPointer whether a write must also update the pointer. False if the entry belongs
+  ///   under the canonical key, or if another entry already occupies that key.
   private record Slot(
-      byte[] encoded, @Nullable Entry entry, List<KvCompare> unchanged, boolean pointed) {}
+      byte[] encoded, @Nullable Entry entry, List<KvCompare> unchanged, boolean needsPointer) {}
 
   /// A map entry with its key and value still encoded.
   ///
@@ -137,16 +141,16 @@ final class StoredMap {
     Key key = write.key();
     // Only keys that use Java serialization can have several forms. Other keys need no lookup.
     Slot directSlot = new Slot(key.encoded(), null, List.of(), false);
-    long end = System.nanoTime() + RETRY_TIMEOUT.toNanos();
-    while (!attempt(write, Values.isSerialized(key.encoded()) ? find(key) : directSlot)) {
-      checkDeadline(end);
+    long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+    while (!tryWrite(write, Values.isSerialized(key.encoded()) ? find(key) : directSlot)) {
+      checkDeadline(deadlineNanos);
     }
   }
 
   /// Atomically reads an entry, and writes it if its value meets a condition.
   Outcome writeIf(Predicate<@Nullable Object> condition, Write write, ClassLoader loader)
       throws DcoreException, InterruptedException {
-    long end = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+    long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
     while (true) {
       Slot slot = find(write.key());
       Entry entry = slot.entry();
@@ -154,19 +158,19 @@ final class StoredMap {
       if (!condition.test(found)) {
         return new Outcome(found, false);
       }
-      if (attempt(write, slot)) {
+      if (tryWrite(write, slot)) {
         return new Outcome(found, true);
       }
-      checkDeadline(end);
+      checkDeadline(deadlineNanos);
     }
   }
 
   /// Removes an entry. Returns its value, or null if the entry was absent or cannot be decoded.
   @Nullable Object remove(Key key, ClassLoader loader) throws DcoreException, InterruptedException {
-    long end = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+    long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
     Slot slot = find(key);
-    while (slot.entry() != null && !attempt(new Write(key, null, FOREVER), slot)) {
-      checkDeadline(end);
+    while (slot.entry() != null && !tryWrite(new Write(key, null, FOREVER), slot)) {
+      checkDeadline(deadlineNanos);
       slot = find(key);
     }
     Entry removed = slot.entry();
@@ -188,13 +192,13 @@ final class StoredMap {
         Arrays.equals(callersStoreKey, key.canonical()) ? item : read(key.canonical(), unchanged);
     Optional<Entry> atCanonical = canonical.flatMap(this::entry);
     Optional<Entry> entry = item.flatMap(this::entry).or(() -> atCanonical);
-    Optional<byte[]> target = canonical.flatMap(StoredMap::target);
-    if (entry.isEmpty() && target.isPresent() && !Arrays.equals(callersStoreKey, target.get())) {
-      entry = read(target.get(), unchanged).flatMap(this::entry);
+    Optional<byte[]> pointerTarget = canonical.flatMap(StoredMap::pointerTarget);
+    if (entry.isEmpty() && pointerTarget.isPresent() && !Arrays.equals(callersStoreKey, pointerTarget.get())) {
+      entry = read(pointerTarget.get(), unchanged).flatMap(this::entry);
     }
     byte[] encoded = entry.map(Entry::key).orElseGet(key::encoded);
-    boolean pointed = atCanonical.isEmpty() && !Arrays.equals(storeKey(encoded), key.canonical());
-    return new Slot(encoded, entry.orElse(null), unchanged, pointed);
+    boolean needsPointer = atCanonical.isEmpty() && !Arrays.equals(storeKey(encoded), key.canonical());
+    return new Slot(encoded, entry.orElse(null), unchanged, needsPointer);
   }
 
   private Optional<KvItem> read(byte[] key, List<KvCompare> unchanged)
@@ -207,15 +211,15 @@ final class StoredMap {
     return item;
   }
 
-  private static Optional<byte[]> target(KvItem item) {
+  private static Optional<byte[]> pointerTarget(KvItem item) {
     byte[] stored = item.value();
     return ByteBuffer.wrap(stored).getLong() == POINTER
         ? Optional.of(Arrays.copyOfRange(stored, HEADER_BYTES, stored.length))
         : Optional.empty();
   }
 
-  private static void checkDeadline(long endNanos) throws DcoreException {
-    if (System.nanoTime() - endNanos > 0) {
+  private static void checkDeadline(long deadlineNanos) throws DcoreException {
+    if (System.nanoTime() - deadlineNanos > 0) {
       throw new DcoreException(
           ErrorCode.CONFLICT, "other instances keep changing this entry of the map; try again");
     }
@@ -223,19 +227,19 @@ final class StoredMap {
 
   /// Tries the write once. Returns false if it must be retried, because the slot has changed or the
   /// lease chosen for the entry has already ended.
-  private boolean attempt(Write write, Slot slot) throws DcoreException, InterruptedException {
+  private boolean tryWrite(Write write, Slot slot) throws DcoreException, InterruptedException {
     byte[] value = write.value();
     long lease = value == null ? 0 : leases.lease(write.ttlMillis());
     byte[] key = storeKey(slot.encoded());
     List<KvOp> steps = new ArrayList<>();
     steps.add(
-        value == null ? KvOp.Delete.of(key) : new KvOp.Put(key, stored(write, slot, value), lease));
-    if (slot.pointed()) {
+        value == null ? KvOp.Delete.of(key) : new KvOp.Put(key, encodeItem(write, slot, value), lease));
+    if (slot.needsPointer()) {
       byte[] pointer = write.key().canonical();
       steps.add(
           value == null
               ? KvOp.Delete.of(pointer)
-              : new KvOp.Put(pointer, stored(POINTER, new byte[0], key), lease));
+              : new KvOp.Put(pointer, encodeItem(POINTER, new byte[0], key), lease));
     }
     try {
       return Dcore.await(store.transact(new KvMutation.Txn(slot.unchanged(), steps, List.of())))
@@ -249,13 +253,13 @@ final class StoredMap {
     }
   }
 
-  private static byte[] stored(Write write, Slot slot, byte[] value) {
+  private static byte[] encodeItem(Write write, Slot slot, byte[] value) {
     long now = System.currentTimeMillis();
     byte[] longKey = slot.encoded().length <= KEY_BYTES_MAX ? new byte[0] : slot.encoded();
-    return stored(now + Math.min(write.ttlMillis(), FOREVER - now), longKey, value);
+    return encodeItem(now + Math.min(write.ttlMillis(), FOREVER - now), longKey, value);
   }
 
-  private static byte[] stored(long expiry, byte[] longKey, byte[] value) {
+  private static byte[] encodeItem(long expiry, byte[] longKey, byte[] value) {
     return ByteBuffer.allocate(HEADER_BYTES + longKey.length + value.length)
         .putLong(expiry)
         .putInt(longKey.length)

@@ -38,8 +38,8 @@ final class Subscriptions {
   /// The record number of each of this instance's consumers, by address.
   private final Map<String, Map<RegistrationInfo, Long>> ownConsumers = new HashMap<>();
 
-  private final Map<Long, Map<Long, Stored>> byLease = new HashMap<>();
-  private final Map<String, Set<Stored>> byAddress = new HashMap<>();
+  private final Map<Long, Map<Long, ConsumerRecord>> byLease = new HashMap<>();
+  private final Map<String, Set<ConsumerRecord>> byAddress = new HashMap<>();
   private long lastRecordNumber = Keys.INFO;
 
   /// Addresses with changes that have not been reported to the listener.
@@ -47,14 +47,14 @@ final class Subscriptions {
 
   private boolean updateScheduled;
 
-  /// Maps each address to its number of unanswered lookups. Updates for such an address are held
-  /// back, because Vert.x would apply them after the lookup's answer, and so could overwrite a
-  /// newer answer with older data.
+  /// The number of lookups in progress for each address. No update is sent for such an address
+  /// until its lookups finish. Vert.x would queue the update and apply it after the lookup's
+  /// result, even if that result is newer.
   private final Map<String, Integer> lookups = new ConcurrentHashMap<>();
 
   private final Set<String> heldBack = new HashSet<>();
 
-  private record Stored(long lease, long number, long sequence, String address) {}
+  private record ConsumerRecord(long lease, long number, long sequence, String address) {}
 
   Subscriptions(Members members, Presence presence, RegistrationListener listener, Executor loop) {
     this.members = members;
@@ -78,7 +78,7 @@ final class Subscriptions {
     }
     long number = local ? LOCAL : ++lastRecordNumber;
     ownConsumers.computeIfAbsent(address, _ -> new LinkedHashMap<>()).put(consumer, number);
-    touch(address);
+    markChanged(address);
     ByteBuffer record = ByteBuffer.allocate(Long.BYTES + text.length);
     return local
         ? CompletableFuture.completedFuture(null)
@@ -92,7 +92,7 @@ final class Subscriptions {
       return CompletableFuture.completedFuture(null);
     }
     ownConsumers.remove(address, Map.of());
-    touch(address);
+    markChanged(address);
     return number == LOCAL ? CompletableFuture.completedFuture(null) : presence.remove(number);
   }
 
@@ -106,46 +106,46 @@ final class Subscriptions {
   void endLookup(String address) {
     lookups.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
     if (heldBack.remove(address)) {
-      touch(address);
+      markChanged(address);
     }
   }
 
   List<RegistrationInfo> consumers(String address) {
-    List<RegistrationInfo> all =
+    List<RegistrationInfo> consumers =
         new ArrayList<>(ownConsumers.getOrDefault(address, Map.of()).keySet());
-    for (Stored each : byAddress.getOrDefault(address, Set.of())) {
-      String node = members.otherWith(each.lease());
+    for (ConsumerRecord each : byAddress.getOrDefault(address, Set.of())) {
+      String node = members.remoteMemberWithLease(each.lease());
       if (node != null) {
-        all.add(new RegistrationInfo(node, each.sequence(), false));
+        consumers.add(new RegistrationInfo(node, each.sequence(), false));
       }
     }
-    return all;
+    return consumers;
   }
 
   void onStored(long lease, long number, byte[] record) {
     String address = new String(record, Long.BYTES, record.length - Long.BYTES, UTF_8);
-    Stored stored = new Stored(lease, number, ByteBuffer.wrap(record).getLong(), address);
+    ConsumerRecord stored = new ConsumerRecord(lease, number, ByteBuffer.wrap(record).getLong(), address);
     onDeleted(lease, number);
     byLease.computeIfAbsent(lease, _ -> new HashMap<>()).put(number, stored);
     byAddress.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(stored);
-    touchIfVisible(stored);
+    markChangedIfRemote(stored);
   }
 
   void onDeleted(long lease, long number) {
-    Map<Long, Stored> records = byLease.get(lease);
-    Stored stored = records == null ? null : records.remove(number);
+    Map<Long, ConsumerRecord> records = byLease.get(lease);
+    ConsumerRecord stored = records == null ? null : records.remove(number);
     if (stored != null) {
       byLease.remove(lease, Map.of());
       byAddress.computeIfPresent(
-          stored.address(), (_, all) -> all.remove(stored) && all.isEmpty() ? null : all);
-      touchIfVisible(stored);
+          stored.address(), (_, consumers) -> consumers.remove(stored) && consumers.isEmpty() ? null : consumers);
+      markChangedIfRemote(stored);
     }
   }
 
   /// Marks the addresses of a member's consumers as changed. The member is identified by its lease.
   /// Call this after the member is added, and before it is removed.
   void onMemberChange(long lease) {
-    byLease.getOrDefault(lease, Map.of()).values().forEach(this::touchIfVisible);
+    byLease.getOrDefault(lease, Map.of()).values().forEach(this::markChangedIfRemote);
   }
 
   /// Forgets all stored consumers, before they are read again.
@@ -157,15 +157,15 @@ final class Subscriptions {
 
   /// Marks the consumer's address as changed, provided that its lease belongs to another current
   /// member.
-  private void touchIfVisible(Stored stored) {
-    if (members.otherWith(stored.lease()) != null) {
-      touch(stored.address());
+  private void markChangedIfRemote(ConsumerRecord stored) {
+    if (members.remoteMemberWithLease(stored.lease()) != null) {
+      markChanged(stored.address());
     }
   }
 
   /// Marks an address as changed, and schedules an update of the listener. All changes that are
   /// already queued on the loop are batched into that update.
-  private void touch(String address) {
+  private void markChanged(String address) {
     changed.add(address);
     if (!updateScheduled) {
       updateScheduled = true;

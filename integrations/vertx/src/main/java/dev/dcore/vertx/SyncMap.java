@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// The blocking map in which Vert.x records each instance's high availability (HA) verticles. Store
 /// failures are wrapped in a [VertxException].
 ///
-/// A call fails as soon as this instance loses its membership. Vert.x uses this map while it
-/// handles a node event, so a blocked call would delay the event that stops the HA verticles. The
-/// verticles would then keep running here after another instance has started them.
+/// A call fails as soon as this instance loses its membership. Vert.x calls this map from its node
+/// listener, which must also stop the HA verticles when the membership is lost. If the listener
+/// stayed blocked here, the verticles would keep running after another instance has taken them
+/// over.
 ///
 /// Inside a node listener, iteration omits entries that were created after the event being handled.
-/// Vert.x fails over the verticles of every instance that has an entry but is not a member. It
-/// would therefore mistake an instance that joined after the event for a dead one.
-@SuppressWarnings("unchecked") // A map holds whatever its users have put.
+/// An instance that joined after the event is not yet in the listener's member list. If Vert.x saw
+/// its entry, it would consider that instance dead and fail over its verticles.
+@SuppressWarnings("unchecked") // Stored keys and values are assumed to be of types K and V.
 final class SyncMap<K, V> extends AbstractMap<K, V> {
   private static final String NOT_A_MEMBER =
       "this Vert.x instance is not a member of its cluster now; try again when it has rejoined";
@@ -36,15 +37,16 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
   private final StoredMap map;
   private final Members members;
   private final Threads threads;
-  private final BinaryOperator<Object> stored;
+  private final BinaryOperator<Object> valueTransform;
 
-  /// @param stored a function that receives the key and value of each put, and returns the value to
-  ///   store
-  SyncMap(StoredMap map, Members members, Threads threads, BinaryOperator<Object> stored) {
+  /// Creates a blocking view of `map`.
+  ///
+  /// @param valueTransform receives the key and value of each put, and returns the value to store
+  SyncMap(StoredMap map, Members members, Threads threads, BinaryOperator<Object> valueTransform) {
     this.map = map;
     this.members = members;
     this.threads = threads;
-    this.stored = stored;
+    this.valueTransform = valueTransform;
   }
 
   @Override
@@ -60,12 +62,12 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public @Nullable V put(K key, V value) {
-    return writeIf(_ -> true, key, Values.encode(stored.apply(key, value)));
+    return writeIf(_ -> true, key, Values.encode(valueTransform.apply(key, value)));
   }
 
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
-    return writeIf(Objects::isNull, key, Values.encode(stored.apply(key, value)));
+    return writeIf(Objects::isNull, key, Values.encode(valueTransform.apply(key, value)));
   }
 
   @Override
@@ -160,11 +162,11 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
       throw new DcoreException(ErrorCode.UNAVAILABLE, NOT_A_MEMBER);
     }
     CompletableFuture<T> result = new CompletableFuture<>();
-    Thread caller = threads.start("sync-map", () -> call.runInto(result));
+    Thread worker = threads.start("sync-map", () -> call.runInto(result));
     try {
       var _ = Dcore.await(CompletableFuture.anyOf(result, departure));
     } finally {
-      caller.interrupt(); // An abandoned write must not be retried after a newer one.
+      worker.interrupt(); // An abandoned write must not be retried after a newer one.
     }
     if (result.state() != Future.State.SUCCESS) {
       throw new DcoreException(ErrorCode.INDETERMINATE, NOT_A_MEMBER);

@@ -38,8 +38,8 @@ final class Threads {
   private final ClassLoader loader;
 
   private final List<Thread> backgroundThreads = new CopyOnWriteArrayList<>();
-  private final CompletableFuture<Void> refusal = new CompletableFuture<>();
-  private volatile String lastFailure = "it does not answer";
+  private final CompletableFuture<Void> permanentFailure = new CompletableFuture<>();
+  private volatile String lastFailure = "the store did not respond";
   private volatile boolean stopped;
 
   /// Whether the store's rejection of the access token has been logged.
@@ -54,12 +54,12 @@ final class Threads {
   }
 
   /// Like [Dcore#await], but fails with [ErrorCode#TIMEOUT] at a deadline.
-  static <T extends @Nullable Object> T await(Future<T> future, long endNanos)
+  static <T extends @Nullable Object> T await(Future<T> future, long deadlineNanos)
       throws DcoreException, InterruptedException {
     try {
-      return future.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      throw new DcoreException(ErrorCode.TIMEOUT, "the store does not answer", e);
+      throw new DcoreException(ErrorCode.TIMEOUT, "the store did not respond", e);
     } catch (ExecutionException _) {
       return Dcore.await(future);
     }
@@ -124,7 +124,7 @@ final class Threads {
         failure instanceof Coded coded
             && (coded.code().retryable() || coded.code().indeterminate());
     if (!temporary) {
-      refusal.completeExceptionally(failure);
+      permanentFailure.completeExceptionally(failure);
     }
   }
 
@@ -132,20 +132,20 @@ final class Threads {
   ///
   /// @throws DcoreException at the deadline, or as soon as a step fails in a way that a retry
   ///   cannot fix
-  void awaitSteps(CompletableFuture<?> done, long endNanos)
+  void awaitSteps(CompletableFuture<?> done, long deadlineNanos)
       throws DcoreException, InterruptedException {
     try {
-      var _ = await(CompletableFuture.anyOf(done, refusal), endNanos);
+      var _ = await(CompletableFuture.anyOf(done, permanentFailure), deadlineNanos);
     } catch (DcoreException e) {
       throw new DcoreException(
-          e.code(), "Vert.x cannot join its cluster in the store: " + lastFailure, e);
+          e.code(), "Vert.x cannot join its cluster: " + lastFailure, e);
     }
   }
 
   /// Stops all background tasks.
   void stop() {
     stopped = true;
-    refusal.completeExceptionally(new IllegalStateException("Vert.x has left its cluster"));
+    permanentFailure.completeExceptionally(new IllegalStateException("Vert.x has left its cluster"));
     backgroundThreads.forEach(Thread::interrupt);
   }
 }

@@ -74,26 +74,26 @@ final class Values {
     if (!isSerialized(encoded)) {
       return encoded;
     }
-    Map<Object, Object> first = new HashMap<>();
-    UnaryOperator<Object> shared =
+    Map<Object, Object> interned = new HashMap<>();
+    UnaryOperator<Object> intern =
         part -> {
-          Object value = valueOf(part);
+          Object value = equalityKey(part);
           return value == null
               ? part
-              : first.computeIfAbsent(List.of(part.getClass(), value), _ -> part);
+              : interned.computeIfAbsent(List.of(part.getClass(), value), _ -> part);
         };
-    return of('j').appendBytes(serialized(key, shared)).getBytes();
+    return tagged('j').appendBytes(serialize(key, intern)).getBytes();
   }
 
   /// Returns a value by which an immutable object can be compared, or null for any other object.
-  private static @Nullable Object valueOf(Object part) {
+  private static @Nullable Object equalityKey(Object part) {
     return switch (part) {
       case String _, Number _, Boolean _, Character _, UUID _, Record _ -> part;
       default ->
           // A java.time object arrives as its serial proxy, which lacks equals, so compare its
           // bytes.
           part.getClass().getPackageName().equals("java.time")
-              ? ByteBuffer.wrap(serialized(part, UnaryOperator.identity()))
+              ? ByteBuffer.wrap(serialize(part, UnaryOperator.identity()))
               : null;
     };
   }
@@ -119,44 +119,46 @@ final class Values {
         : json instanceof List<?> elements ? sortedElements(elements) : json;
   }
 
+  /// Encodes a value, starting with its type tag.
+  ///
   /// @throws IllegalArgumentException if the object cannot be serialized
   static byte[] encode(Object value) {
     Buffer encoded =
         switch (value) {
-          case String text when isWellFormed(text) -> of('s').appendBytes(text.getBytes(UTF_8));
-          case byte[] bytes -> of('y').appendBytes(bytes);
-          case Buffer buffer -> of('u').appendBytes(buffer.getBytes());
+          case String text when isWellFormed(text) -> tagged('s').appendBytes(text.getBytes(UTF_8));
+          case byte[] bytes -> tagged('y').appendBytes(bytes);
+          case Buffer buffer -> tagged('u').appendBytes(buffer.getBytes());
           case JsonObject json when json.getClass() == JsonObject.class ->
-              of('o').appendBuffer(json.toBuffer());
+              tagged('o').appendBuffer(json.toBuffer());
           case JsonArray json when json.getClass() == JsonArray.class ->
-              of('a').appendBuffer(json.toBuffer());
-          case Boolean truth -> of('Z').appendByte((byte) (truth ? 1 : 0));
-          case Character character -> of('C').appendUnsignedShort(character);
-          case Byte number -> of('B').appendByte(number);
-          case Short number -> of('S').appendShort(number);
-          case Integer number -> of('I').appendInt(number);
-          case Long number -> of('J').appendLong(number);
-          case Float number -> of('F').appendInt(Float.floatToIntBits(number));
-          case Double number -> of('D').appendLong(Double.doubleToLongBits(number));
-          case ClusterSerializable object -> written(object);
-          default -> of('j').appendBytes(serialized(value, UnaryOperator.identity()));
+              tagged('a').appendBuffer(json.toBuffer());
+          case Boolean flag -> tagged('Z').appendByte((byte) (flag ? 1 : 0));
+          case Character character -> tagged('C').appendUnsignedShort(character);
+          case Byte number -> tagged('B').appendByte(number);
+          case Short number -> tagged('S').appendShort(number);
+          case Integer number -> tagged('I').appendInt(number);
+          case Long number -> tagged('J').appendLong(number);
+          case Float number -> tagged('F').appendInt(Float.floatToIntBits(number));
+          case Double number -> tagged('D').appendLong(Double.doubleToLongBits(number));
+          case ClusterSerializable object -> encodeClusterSerializable(object);
+          default -> tagged('j').appendBytes(serialize(value, UnaryOperator.identity()));
         };
     return encoded.getBytes();
   }
 
-  private static Buffer of(char type) {
+  private static Buffer tagged(char type) {
     return Buffer.buffer().appendByte((byte) type);
   }
 
-  private static Buffer written(ClusterSerializable object) {
-    var _ = constructor(object.getClass()); // Refuses now what could never be read.
+  private static Buffer encodeClusterSerializable(ClusterSerializable object) {
+    var _ = constructor(object.getClass()); // Fail now if the object could not be decoded later.
     byte[] name = object.getClass().getName().getBytes(UTF_8);
     Buffer content = Buffer.buffer();
     object.writeToBuffer(content);
-    return of('c').appendInt(name.length).appendBytes(name).appendBuffer(content);
+    return tagged('c').appendInt(name.length).appendBytes(name).appendBuffer(content);
   }
 
-  private static byte[] serialized(Object value, UnaryOperator<Object> replacement) {
+  private static byte[] serialize(Object value, UnaryOperator<Object> replacement) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ObjectOutputStream stream =
         new ObjectOutputStream(bytes) {
@@ -177,8 +179,10 @@ final class Values {
     return bytes.toByteArray();
   }
 
-  /// @throws IllegalStateException if the class is missing, has changed or is rejected by the
-  ///   filter
+  /// Decodes the output of [#encode].
+  ///
+  /// @throws IllegalStateException if the value's class is missing, has changed, or is rejected by
+  ///   the deserialization filter
   static Object decode(byte[] encoded, ClassLoader loader) {
     Buffer rest = Buffer.buffer().appendBytes(encoded, 1, encoded.length - 1);
     try {
@@ -196,8 +200,8 @@ final class Values {
         case 'J' -> rest.getLong(0);
         case 'F' -> rest.getFloat(0);
         case 'D' -> rest.getDouble(0);
-        case 'c' -> read(rest, loader);
-        case 'j' -> deserialized(rest.getBytes(), loader);
+        case 'c' -> decodeClusterSerializable(rest, loader);
+        case 'j' -> deserialize(rest.getBytes(), loader);
         default -> throw new IOException("its type " + encoded[0] + " is unknown");
       };
     } catch (IOException | ReflectiveOperationException | LinkageError e) {
@@ -205,7 +209,7 @@ final class Values {
     }
   }
 
-  private static Object read(Buffer stored, ClassLoader loader)
+  private static Object decodeClusterSerializable(Buffer stored, ClassLoader loader)
       throws IOException, ReflectiveOperationException {
     int start = Integer.BYTES + stored.getInt(0);
     Class<?> type = Class.forName(stored.getString(Integer.BYTES, start), false, loader);
@@ -217,7 +221,7 @@ final class Values {
         ObjectInputFilter.Config.getSerialFilterFactory()
             .apply(null, ObjectInputFilter.Config.getSerialFilter());
     if (filter != null
-        && filter.checkInput(new Candidate(type, -1, 1, 1, stored.length()))
+        && filter.checkInput(new ClassInfo(type, -1, 1, 1, stored.length()))
             == ObjectInputFilter.Status.REJECTED) {
       throw new InvalidClassException(type.getName(), "filter status: REJECTED");
     }
@@ -227,7 +231,7 @@ final class Values {
   }
 
   /// Describes a class to the deserialization filter. An array length of -1 means "not an array".
-  private record Candidate(
+  private record ClassInfo(
       Class<?> serialClass, long arrayLength, long depth, long references, long streamBytes)
       implements ObjectInputFilter.FilterInfo {}
 
@@ -247,7 +251,7 @@ final class Values {
     }
   }
 
-  private static Object deserialized(byte[] stored, ClassLoader loader)
+  private static Object deserialize(byte[] stored, ClassLoader loader)
       throws IOException, ClassNotFoundException {
     try (ObjectInputStream stream =
         new ObjectInputStream(new ByteArrayInputStream(stored)) {

@@ -26,13 +26,15 @@ import org.jspecify.annotations.Nullable;
 public final class BackupContents {
   private final StoredState.Reader store = new StoredState.Reader();
   private final BackupCensus dataTypes = new BackupCensus();
-  private final List<String> lacks = new ArrayList<>();
+  private final List<String> missingParts = new ArrayList<>();
   private Secrets access = Secrets.NONE;
-  private @Nullable Instant taken;
+  private @Nullable Instant takenAt;
   private int version;
 
   private BackupContents() {}
 
+  /// Reads and verifies a backup file.
+  ///
   /// @throws IOException if the file is not a complete, intact backup
   public static BackupContents read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -43,14 +45,14 @@ public final class BackupContents {
   /// Like [#read(Path)], but reads a stream to its end.
   public static BackupContents read(InputStream in) throws IOException {
     BackupContents contents = new BackupContents();
-    contents.version = BackupFormat.read(in, contents::take).version();
+    contents.version = BackupFormat.read(in, contents::readChunk).version();
     if (contents.version == BackupFormat.STORE_ONLY) {
-      contents.lacks.add(
+      contents.missingParts.add(
           BackupExtras.lacking(
               "revocations, grants and the replicated data types",
               "it has the format of release 0.3 and earlier, which holds only the store"));
     } else if (contents.dataTypes.isPartial()) {
-      contents.lacks.add(
+      contents.missingParts.add(
           BackupExtras.lacking(
               "some of " + BackupExtras.DATA_TYPES_LACKING,
               "its agent was still fetching them from the other members"));
@@ -58,7 +60,7 @@ public final class BackupContents {
     return contents;
   }
 
-  private void take(Section section, ByteWrites chunk) throws MalformedFrame {
+  private void readChunk(Section section, ByteWrites chunk) throws MalformedFrame {
     Entries entries = section == Section.EXTRAS ? this::readExtra : dataTypes::add;
     if (section != Section.STORE) {
       entries.takeAll(chunk);
@@ -78,9 +80,9 @@ public final class BackupContents {
     if (name.equals(BackupExtras.ACCESS)) {
       access = Secrets.decode(value).forBackup();
     } else if (name.equals(BackupExtras.TAKEN) && value.length == Long.BYTES) {
-      taken = Instant.ofEpochMilli(Bytes.getLong(value, 0));
+      takenAt = Instant.ofEpochMilli(Bytes.getLong(value, 0));
     } else if (name.startsWith(BackupExtras.LACKS)) {
-      lacks.add(new String(value, StandardCharsets.UTF_8));
+      missingParts.add(new String(value, StandardCharsets.UTF_8));
     }
   }
 
@@ -92,7 +94,7 @@ public final class BackupContents {
   /// Returns when the backup was taken, according to the clock of the machine that wrote it.
   /// Returns empty for format 1, which does not record the time.
   public Optional<Instant> taken() {
-    return Optional.ofNullable(taken);
+    return Optional.ofNullable(takenAt);
   }
 
   public StoredState.Reader store() {
@@ -121,6 +123,6 @@ public final class BackupContents {
 
   /// Returns each missing part with its reason, as a phrase that completes "the backup lacks …".
   public List<String> lacks() {
-    return List.copyOf(lacks);
+    return List.copyOf(missingParts);
   }
 }

@@ -15,22 +15,26 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Everything in a backup other than the key-value store. The replicated data types (CRDTs) have
-/// their own section in the file. Everything else is stored under the following keys in the first
-/// section. Readers skip keys that they do not know.
+/// The parts of a backup other than the key-value store.
+///
+/// The replicated data types (CRDTs) have their own section in the backup file. The other
+/// components are written to the file's first section, under the keys below. Readers skip keys that
+/// they do not know.
 ///
 /// ```text
-/// access     Secrets, encoded
-/// lacks/N    a description of something that is missing from the backup, in UTF-8
+/// access     the access grants and revocations, as encoded by Secrets
+/// lacks/N    a description of the Nth part that is missing from the backup, in UTF-8
 /// taken      the time of the backup, as milliseconds since 1970, in 8 bytes
 /// ```
 ///
-/// @param access the node's secrets; only those that [Secrets#forBackup] returns are kept
+/// @param taken the time at which the backup was taken
+/// @param access the node's secrets, which the constructor filters with [Secrets#forBackup]
 /// @param dataTypes the node's replica of the data types, or null if it has none
-/// @param lacks describes each item that is missing because it could not be read, with the reason
+/// @param lacks the parts that could not be read and are missing from the backup, each with a
+///   reason
 public record BackupExtras(
     Instant taken, Secrets access, @Nullable StateReader dataTypes, List<String> lacks) {
-  /// The name to pass to [#lacking] if the access rights could not be read.
+  /// The names of the parts that may be missing from a backup, for use with [#lacking].
   public static final String ACCESS_LACKING = "revocations and grants";
 
   public static final String DATA_TYPES_LACKING = "the replicated data types";
@@ -47,14 +51,14 @@ public record BackupExtras(
     lacks = List.copyOf(lacks);
   }
 
-  /// Turns an element of [#lacks] into a warning for the operator.
+  /// Returns the warning to show to the operator for a missing part.
   public static String note(String lacking) {
     return "the backup lacks " + lacking;
   }
 
-  /// Builds an element of [#lacks]: a phrase that completes "the backup lacks …".
-  public static String lacking(String what, @Nullable String why) {
-    return what + " (" + why + ")";
+  /// Describes a missing part as "part (reason)", for the list [#lacks].
+  public static String lacking(String part, @Nullable String reason) {
+    return part + " (" + reason + ")";
   }
 
   Cursor entries() {
@@ -70,15 +74,15 @@ public record BackupExtras(
   }
 
   Cursor dataTypeEntries() {
-    return new Pages(dataTypes);
+    return new PagingCursor(dataTypes);
   }
 
   /// A cursor that reads the keys a page at a time. Its current entry is the head of `page`.
-  private static final class Pages implements Cursor {
+  private static final class PagingCursor implements Cursor {
     private final @Nullable StateReader keys;
     private final Deque<Entry> page = new ArrayDeque<>();
 
-    Pages(@Nullable StateReader keys) {
+    PagingCursor(@Nullable StateReader keys) {
       this.keys = keys;
     }
 

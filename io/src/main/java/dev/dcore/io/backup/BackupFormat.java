@@ -51,11 +51,11 @@ public final class BackupFormat {
   private static final int END = 0;
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /// The largest chunk length that is accepted without a check in format 1, which has no guard. A
-  /// greater length is accepted only if the file has that many bytes left.
+  /// Format 1 has no guard to protect a chunk's length. A length above this limit is therefore
+  /// accepted only if the file has that many bytes left.
   private static final int CHUNK_BYTES_MAX = 64 << 20;
 
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+  private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
   /// The sections, in the order of the file.
   public enum Section {
@@ -91,9 +91,9 @@ public final class BackupFormat {
     void take(byte[] key, byte[] value) throws MalformedFrame;
 
     default void takeAll(ByteWrites chunk) throws MalformedFrame {
-      List<Map.Entry<byte[], byte[]>> all = new ArrayList<>();
-      chunk.forEach((key, value) -> all.add(Map.entry(key, Objects.requireNonNull(value))));
-      for (Map.Entry<byte[], byte[]> each : all) {
+      List<Map.Entry<byte[], byte[]>> entries = new ArrayList<>();
+      chunk.forEach((key, value) -> entries.add(Map.entry(key, Objects.requireNonNull(value))));
+      for (Map.Entry<byte[], byte[]> each : entries) {
         take(each.getKey(), each.getValue());
       }
     }
@@ -179,7 +179,7 @@ public final class BackupFormat {
   }
 
   private static int guard(Section section, int length) {
-    return ChunkFormat.checksum(section.code, length, NOTHING);
+    return ChunkFormat.checksum(section.code, length, EMPTY);
   }
 
   private static final class Writer {
@@ -217,7 +217,7 @@ public final class BackupFormat {
           more = filled.more();
         }
       }
-      frame(section, END, chunks, NOTHING);
+      frame(section, END, chunks, EMPTY);
     }
 
     private void frame(Section section, int number, int count, ByteBuffer bytes)
@@ -255,7 +255,7 @@ public final class BackupFormat {
           throw damaged();
         }
         if (length == END) {
-          if (count != chunks || checksum != ChunkFormat.checksum(END, count, NOTHING)) {
+          if (count != chunks || checksum != ChunkFormat.checksum(END, count, EMPTY)) {
             throw damaged();
           }
           return;

@@ -7,11 +7,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/// The trailer that is appended to a backup when etcd's API serves it as a snapshot. etcdctl
-/// discards a snapshot unless it consists of whole sectors followed by a hash.
+/// The trailer that is appended to a backup when it is downloaded through etcd's snapshot API.
+/// etcdctl discards a snapshot unless it consists of whole 512-byte sectors followed by a hash.
 ///
 /// ```text
-/// | backup | zeros up to a multiple of 512 bytes | SHA-256 of all preceding bytes 32 |
+/// | backup | zeros up to a multiple of 512 bytes | SHA-256 of all preceding bytes (32 bytes) |
 /// ```
 public final class EtcdTrailer {
   private static final int SECTOR_BYTES = 512;
@@ -23,7 +23,7 @@ public final class EtcdTrailer {
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 
@@ -48,8 +48,8 @@ public final class EtcdTrailer {
     return new InputStream() {
       @Override
       public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        byte[] buffer = new byte[1];
+        return read(buffer, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(buffer[0]);
       }
 
       @Override

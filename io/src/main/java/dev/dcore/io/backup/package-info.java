@@ -1,5 +1,6 @@
-/// Backup files. Start with [BackupFormat], which defines the bytes. [BackupExtras] holds the parts
-/// other than the store, and [BackupContents] verifies and summarises a file.
+/// Reads and writes backup files. Start with [BackupFormat], which defines the file layout.
+/// [BackupExtras] holds the parts other than the key-value store, and [BackupContents] verifies and
+/// summarises a file.
 ///
 /// Invariant: this package never writes a cluster key, a token or a private key.
 @NullMarked

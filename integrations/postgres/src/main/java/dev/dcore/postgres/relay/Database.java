@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class Database {
   public static final int PORT = 5432;
 
-  final RealServer real;
+  /// The bridge to the real world. Its `call` method runs code outside the simulation.
+  final RealServer realServer;
   private final List<Script> scripts = new ArrayList<>();
+  /// The data directory, which PostgreSQL calls a cluster. Null until the first start.
   private @Nullable Cluster cluster;
-  private int sessions;
+  private int sessionCount;
 
   /// The main class of the simulated server process. It is passed to `Simulated.share`, so that the
   /// process uses this module's loaded classes instead of loading a fresh copy.
@@ -32,8 +34,8 @@ public final class Database {
     }
   }
 
-  private Database(RealServer real) {
-    this.real = real;
+  private Database(RealServer realServer) {
+    this.realServer = realServer;
   }
 
   public static Database on(String machine) {
@@ -48,16 +50,16 @@ public final class Database {
       throw new IllegalStateException(
           "the database has been started: add scripts before start(), or send this SQL through JDBC");
     }
-    scripts.add(real.call(script));
+    scripts.add(realServer.call(script));
   }
 
   public void start(SimulatedMachine machine) throws InterruptedException {
     if (cluster == null) {
       cluster =
-          real.call(
+          realServer.call(
               () -> {
                 Cluster newCluster = Cluster.of(scripts);
-                real.atEnd(newCluster::discard);
+                realServer.atEnd(newCluster::discard);
                 return newCluster;
               });
       Simulated.share(Main.class.getName(), new Main());
@@ -70,6 +72,6 @@ public final class Database {
   }
 
   int nextSession() {
-    return ++sessions;
+    return ++sessionCount;
   }
 }

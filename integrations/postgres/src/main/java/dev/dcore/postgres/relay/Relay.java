@@ -44,7 +44,7 @@ final class Relay {
   void run() throws IOException {
     Instant now = Instant.now();
     var _ =
-        database.real.call(
+        database.realServer.call(
             () -> {
               database.cluster().restart(now);
               return true;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// As in any PostgreSQL server, the backend notices a disconnect only when it next reads from the
 /// client. So a statement that is waiting for a lock may still commit after its client is gone.
 final class Session {
-  // A connection's first message may carry one of these request codes. Such a message does not
-  // start a backend.
+  // Request codes that a client may send instead of a startup message, to cancel a statement or to
+  // ask for encryption. These requests do not start a backend.
   private static final int CANCEL = 80_877_102;
   private static final int TLS = 80_877_103;
   private static final int GSS = 80_877_104;
@@ -31,12 +31,12 @@ final class Session {
   private static final long STEP_MICROS_MIN = 10;
   private static final long STEP_MICROS_MAX = 200;
   private static final long SLOW_STEP_MICROS_MAX = 5_000;
-  private static final double SLOW_SHARE = 0.05;
+  private static final double SLOW_STEP_PROBABILITY = 0.05;
 
   final int pid;
   final Client client;
   private final Database database;
-  private final Consumer<Backend.Signal> others;
+  private final Consumer<Backend.Signal> signalRouter;
   private final Transcript transcript;
   private final long seed;
   private final Choice slow;
@@ -51,22 +51,23 @@ final class Session {
   /// The signals to deliver in the next turn, with one bit per signal number.
   private long signals;
 
-  private long runsAtMicros = NEVER;
+  private long nextTurnMicros = NEVER;
+  /// When the backend's current wait times out.
   private long deadlineMicros = NEVER;
 
   /// Whether the backend has committed a write since its last reply.
   private boolean unreportedCommit;
 
-  Session(Database database, Client client, Consumer<Backend.Signal> others) {
+  Session(Database database, Client client, Consumer<Backend.Signal> signalRouter) {
     int number = database.nextSession();
     this.pid = Backend.PID_BASE + number;
     this.database = database;
     this.client = client;
-    this.others = others;
+    this.signalRouter = signalRouter;
     this.transcript =
         new Transcript(
-            line -> database.real.show(host + " #" + number + ": " + line), database.real::warn);
-    Choices sessionChoices = database.real.choices().of("session-" + number);
+            line -> database.realServer.show(host + " #" + number + ": " + line), database.realServer::warn);
+    Choices sessionChoices = database.realServer.choices().of("session-" + number);
     this.seed = sessionChoices.choice("random").bits() + number;
     this.slow = sessionChoices.choice("slow");
     this.delay = sessionChoices.choice("delay");
@@ -84,16 +85,16 @@ final class Session {
         state == State.RUNNABLE
             || signals != 0
             || hasInput()
-            || hangsUp()
+            || isAtEndOfInput()
             || deadlineMicros <= nowMicros;
-    if (runnable && state != State.EXITED && runsAtMicros == NEVER) {
-      long maxDelayMicros = slow.chance(SLOW_SHARE) ? SLOW_STEP_MICROS_MAX : STEP_MICROS_MAX;
-      runsAtMicros = nowMicros + delay.between(STEP_MICROS_MIN, maxDelayMicros);
+    if (runnable && state != State.EXITED && nextTurnMicros == NEVER) {
+      long maxDelayMicros = slow.chance(SLOW_STEP_PROBABILITY) ? SLOW_STEP_MICROS_MAX : STEP_MICROS_MAX;
+      nextTurnMicros = nowMicros + delay.between(STEP_MICROS_MIN, maxDelayMicros);
     }
   }
 
   long dueMicros() {
-    return runsAtMicros != NEVER ? runsAtMicros : deadlineMicros;
+    return nextTurnMicros != NEVER ? nextTurnMicros : deadlineMicros;
   }
 
   /// Whether the backend has exited and all output is sent. If so, this also closes the socket.
@@ -102,7 +103,7 @@ final class Session {
   }
 
   void takeTurn(long nowMicros) {
-    runsAtMicros = NEVER;
+    nextTurnMicros = NEVER;
     if (backend != null) {
       run(backend, nextStatement(), nowMicros);
     } else if (hasInput()) {
@@ -113,17 +114,18 @@ final class Session {
   }
 
   private void onStartup(byte[] message, long nowMicros) {
+    // The message starts with three ints: length, request code and, for CANCEL, the target's pid.
     ByteBuffer words = ByteBuffer.wrap(Arrays.copyOf(message, 12));
     switch (words.getInt(4)) {
       // Decline the client's request for encryption.
       case TLS, GSS -> client.send(new byte[] {'N'});
       case CANCEL -> {
-        others.accept(new Backend.Signal(words.getInt(8), SIGINT));
+        signalRouter.accept(new Backend.Signal(words.getInt(8), SIGINT));
         state = State.EXITED;
       }
       default -> {
-        host = database.real.hostOf(client.address);
-        backend = database.real.call(() -> database.cluster().connect(pid, seed));
+        host = database.realServer.hostOf(client.address);
+        backend = database.realServer.call(() -> database.cluster().connect(pid, seed));
         run(backend, message, nowMicros);
       }
     }
@@ -145,8 +147,8 @@ final class Session {
   }
 
   private void run(Backend running, byte[] input, long nowMicros) {
-    var turn = new Backend.Turn(Instant.now(), nowMicros, signals, input, hangsUp());
-    Backend.Result result = database.real.call(() -> running.run(turn));
+    var turn = new Backend.Turn(Instant.now(), nowMicros, signals, input, isAtEndOfInput());
+    Backend.Result result = database.realServer.call(() -> running.run(turn));
     transcript.onOutput(result.output());
     if (result.state() == State.LOCKED && state != State.LOCKED) {
       transcript.onLockWait();
@@ -156,10 +158,10 @@ final class Session {
     signals = 0;
     state = result.state();
     deadlineMicros = result.deadlineMicros();
-    result.signals().forEach(others);
+    result.signals().forEach(signalRouter);
     unreportedCommit |= result.committed();
     if (result.output().length > 0) {
-      database.real.beforeReply(client.address, result.output(), unreportedCommit);
+      database.realServer.beforeReply(client.address, result.output(), unreportedCommit);
       unreportedCommit = false;
     }
     client.send(result.output());
@@ -169,7 +171,7 @@ final class Session {
     return state == State.READING && !client.isCongested() && client.input.hasNext(backend != null);
   }
 
-  private boolean hangsUp() {
-    return state == State.READING && client.isGone() && !client.input.hasNext(backend != null);
+  private boolean isAtEndOfInput() {
+    return state == State.READING && client.isDisconnected() && !client.input.hasNext(backend != null);
   }
 }

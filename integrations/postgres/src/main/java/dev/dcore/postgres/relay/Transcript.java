@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class Transcript {
   private static final int SQL_CHARACTERS_MAX = 300;
 
-  /// Matches the system views and functions whose results differ between runs, because they
-  /// describe the real server: its background processes, files, memory or initialization.
+  /// Matches the system views and functions whose results differ between runs. They expose details
+  /// of the real server, such as its background processes, files and memory.
   private static final Pattern UNREPEATABLE =
       Pattern.compile(
           "(?i)\\bpg_(?:stat(?:io)?_|control_|current_wal_|backend_memory_|database_size)\\w*");
@@ -27,12 +27,12 @@ final class Transcript {
   private static final int[] NONE = {};
 
   /// A statement, with the types of its parameters and columns.
-  private static final class Parsed {
+  private static final class Statement {
     final String sql;
     final int[] parameters;
     int[] columns = NONE;
 
-    Parsed(String sql, int[] parameters) {
+    Statement(String sql, int[] parameters) {
       this.sql = sql;
       this.parameters = parameters;
     }
@@ -42,14 +42,14 @@ final class Transcript {
   ///
   /// @param text the statement's SQL, followed by its arguments
   /// @param formats the format codes of the result's columns
-  private record Portal(Parsed statement, String text, int[] formats) {}
+  private record Portal(Statement statement, String text, int[] formats) {}
 
   /// An Execute, Query or Sync that awaits its reply.
   private static final class Request {
     final byte type;
     final @Nullable Portal portal;
     // Whether the statement was already logged before its reply arrived.
-    boolean shown;
+    boolean logged;
 
     Request(byte type, @Nullable Portal portal) {
       this.type = type;
@@ -57,9 +57,11 @@ final class Transcript {
     }
   }
 
+  /// Receives each line, and prefixes it with the client's name, as in "orders #1: waits for a
+  /// lock".
   private final Consumer<String> lines;
   private final Consumer<String> warnings;
-  private final Map<String, Parsed> statements = new TreeMap<>();
+  private final Map<String, Statement> statements = new TreeMap<>();
   private final Map<String, Portal> portals = new TreeMap<>();
   private final Deque<Request> requests = new ArrayDeque<>();
   private final Messages output = new Messages();
@@ -79,13 +81,13 @@ final class Transcript {
     try {
       switch (type) {
         case 'P' ->
-            statements.put(Messages.string(body), new Parsed(sql(body), Values.types(body)));
+            statements.put(Messages.string(body), new Statement(sql(body), Values.types(body)));
         case 'B' -> onBind(body);
         case 'C' -> (body.get() == 'S' ? statements : portals).remove(Messages.string(body));
         case 'E' -> requests.add(new Request(type, portals.get(Messages.string(body))));
         case 'S', 'F' -> requests.add(new Request(type, null));
         case 'Q' -> {
-          Parsed query = new Parsed(sql(body), NONE);
+          Statement query = new Statement(sql(body), NONE);
           requests.add(new Request(type, new Portal(query, query.sql, NONE)));
         }
         default -> {}
@@ -97,18 +99,18 @@ final class Transcript {
 
   private String sql(ByteBuffer body) {
     String sql = Messages.string(body);
-    Matcher real = UNREPEATABLE.matcher(sql);
-    if (real.find()) {
+    Matcher matcher = UNREPEATABLE.matcher(sql);
+    if (matcher.find()) {
       warnings.accept(
-          real.group()
-              + " describes the real PostgreSQL server, so a run that reads it may not repeat");
+          matcher.group()
+              + " describes the real PostgreSQL server, so a run" + " that reads it may not be repeatable");
     }
     return Values.shortened(SPACE.matcher(sql).replaceAll(" ").strip(), SQL_CHARACTERS_MAX);
   }
 
   private void onBind(ByteBuffer body) {
     String name = Messages.string(body);
-    Parsed statement = statements.get(Messages.string(body));
+    Statement statement = statements.get(Messages.string(body));
     if (statement == null) {
       portals.remove(name);
       return;
@@ -172,7 +174,7 @@ final class Transcript {
     firstRow = null;
     if (request == null || request.portal == null) {
       lines.accept(outcome);
-    } else if (!result.isEmpty() && (failed || !request.shown)) {
+    } else if (!result.isEmpty() && (failed || !request.logged)) {
       String text = request.portal.text;
       lines.accept(text.equalsIgnoreCase(outcome) ? text : text + " -> " + outcome);
     }
@@ -198,8 +200,8 @@ final class Transcript {
   void onLockWait() {
     Request last = requests.peekLast();
     for (Request each : requests) {
-      if (!each.equals(last) && !each.shown && each.portal != null) {
-        each.shown = true;
+      if (!each.equals(last) && !each.logged && each.portal != null) {
+        each.logged = true;
         lines.accept(each.portal.text);
       }
     }

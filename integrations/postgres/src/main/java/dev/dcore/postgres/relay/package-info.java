@@ -1,5 +1,6 @@
-/// The simulated half of the PostgreSQL integration: a simulated process that accepts connections,
-/// and runs their real backend processes one at a time. Start with [Relay].
+/// The simulated half of the PostgreSQL integration. A simulated process accepts client
+/// connections. Each connection has a real PostgreSQL backend process, and only one backend runs at
+/// a time. Start with [Relay].
 ///
-/// Invariant: this package never lets real time decide anything.
+/// Invariant: this package's behavior never depends on real time.
 package dev.dcore.postgres.relay;

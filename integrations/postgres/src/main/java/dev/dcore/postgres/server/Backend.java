@@ -15,11 +15,12 @@ import java.util.function.IntPredicate;
 
 /// Controls a backend, the real PostgreSQL process that serves one connection. The process runs
 /// only during a call of [#run] (a "turn"), and reports when it is about to wait. This class
-/// therefore never has to poll the process, and real time has no effect on a run.
+/// therefore never has to poll the process, and real time has no effect on a simulation.
 ///
-/// Besides the client's socket, there is a control socket (the "gate") to `lockstep.c`, which is
-/// preloaded into the server. This class sends a `turn` message, and the backend answers with
-/// reports. Both consist of 64-bit words in native order:
+/// There are two sockets to the backend. `client` carries PostgreSQL's protocol. `gate` is a
+/// control socket to `lockstep.c`, a library that is preloaded into the server. On the control
+/// socket, this class sends a `turn` message, and the backend answers with reports. Both consist of
+/// 64-bit words in native order:
 ///
 /// ```
 /// turn    wall clock | monotonic clock | signals | pid | seed
@@ -29,7 +30,8 @@ import java.util.function.IntPredicate;
 ///         EXITS      | 0               | 0            the backend has released its locks
 /// ```
 ///
-/// Signal 0 only asks whether the pid exists, and is answered with one byte.
+/// As with `kill(2)`, signal 0 only asks whether the pid exists. This class replies with one byte,
+/// which is 1 if the pid exists.
 public final class Backend {
   /// Simulated process ids lie above this, and real ones below.
   public static final int PID_BASE = 5_000_000;
@@ -97,8 +99,11 @@ public final class Backend {
     gate.configureBlocking(false).register(selector, SelectionKey.OP_READ);
   }
 
-  /// Runs one turn. Only a backend that is new or [State#READING] accepts input. A full socket does
-  /// not end the turn, so the size of the kernel's buffers has no effect on a run.
+  /// Runs one turn. Only a backend that is new or [State#READING] accepts input.
+  ///
+  /// If the backend blocks only because the input or output did not fit into the socket's buffer,
+  /// this method transfers more bytes and resumes it. The size of the kernel's buffers therefore
+  /// has no effect on a simulation.
   public Result run(Turn turn) throws IOException {
     if (turn.input.length > 0) {
       unsent = ByteBuffer.wrap(turn.input);
@@ -152,10 +157,10 @@ public final class Backend {
   private long readReport() throws IOException {
     words.clear().limit(3 * Long.BYTES);
     while (words.hasRemaining()) {
-      if (selector.select(_ -> {}, Workspace.PATIENCE.toMillis()) == 0) {
+      if (selector.select(_ -> {}, Workspace.TIMEOUT.toMillis()) == 0) {
         throw new IOException(
-            "a statement has computed for "
-                + Workspace.PATIENCE.toMinutes()
+            "a statement has been running for "
+                + Workspace.TIMEOUT.toMinutes()
                 + " real minutes, while virtual time stood still: if it waits in a loop, add pg_sleep");
       } else if (gate.read(words) < 0) {
         throw new IOException("a backend has crashed or was killed, perhaps for lack of memory");

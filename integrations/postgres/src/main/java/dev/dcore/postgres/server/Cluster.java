@@ -33,7 +33,7 @@ public final class Cluster {
     this.data = data;
     gate.bind(UnixDomainSocketAddress.of(data.resolve("gate")));
     gate.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
-    templates.workspace.handOver(data.resolve("gate"));
+    templates.workspace.restrictToServerUser(data.resolve("gate"));
   }
 
   /// Creates a data directory that has been initialized with these scripts. Does not start the
@@ -64,7 +64,7 @@ public final class Cluster {
     backends.removeIf(each -> !each.isOpen());
     SocketChannel client =
         SocketChannel.open(UnixDomainSocketAddress.of(data.resolve(".s.PGSQL.5432")));
-    var _ = selector.select(_ -> {}, Workspace.PATIENCE.toMillis());
+    var _ = selector.select(_ -> {}, Workspace.TIMEOUT.toMillis());
     SocketChannel controlChannel = gate.accept();
     if (controlChannel == null) {
       client.close();

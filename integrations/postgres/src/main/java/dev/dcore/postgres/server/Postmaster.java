@@ -61,14 +61,14 @@ final class Postmaster {
     Thread.ofPlatform().daemon().name("dcore-postgres-log").start(server::readLog);
     if (!server
         .ready
-        .completeOnTimeout(false, Workspace.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .completeOnTimeout(false, Workspace.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join()) {
       server.crash();
       throw new IOException(server.lastError);
     } else if (!server.preloaded) {
       server.shutDown();
       throw new IOException(
-          "it cannot load a library from the temporary directory: set java.io.tmpdir to one that is not mounted with noexec");
+          "the server cannot load a library from the temporary directory:" + " set java.io.tmpdir to one that is not mounted with noexec");
     }
     return server;
   }
@@ -104,7 +104,7 @@ final class Postmaster {
   }
 
   private void awaitExit() throws InterruptedException {
-    if (!process.waitFor(Workspace.PATIENCE)) {
+    if (!process.waitFor(Workspace.TIMEOUT)) {
       process.destroyForcibly();
     }
   }

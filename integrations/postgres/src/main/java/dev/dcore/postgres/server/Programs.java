@@ -20,10 +20,10 @@ record Programs(Path bin, Path compiler) {
   static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 
   /// Finds the programs. Unless the environment variable names PostgreSQL's directory, this
-  /// searches the `PATH` and then `releases`.
+  /// searches the `PATH` and then `releasesDirectory`.
   ///
   /// @throws IllegalStateException if the system is not Linux, or a program is missing
-  static Programs find(String system, Map<String, String> environment, Path releases) {
+  static Programs find(String system, Map<String, String> environment, Path releasesDirectory) {
     if (!system.equals("Linux")) {
       throw new IllegalStateException(
           "a simulated PostgreSQL needs Linux, not "
@@ -39,7 +39,7 @@ record Programs(Path bin, Path compiler) {
     Stream<Path> candidates =
         configuredDirectory != null
             ? Stream.of(Path.of(configuredDirectory))
-            : Stream.concat(path.stream(), newestFirst(releases));
+            : Stream.concat(path.stream(), newestFirst(releasesDirectory));
     String notFoundMessage =
         configuredDirectory != null
             ? VARIABLE
@@ -51,7 +51,7 @@ record Programs(Path bin, Path compiler) {
                 + " to the directory of its programs";
     Path bin =
         candidates
-            .filter(Programs::isComplete)
+            .filter(Programs::hasAllPrograms)
             .findFirst()
             .orElseThrow(() -> new IllegalStateException(notFoundMessage));
     Path compiler =
@@ -66,15 +66,15 @@ record Programs(Path bin, Path compiler) {
     return new Programs(bin.toAbsolutePath(), compiler.toAbsolutePath());
   }
 
-  private static Stream<Path> newestFirst(Path releases) {
-    return Stream.ofNullable(releases.toFile().list())
+  private static Stream<Path> newestFirst(Path releasesDirectory) {
+    return Stream.ofNullable(releasesDirectory.toFile().list())
         .flatMap(Arrays::stream)
         .filter(each -> each.matches("\\d\\d"))
         .sorted(Comparator.reverseOrder())
-        .map(each -> releases.resolve(each, "bin"));
+        .map(each -> releasesDirectory.resolve(each, "bin"));
   }
 
-  private static boolean isComplete(Path bin) {
+  private static boolean hasAllPrograms(Path bin) {
     return Stream.of("postgres", "initdb", "psql").map(bin::resolve).allMatch(Files::isExecutable);
   }
 

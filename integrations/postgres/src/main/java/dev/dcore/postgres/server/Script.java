@@ -11,14 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /// An SQL script that `psql` runs to set up a database.
 ///
-/// @param file the UTF-8 file that holds the script, or null if there is none. In that case the
-///   text must be written to a file before `psql` can run it.
+/// @param file the UTF-8 file that holds the script. It is null if the script was given as a string
+///   or in another encoding; the text must then be written to a file for `psql`.
 public record Script(@Nullable Path file, String text) {
   private static final Pattern DUMP =
       Pattern.compile("--\\R-- PostgreSQL database (cluster )?dump");
 
-  /// @throws IllegalArgumentException if the text contains a NUL, after which `psql` would silently
-  ///   skip the rest of the line
+  /// Checks that the script is text.
+  ///
+  /// @throws IllegalArgumentException if the text contains a NUL character. `psql` would silently
+  ///   skip the rest of that line
   public Script {
     if (text.indexOf(0) >= 0) {
       throw new IllegalArgumentException(
@@ -27,6 +29,8 @@ public record Script(@Nullable Path file, String text) {
     }
   }
 
+  /// Reads a script from a file.
+  ///
   /// @throws IllegalArgumentException if the file cannot be read
   public static Script read(String path) {
     Path file = Path.of(path).toAbsolutePath();

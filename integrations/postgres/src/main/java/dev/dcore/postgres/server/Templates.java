@@ -47,28 +47,29 @@ final class Templates {
         end if;
       end $$""";
 
-  private static @Nullable Templates ofJvm;
+  private static @Nullable Templates instance;
 
   final Programs programs;
   final Workspace workspace;
-  private final Path empty;
+  private final Path emptyTemplate;
 
   /// Maps each list of scripts to its template, least recently used first.
   private final Map<List<Script>, Path> templates = new LinkedHashMap<>(TEMPLATES_MAX, 1, true);
 
+  /// Returns the cache that is shared by the whole JVM, and creates it on first use.
   static synchronized Templates ofJvm() throws IOException, InterruptedException {
-    if (ofJvm == null) {
+    if (instance == null) {
       Programs programs =
           Programs.find(System.getProperty("os.name"), System.getenv(), Programs.DEBIAN);
       Workspace workspace = new Workspace();
       try {
-        ofJvm = new Templates(programs, workspace);
+        instance = new Templates(programs, workspace);
       } catch (IOException | InterruptedException e) {
         workspace.discard();
         throw e;
       }
     }
-    return ofJvm;
+    return instance;
   }
 
   private Templates(Programs programs, Workspace workspace)
@@ -77,18 +78,18 @@ final class Templates {
     this.workspace = workspace;
     if (!workspace.isReachable(programs.bin())) {
       throw new IOException(
-          "it refuses to run as root, and the user nobody cannot enter "
+          "the server must run as the user nobody instead of root, but that user cannot enter "
               + programs.bin()
-              + ": install it in a public directory such as /opt");
+              + ": install PostgreSQL in a public directory such as /opt");
     }
     compile();
-    empty = workspace.newDirectory();
+    emptyTemplate = workspace.newDirectory();
     var _ =
         workspace.run(
             workspace.asServer(
-                empty,
+                emptyTemplate,
                 programs.path("initdb"),
-                "--pgdata=" + empty,
+                "--pgdata=" + emptyTemplate,
                 "--username=dcore",
                 "--auth=trust",
                 "--no-sync",
@@ -96,14 +97,14 @@ final class Templates {
                 "--lc-ctype=C.UTF-8",
                 "--encoding=UTF8",
                 "--wal-segsize=1"));
-    double release = Double.parseDouble(Files.readString(empty.resolve("PG_VERSION")));
+    double release = Double.parseDouble(Files.readString(emptyTemplate.resolve("PG_VERSION")));
     if (release < RELEASE_MIN) {
       throw new IOException(
           "the release in " + programs.bin() + " is too old: install " + RELEASE_MIN + " or later");
     }
     String extraSettings = release >= RELEASE_WITH_IO_WORKERS ? "io_method = sync\n" : "";
     Files.writeString(
-        empty.resolve("postgresql.conf"), resource("postgresql.conf") + extraSettings);
+        emptyTemplate.resolve("postgresql.conf"), resource("postgresql.conf") + extraSettings);
   }
 
   private void compile() throws IOException, InterruptedException {
@@ -126,14 +127,14 @@ final class Templates {
               + e.getMessage(),
           e);
     }
-    workspace.handOver(library);
+    workspace.restrictToServerUser(library);
   }
 
   /// Returns a new data directory with the result of these scripts.
   synchronized Path copy(List<Script> scripts) throws IOException, InterruptedException {
     Path template = templates.get(scripts);
     if (template == null) {
-      template = workspace.copy(empty);
+      template = workspace.copy(emptyTemplate);
       try {
         prepare(template, scripts);
       } catch (IOException e) {
@@ -151,7 +152,7 @@ final class Templates {
   }
 
   private void prepare(Path data, List<Script> scripts) throws IOException, InterruptedException {
-    Postmaster server = Postmaster.start(programs, workspace, data, SCRIPT_TIME, false);
+    Postmaster server = Postmaster.start(programs, workspace, data, SCRIPT_TIME, /* gated= */ false);
     try {
       psql(data, "dcore", "postgres", new Script(null, SETUP));
       for (Script each : scripts) {

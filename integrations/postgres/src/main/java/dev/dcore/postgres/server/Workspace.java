@@ -16,19 +16,19 @@ import java.util.stream.Stream;
 final class Workspace {
   /// How long a program may run, in real time, before it is considered hung. The limit allows for a
   /// busy machine.
-  static final Duration PATIENCE = Duration.ofMinutes(5);
+  static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /// The uid of `nobody`. If this JVM runs as root, the server runs as this user, because
   /// PostgreSQL refuses to run as root.
   private static final int NOBODY = 65_534;
 
-  /// The server's gid when it runs as `nobody`. This reserved group has no members, so other
-  /// processes of `nobody` cannot enter the directory.
+  /// The server's gid when it runs as `nobody`. Only this group may enter the directory. It is a
+  /// reserved group with no members, which keeps out other processes that run as `nobody`.
   private static final int GROUP = 65_533;
 
   /// Matches a temporary directory that can hold the server's Unix sockets. A socket's path is
   /// limited to 107 bytes. It must not contain a comma, because `psql` would split the path there.
-  private static final Pattern FIT_FOR_SOCKETS = Pattern.compile("/[\\w/. -]{0,44}");
+  private static final Pattern SOCKET_SAFE_PATH = Pattern.compile("/[\\w/. -]{0,44}");
 
   /// The watchdog's shell script, which deletes the directory once its standard input is closed. It
   /// retries, because a server that is shutting down may still create files.
@@ -43,8 +43,8 @@ final class Workspace {
   Workspace() throws IOException {
     String temporary = System.getProperty("java.io.tmpdir");
     runsAsRoot = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
-    boolean fits = FIT_FOR_SOCKETS.matcher(temporary).matches() && isReachable(Path.of(temporary));
-    directory = Files.createTempDirectory(Path.of(fits ? temporary : "/tmp"), "dcore-postgres-");
+    boolean usable = SOCKET_SAFE_PATH.matcher(temporary).matches() && isReachable(Path.of(temporary));
+    directory = Files.createTempDirectory(Path.of(usable ? temporary : "/tmp"), "dcore-postgres-");
     try {
       watchdog =
           new ProcessBuilder("setsid", "sh", "-c", WATCHDOG, directory.toString())
@@ -77,12 +77,12 @@ final class Workspace {
 
   synchronized Path newDirectory() throws IOException {
     Path subdirectory = Files.createDirectory(resolve(Integer.toString(++directoryCount)));
-    handOver(subdirectory);
+    restrictToServerUser(subdirectory);
     return subdirectory;
   }
 
   /// Makes a file accessible only to the server's user.
-  void handOver(Path file) throws IOException {
+  void restrictToServerUser(Path file) throws IOException {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     if (runsAsRoot) {
       Files.setAttribute(file, "unix:uid", NOBODY);
@@ -106,12 +106,12 @@ final class Workspace {
   /// Makes the watchdog delete the directory now, and waits for it to finish.
   void discard() throws IOException, InterruptedException {
     watchdog.getOutputStream().close();
-    var _ = watchdog.waitFor(PATIENCE);
+    var _ = watchdog.waitFor(TIMEOUT);
   }
 
   /// Returns a command that runs as the server's user.
-  ProcessBuilder asServer(Path where, String... command) {
-    ProcessBuilder builder = command(command).directory(where.toFile());
+  ProcessBuilder asServer(Path workingDirectory, String... command) {
+    ProcessBuilder builder = command(command).directory(workingDirectory.toFile());
     if (runsAsRoot) {
       builder
           .command()
@@ -136,7 +136,7 @@ final class Workspace {
     Process process = command.redirectOutput(log.toFile()).start();
     try {
       process.getOutputStream().close();
-      if (!process.waitFor(PATIENCE)) {
+      if (!process.waitFor(TIMEOUT)) {
         throw new IOException(String.join(" ", command.command()) + " timed out");
       }
       String output =

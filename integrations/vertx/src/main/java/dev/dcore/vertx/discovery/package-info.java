@@ -1,6 +1,7 @@
-/// Offers the cluster manager to Vert.x's service loader.
+/// Registers dcore's cluster manager with Vert.x through the service loader.
 ///
-/// Invariant: this package never displaces another cluster manager.
+/// Invariant: this package never replaces a cluster manager that is already configured or on the
+/// class path.
 @NullMarked
 package dev.dcore.vertx.discovery;
 
