@@ -27,9 +27,9 @@ final class BlockedThreadNemesis {
   /// Minimum duration of the fault, chosen so that typical leases expire.
   private static final Duration DURATION_MIN = Duration.ofSeconds(12);
 
-  static final Duration LASTS_MAX = Duration.ofSeconds(40);
+  static final Duration DURATION_MAX = Duration.ofSeconds(40);
 
-  /// The maximum number of opportunities that are skipped before the fault.
+  /// The maximum number of suitable blocked threads to skip before injecting the fault.
   private static final int SKIPS_MAX = 2;
 
   private final FaultSchedule schedule;
@@ -38,7 +38,7 @@ final class BlockedThreadNemesis {
 
   /// Whether to strike only when a thread blocks in the program's own code, such as in a sleep. If
   /// false, a thread that blocks in a call to the node's API also qualifies.
-  private final boolean betweenCalls;
+  private final boolean onlyInUserCode;
 
   private int skipsLeft;
 
@@ -47,7 +47,7 @@ final class BlockedThreadNemesis {
     this.schedule = schedule;
     this.choices = choices;
     this.kind = kinds.get(choices.choice("kind").below(kinds.size()));
-    this.betweenCalls = choices.choice("between-calls").chance(0.6);
+    this.onlyInUserCode = choices.choice("between-calls").chance(0.6);
     this.skipsLeft = choices.choice("spared").below(SKIPS_MAX + 1);
   }
 
@@ -56,14 +56,14 @@ final class BlockedThreadNemesis {
   /// @param thread the thread that has just run on `machine`
   /// @return whether the fault was injected
   boolean tryAt(SimProcess machine, SimThread thread) {
-    boolean eligible = betweenCalls ? thread.isBlockedByUser() : thread.isUsers();
+    boolean eligible = onlyInUserCode ? thread.isBlockedByUser() : thread.isUsers();
     if (!eligible || !thread.thread().isAlive() || skipsLeft-- > 0) {
       return false;
     }
     // Usually end the fault soon after a lease would expire. The node then comes back before the
     // other nodes have finished redoing its work.
     Duration maxDuration =
-        choices.choice("long").chance(0.3) ? LASTS_MAX : DURATION_MIN.multipliedBy(3).dividedBy(2);
+        choices.choice("long").chance(0.3) ? DURATION_MAX : DURATION_MIN.multipliedBy(3).dividedBy(2);
     long nanos = choices.choice("duration").between(DURATION_MIN.toNanos(), maxDuration.toNanos());
     schedule.strike(kind, machine, nanos, choices);
     return true;

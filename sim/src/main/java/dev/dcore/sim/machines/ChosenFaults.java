@@ -17,13 +17,13 @@ import java.util.TreeMap;
 public final class ChosenFaults {
   private static final String RESET = "connection reset";
 
-  private record Partition(int one, int other, long endNanos) {}
+  private record Partition(int first, int second, long endNanos) {}
 
   /// A pause of one process.
   ///
-  /// @param life how many times the process had been started when the pause began. A restart
+  /// @param startCount how many times the process had been started when the pause began. A restart
   ///   changes that count, and so ends the pause
-  private record Pause(int machine, int life, long endNanos) {}
+  private record Pause(int machine, int startCount, long endNanos) {}
 
   private final Simulation simulation;
   private final IpNetwork network;
@@ -35,7 +35,7 @@ public final class ChosenFaults {
   private final List<Integer> losingReply = new ArrayList<>();
 
   /// Maps each machine's name to the end time of its latest random pause.
-  private final Map<String, Long> resumesNanos = new TreeMap<>();
+  private final Map<String, Long> randomPauseEndNanos = new TreeMap<>();
 
   private boolean reporting;
 
@@ -44,40 +44,40 @@ public final class ChosenFaults {
     this.network = network;
   }
 
-  public void partition(ProcessMachine one, ProcessMachine other, Duration time) {
-    if (one.equals(other)) {
-      throw new IllegalArgumentException(one.process + " cannot be partitioned from itself");
+  public void partition(ProcessMachine first, ProcessMachine second, Duration duration) {
+    if (first.equals(second)) {
+      throw new IllegalArgumentException(first.process + " cannot be partitioned from itself");
     }
-    var partition = new Partition(one.process.index(), other.process.index(), endOf(time));
-    report(Fault.NETWORK, "partition", one.process + " is cut off from " + other.process, time);
+    var partition = new Partition(first.process.index(), second.process.index(), endOf(duration));
+    report(Fault.NETWORK, "partition", first.process + " is cut off from " + second.process, duration);
     partitions.add(partition);
     cut(partition);
     simulation.queue().at(partition.endNanos, () -> rejoin(partition));
   }
 
-  public void pause(ProcessMachine machine, Duration time) {
+  public void pause(ProcessMachine machine, Duration duration) {
     SimProcess process = machine.process;
-    Pause pause = new Pause(process.index(), process.starts(), endOf(time));
+    Pause pause = new Pause(process.index(), process.starts(), endOf(duration));
     if (!process.running()) {
       return;
     }
-    report(process.name(), "pause", process + " is paused", time);
+    report(process.name(), "pause", process + " is paused", duration);
     pauses.add(pause);
     applyPauses();
     // If a random pause is in progress, its end will resume the process, so pause it again then.
-    long resumes = resumesNanos.getOrDefault(process.name(), -1L);
-    if (resumes >= simulation.queue().nowNanos()) {
-      simulation.queue().at(resumes, this::applyPauses);
+    long resumeNanos = randomPauseEndNanos.getOrDefault(process.name(), -1L);
+    if (resumeNanos >= simulation.queue().nowNanos()) {
+      simulation.queue().at(resumeNanos, this::applyPauses);
     }
     simulation.queue().at(pause.endNanos, () -> resume(pause));
   }
 
   public void resetConnections(ProcessMachine machine) {
     int index = machine.process.index();
-    for (Connection each : network.connections()) {
-      if (each.clientMachine() == index || each.serverMachine() == index) {
-        report(Fault.NETWORK, RESET, each + " is reset", Duration.ZERO);
-        each.reset();
+    for (Connection connection : network.connections()) {
+      if (connection.clientMachine() == index || connection.serverMachine() == index) {
+        report(Fault.NETWORK, RESET, connection + " is reset", Duration.ZERO);
+        connection.reset();
       }
     }
   }
@@ -91,11 +91,11 @@ public final class ChosenFaults {
     if (!losingReply.remove(/* element */ server)) {
       return false;
     }
-    report(Fault.NETWORK, RESET, SocketNemesis.lostReply(connection), Duration.ZERO);
+    report(Fault.NETWORK, RESET, SocketNemesis.describeLostReply(connection), Duration.ZERO);
     return true;
   }
 
-  boolean areOn() {
+  boolean areActive() {
     return !partitions.isEmpty() || !pauses.isEmpty();
   }
 
@@ -107,7 +107,7 @@ public final class ChosenFaults {
   void onRandomFault(Fault fault) {
     FaultKind kind = Effects.kindOf(fault);
     if (kind == FaultKind.PAUSE || kind == FaultKind.SUSPEND) {
-      resumesNanos.put(fault.victim(), simulation.queue().nowNanos() + fault.nanos());
+      randomPauseEndNanos.put(fault.victim(), simulation.queue().nowNanos() + fault.nanos());
     }
   }
 
@@ -125,14 +125,14 @@ public final class ChosenFaults {
   }
 
   private void cut(Partition partition) {
-    simulation.network().cut(partition.one, partition.other);
-    simulation.network().cut(partition.other, partition.one);
+    simulation.network().cut(partition.first, partition.second);
+    simulation.network().cut(partition.second, partition.first);
   }
 
   private void rejoin(Partition partition) {
     if (partitions.remove(partition)) {
-      simulation.network().heal(partition.one, partition.other);
-      simulation.network().heal(partition.other, partition.one);
+      simulation.network().heal(partition.first, partition.second);
+      simulation.network().heal(partition.second, partition.first);
     }
   }
 
@@ -148,24 +148,24 @@ public final class ChosenFaults {
   }
 
   private boolean applies(Pause pause) {
-    return process(pause).running() && process(pause).starts() == pause.life;
+    return process(pause).running() && process(pause).starts() == pause.startCount;
   }
 
   private SimProcess process(Pause pause) {
     return simulation.processes().get(pause.machine);
   }
 
-  private long endOf(Duration time) {
-    if (!time.isPositive() || time.compareTo(Duration.ofDays(1)) > 0) {
+  private long endOf(Duration duration) {
+    if (!duration.isPositive() || duration.compareTo(Duration.ofDays(1)) > 0) {
       throw new IllegalArgumentException(
-          "a fault's duration must be positive and at most a day, not " + time);
+          "a fault's duration must be positive and at most a day, not " + duration);
     }
-    return simulation.queue().nowNanos() + time.toNanos();
+    return simulation.queue().nowNanos() + duration.toNanos();
   }
 
-  private void report(String victim, String kind, String description, Duration time) {
+  private void report(String victim, String kind, String description, Duration duration) {
     reporting = true;
-    simulation.observer().struck(new Fault(victim, kind, description, time.toNanos()));
+    simulation.observer().struck(new Fault(victim, kind, description, duration.toNanos()));
     reporting = false;
   }
 }

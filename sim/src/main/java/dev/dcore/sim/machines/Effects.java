@@ -24,8 +24,8 @@ final class Effects {
   /// A fault under observation.
   ///
   /// @param counter a counter that increases whenever the fault has an effect
-  /// @param before the counter's value when the fault began
-  private record Watch(FaultKind kind, LongSupplier counter, long before, long endNanos) {}
+  /// @param initialCount the counter's value when the fault began
+  private record Watch(FaultKind kind, LongSupplier counter, long initialCount, long endNanos) {}
 
   private final Simulation simulation;
   private final IpNetwork packets;
@@ -47,7 +47,7 @@ final class Effects {
   }
 
   /// Starts observing a fault that has just been injected.
-  void onStruck(Fault fault) {
+  void onInjected(Fault fault) {
     FaultKind kind = kindOf(fault);
     LongSupplier counter = kind == null ? null : counter(kind, fault);
     if (kind != null && counter != null) {
@@ -59,13 +59,13 @@ final class Effects {
 
   /// Returns a counter of the fault's effects, or null if this kind of fault always has an effect.
   private @Nullable LongSupplier counter(FaultKind kind, Fault fault) {
-    SimNetwork.Counters nodes = simulation.network().counters();
+    SimNetwork.Counters nodeTraffic = simulation.network().counters();
     return switch (kind) {
-      case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> () -> nodes.cut() + packets.count(Fate.CUT);
-      case LOSS -> () -> nodes.lost() + packets.count(Fate.LOST);
-      case DUPLICATION -> () -> nodes.duplicated() + packets.count(Fate.DUPLICATED);
-      case REORDERING -> () -> nodes.reordered() + packets.count(Fate.REORDERED);
-      case SLOW_NETWORK -> () -> nodes.bytes() + packets.count(Fate.SENT);
+      case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> () -> nodeTraffic.cut() + packets.count(Fate.CUT);
+      case LOSS -> () -> nodeTraffic.lost() + packets.count(Fate.LOST);
+      case DUPLICATION -> () -> nodeTraffic.duplicated() + packets.count(Fate.DUPLICATED);
+      case REORDERING -> () -> nodeTraffic.reordered() + packets.count(Fate.REORDERED);
+      case SLOW_NETWORK -> () -> nodeTraffic.bytes() + packets.count(Fate.SENT);
       case DISK_STALLS -> disk(fault)::completed;
       case DISK_FULL -> () -> disk(fault).counts().of(DiskFault.FULL);
       case DISK_FAILURES ->
@@ -101,7 +101,7 @@ final class Effects {
     for (Watch each : List.copyOf(watches)) {
       if (each.endNanos < beforeNanos
           && watches.remove(each)
-          && each.counter.getAsLong() == each.before) {
+          && each.counter.getAsLong() == each.initialCount) {
         ineffective.merge(each.kind, 1, Integer::sum);
       }
     }
@@ -109,7 +109,7 @@ final class Effects {
   }
 
   /// Returns the given counts of injected faults, minus the faults that had no effect.
-  Map<FaultKind, Integer> among(Map<FaultKind, Integer> injected) {
+  Map<FaultKind, Integer> subtractIneffective(Map<FaultKind, Integer> injected) {
     evaluateEnded(Long.MAX_VALUE);
     Map<FaultKind, Integer> effective = new EnumMap<>(FaultKind.class);
     injected.forEach(

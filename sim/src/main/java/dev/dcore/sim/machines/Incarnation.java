@@ -27,28 +27,28 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated process, from its start to its end. The process is either the test's `main`, a dcore
-/// node, or a program on a [ProcessMachine]. Each restart creates a new incarnation. This class
-/// supplies the process's clocks, scheduling, sockets and files, and captures its output.
+/// node, or a standalone program on a [ProcessMachine]. Each restart creates a new incarnation.
+/// This class supplies the process's clocks, scheduling, sockets and files, and captures its
+/// output.
 ///
-/// A crash freezes the threads that are executing the user's code. A node's internal threads keep
-/// running, but are cut off from the network and the disk. They halt the node, so that calls to its
-/// API fail.
+/// A crash freezes the threads that are executing the user's code, so they never run again. A
+/// node's internal threads keep running without access to the network or the disk. This lets them
+/// shut the node down, so that calls to its API fail.
 final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   /// The line of a stack trace that names an exception, or one of its causes.
   private static final Pattern CAUSE =
       Pattern.compile("Caused by: (.*)|[a-z]\\w*\\.[\\w.$]+(?:Exception|Error)(?:: .*)?");
 
-  /// An error line within this time after an exception is treated as a follow-up message, and does
-  /// not replace the exception as the last error. The delay allows for a preemption between the
-  /// two.
+  /// A program often prints an exception and then a less informative exit message. To keep the
+  /// exception as the last error, other error lines are ignored for this long after it. The period
+  /// must cover a preemption between the two lines.
   private static final long EXIT_MESSAGE_NANOS = 1_000_000_000;
 
   /// What the wall clocks show when a run begins.
   static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
-  /// How many times a thread is assumed to be scheduled while the process handles one input. A
-  /// slow-process fault specifies its delay per input, so each scheduling gets this fraction of the
-  /// delay.
+  /// A slow-process fault specifies a delay per input, but this class applies the delay each time
+  /// that a thread is scheduled (a *turn*). The conversion assumes this many turns per input.
   private static final int TURNS_PER_INPUT = 4;
 
   /// The output of these loggers is not reported, because the simulation's observers already
@@ -68,7 +68,8 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   final Timers timers;
   final Processor processor;
 
-  /// Null unless the process runs on a [ProcessMachine].
+  /// The simulated JVM of a standalone program. It is null for the test's `main` and for the nodes
+  /// that `main` starts.
   @Nullable Jvm jvm;
 
   private final JdkStatics statics = new JdkStatics();
@@ -80,7 +81,7 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   private final Choice random;
   private final StringBuilder output = new StringBuilder();
   private final StringBuilder errors = new StringBuilder();
-  private final List<Runnable> atEnd = new ArrayList<>();
+  private final List<Runnable> endActions = new ArrayList<>();
   private @Nullable String lastErrorLine;
   private long exitMessageUntilNanos = -1;
   private boolean alive = true;
@@ -92,13 +93,13 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     this.world = world;
     this.machine = machine;
     this.clock = clock;
-    this.files = machine instanceof ProcessMachine own ? own.files() : world.files().provider();
+    this.files = machine instanceof ProcessMachine processMachine ? processMachine.files() : world.files().provider();
     this.originNanos = clock.nowNanos();
     this.random = world.simulation().choices(name).choice("random");
     this.timers = new Timers(world.simulation().queue(), clock, this::isPaused, this::failed);
     Choices worldChoices = world.simulation().choices("world").of(name);
     this.processor =
-        new Processor(world, worldChoices.choice("turn"), this::isPaused, this::slowness);
+        new Processor(world, worldChoices.choice("turn"), this::isPaused, this::extraTurnNanos);
     this.preemptions = new Preemptions(world, machine == null ? null : machine.process, name);
     this.wakeUps = new SpuriousWakeUps(this, name);
     this.platform = new SimPlatform(this);
@@ -113,7 +114,7 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     return alive && machine != null && machine.process.paused();
   }
 
-  private long slowness() {
+  private long extraTurnNanos() {
     return alive && machine != null
         ? machine.process.inputNanos() / TURNS_PER_INPUT + machine.process.backlogNanos()
         : 0;
@@ -125,7 +126,7 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
 
   /// Called when the process resumes, or its clock has changed.
   void wake() {
-    timers.ring();
+    timers.fireDue();
     processor.wake();
   }
 
@@ -133,7 +134,7 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   /// not block.
   void atEnd(Runnable action) {
     if (alive) {
-      atEnd.add(action);
+      endActions.add(action);
     } else {
       action.run();
     }
@@ -154,8 +155,8 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
         thread.freeze();
       }
     }
-    atEnd.forEach(Runnable::run);
-    atEnd.clear();
+    endActions.forEach(Runnable::run);
+    endActions.clear();
     wake();
   }
 
@@ -190,7 +191,7 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
 
   @Override
   public boolean preemptsInitializers() {
-    return preemptions.reachInitializers();
+    return preemptions.preemptsInitializers();
   }
 
   @Override
@@ -280,7 +281,8 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
   }
 
   /// Reports a line of output. Logs, standard error and the output of standalone processes can vary
-  /// with the JVM, so they are excluded from the trace hash.
+  /// with the JVM. They are therefore excluded from the trace hash, which must be the same in every
+  /// replay of a run.
   private void onLine(String line, boolean error) {
     if (jvm != null) {
       noteErrorLine(line);
@@ -288,8 +290,8 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     if (error || jvm != null) {
       world.onContent(name(), "prints", () -> line);
     }
-    boolean counts = !error && jvm == null && !StandardStreams.isLogging();
-    world.onLine(machine == null ? null : machine.process, line, counts);
+    boolean includeInHash = !error && jvm == null && !StandardStreams.isLogging();
+    world.onLine(machine == null ? null : machine.process, line, includeInHash);
   }
 
   /// Remembers the last error, preferring a root cause to the exit message that follows it.

@@ -44,11 +44,11 @@ abstract sealed class Machine implements SimProcess.Guest permits NodeMachine, P
   /// Called when fault injection has ended. Restarts the process if necessary, as an operator
   /// would.
   ///
-  /// @return whether the process is now up or down as the test program expects
+  /// @return whether recovery is complete: the process is running, or is meant to stay down
   abstract boolean recover();
 
   final Incarnation incarnation() {
-    return Invariant.present(incarnation, process + " has been started");
+    return Invariant.present(incarnation, process + " has never been started");
   }
 
   /// Returns a unique name for the incarnation that is starting.

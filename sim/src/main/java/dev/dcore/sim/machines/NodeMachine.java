@@ -25,11 +25,11 @@ final class NodeMachine extends Machine {
   }
 
   private State state = State.EMPTY;
-  private @Nullable Callable<?> reboot;
-  private Runnable close = () -> {};
+  private @Nullable Callable<?> rebootAction;
+  private Runnable closeAction = () -> {};
   private @Nullable String failure;
   private int failures;
-  private boolean spared = true;
+  private boolean exemptFromCrashes = true;
 
   NodeMachine(World world, String name) {
     super(world, name);
@@ -51,23 +51,23 @@ final class NodeMachine extends Machine {
     try {
       return start.get();
     } catch (ExecutionException e) {
-      throw NodeMachine.<X>thrownBy(e.getCause());
+      throw NodeMachine.<X>asLaunchException(e.getCause());
     }
   }
 
-  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // A launch throws nothing else.
-  private static <X extends Exception> X thrownBy(@Nullable Throwable cause) {
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // X is the only checked type.
+  private static <X extends Exception> X asLaunchException(@Nullable Throwable cause) {
     if (cause instanceof Error error) {
       throw error;
     }
-    return (X) Invariant.present(cause, "a failure has a cause");
+    return (X) Invariant.present(cause, "the launch failed without a cause");
   }
 
   /// Records that a node has started on this machine.
   ///
   /// @param shutdownAction an action that stops the node gracefully
   void onNodeStarted(Runnable shutdownAction) {
-    close = shutdownAction;
+    closeAction = shutdownAction;
     if (state == State.EMPTY) {
       state = State.RUNNING;
     }
@@ -82,11 +82,11 @@ final class NodeMachine extends Machine {
   }
 
   void onNodeEnded() {
-    if (state == State.FAILED && reboot != null) {
+    if (state == State.FAILED && rebootAction != null) {
       onFailure(incarnation(), new IllegalStateException(failure));
     } else if (state == State.RUNNING || state == State.FAILED) {
       state = State.EMPTY;
-      reboot = null;
+      rebootAction = null;
     }
   }
 
@@ -94,20 +94,20 @@ final class NodeMachine extends Machine {
   /// that has such an action.
   void onReboot(Callable<?> start) {
     if (state != State.EMPTY) {
-      reboot = start;
-      spared = false;
+      rebootAction = start;
+      exemptFromCrashes = false;
     }
   }
 
   /// Whether the node was exempt from crash faults for the whole run, because it could not be
   /// restarted.
-  boolean isSpared() {
-    return spared;
+  boolean isExemptFromCrashes() {
+    return exemptFromCrashes;
   }
 
   /// Kills the process at the program's request. The process is not restarted automatically.
   void crash() {
-    reboot = null;
+    rebootAction = null;
     if (process.running()) {
       process.kill();
     }
@@ -127,18 +127,18 @@ final class NodeMachine extends Machine {
     return !isRestartable() || state == State.RUNNING;
   }
 
-  // ------------------------------------------------------------------------------- for the faults
+  // ------------------------------------------------------------------ Called by the fault injector
 
   @Override
   public boolean isRestartable() {
-    return reboot != null;
+    return rebootAction != null;
   }
 
   @Override
   public void start() {
     Incarnation started = new Incarnation(world, this, incarnationName(), process.clock());
     incarnation = started;
-    Callable<?> startNode = reboot;
+    Callable<?> startNode = rebootAction;
     if (startNode != null) {
       state = State.REBOOTING;
       SimThread thread = started.spawn("main", () -> reboot(started, startNode));
@@ -156,7 +156,7 @@ final class NodeMachine extends Machine {
   }
 
   private void onFailure(Incarnation failed, Exception why) {
-    if (!world.programFaults().areOn() && ++failures >= FAILURES_MAX) {
+    if (!world.programFaults().areActive() && ++failures >= FAILURES_MAX) {
       world.carrier().fail(process + " fails repeatedly: " + why.getMessage(), why);
     }
     exit(failed, RESTART_NANOS);
@@ -176,7 +176,7 @@ final class NodeMachine extends Machine {
     }
     state = State.LEAVING;
     Incarnation leaving = incarnation();
-    Runnable shutdownAction = close;
+    Runnable shutdownAction = closeAction;
     var _ =
         leaving.spawn(
             "shutdown",

@@ -10,7 +10,8 @@ import java.util.TreeSet;
 /// hosts. By default such a call fails the run.
 public final class OutsideCalls {
   private final Set<String> tracedCallSites = new TreeSet<>();
-  private boolean fail;
+  /// Whether an outside call throws an exception instead of failing the whole run.
+  private boolean failCallsOnly;
 
   private OutsideCalls() {}
 
@@ -21,14 +22,14 @@ public final class OutsideCalls {
   /// Makes later outside calls throw an exception, as a failed call would on a real machine,
   /// instead of failing the run.
   public void letFail() {
-    fail = true;
+    failCallsOnly = true;
   }
 
   /// Handles an outside call, either by failing the run or by reporting the call to the observer.
   /// See [dev.dcore.sim.threads.Home#onOutsideCall].
   void onCall(Incarnation caller, String what, String advice) {
     World world = caller.world;
-    if (!fail) {
+    if (!failCallsOnly) {
       throw world
           .carrier()
           .refuse(

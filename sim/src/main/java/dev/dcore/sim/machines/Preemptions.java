@@ -30,15 +30,16 @@ final class Preemptions {
   /// Candidates for a run's rate *r*.
   private static final List<Double> RATES = List.of(1 / 2.0, 1 / 4.0, 1 / 16.0, 1 / 64.0);
 
-  /// Each run picks one of these as its maximum delay. The first lets other threads overtake the
-  /// preempted thread, the second also messages, and the third also timers. Once fault injection
-  /// has ended, the shortest applies, so that a test can expect progress.
+  /// Each run picks one of these as its maximum delay. A delay of 1 ms lets other threads run, 30
+  /// ms also lets messages arrive, and 1 s also lets timers fire. Once fault injection has ended,
+  /// the maximum is always 1 ms, so that a test can expect progress.
   private static final List<Duration> MAX_DELAYS =
       List.of(Duration.ofMillis(1), Duration.ofMillis(30), Duration.ofSeconds(1));
 
   /// Delays are log-uniform between `maximum / 2^HALVINGS` and the maximum.
   private static final int HALVINGS = 6;
 
+  /// The number of distinct values from which a delay is drawn.
   private static final int STEPS = 1_000;
 
   /// Defines the *delay budget*: a process's delays add up to at most [#BURST_NANOS] plus `1 /
@@ -57,7 +58,7 @@ final class Preemptions {
   private static final int SLICES_MAX = 10_000;
 
   /// After this many time slices, the [Collector] checks whether a loop is filling the heap.
-  private static final int SLICES_WATCHED = 20;
+  private static final int SLICES_BEFORE_HEAP_CHECK = 20;
 
   /// Static initializers are preempted in only one of this many runs. They execute once, and a
   /// first visit to a site is the most likely to be preempted. Preempting them in every run would
@@ -73,7 +74,7 @@ final class Preemptions {
     final Choice preempts;
     long visits;
 
-    /// The consecutive turns in which a thread has spun at this site.
+    /// The number of consecutive turns in which a thread has spun at this site.
     int slices;
 
     private long turn;
@@ -84,8 +85,8 @@ final class Preemptions {
       this.preempts = preempts;
     }
 
-    // Counts a visit in the given turn, and returns whether the count has just reached one of the
-    // two spin limits.
+    // Counts a visit in the given turn, and returns whether the count has just reached `SPINS_MAX`
+    // or `INITIALIZER_SPINS_MAX`.
     boolean spinsIn(long current) {
       slices = turn != current && visitsInTurn < SPINS_MAX ? 0 : slices;
       visitsInTurn = turn == current ? visitsInTurn + 1 : 1;
@@ -100,15 +101,15 @@ final class Preemptions {
 
   /// The random choices that decide whether to preempt. When the simulator minimizes (shrinks) a
   /// failing run, it can turn off each preemption individually.
-  private final Choices surprises;
+  private final Choices decisions;
 
   /// Random streams for the delays. They are separate, so that a delay keeps its length when
   /// shrinking removes other preemptions.
   private final Choices delays;
 
-  private @Nullable Boolean reachInitializers;
+  private @Nullable Boolean preemptsInitializers;
   private double rate;
-  private Duration longest = Duration.ZERO;
+  private Duration runMaxDelay = Duration.ZERO;
 
   /// When the delay budget will be full again.
   private long budgetFullNanos;
@@ -116,7 +117,8 @@ final class Preemptions {
   /// When the last of the preempted threads resumes.
   private long lastResumeNanos;
 
-  /// An open-addressing hash table, because this is the hottest path of a run.
+  /// The sites by number. This is a hand-written open-addressing hash table, because the lookup is
+  /// the hottest path of a run.
   private @Nullable Site[] sites = new Site[16];
 
   private int siteCount;
@@ -129,7 +131,7 @@ final class Preemptions {
     this.process = process;
     this.world = world;
     this.simulation = world.simulation();
-    this.surprises = simulation.choices("world").of(name).of("preemption");
+    this.decisions = simulation.choices("world").of(name).of("preemption");
     this.delays = simulation.choices("preemption").of(name);
   }
 
@@ -146,9 +148,9 @@ final class Preemptions {
     Site site = sites[slotOf(number)];
     site = site != null ? site : add(number);
     long now = simulation.queue().nowNanos();
-    boolean affordable = alive && budgetFullNanos - now < BUDGET_DIVISOR * BURST_NANOS;
+    boolean withinBudget = alive && budgetFullNanos - now < BUDGET_DIVISOR * BURST_NANOS;
     site.visits++;
-    if (site.preempts.chance(affordable ? rate / (double) site.visits : 0)) {
+    if (site.preempts.chance(withinBudget ? rate / (double) site.visits : 0)) {
       return isInExemptInitializer() ? 0 : preempt(site, line.get(), now);
     }
     boolean spins =
@@ -158,27 +160,28 @@ final class Preemptions {
   }
 
   /// Returns whether this run preempts static initializers. The first call decides that at random.
-  boolean reachInitializers() {
-    if (reachInitializers == null) {
-      reachInitializers =
+  boolean preemptsInitializers() {
+    if (preemptsInitializers == null) {
+      preemptsInitializers =
           simulation.choices("preemption").choice("initializers").below(INITIALIZER_RUNS) == 0;
     }
-    return reachInitializers;
+    return preemptsInitializers;
   }
 
   private boolean isInExemptInitializer() {
     return Objects.requireNonNull(world.carrier().running()).isInitializing()
-        && !reachInitializers();
+        && !preemptsInitializers();
   }
 
-  /// Returns the delay for a spinning thread. It lasts until all preempted threads have resumed,
-  /// because the loop may be waiting for one of them, as the consumer of a lock-free queue does.
+  /// Returns how long to suspend a spinning thread. The delay lasts until all preempted threads
+  /// have resumed, because the loop may be waiting for one of them. For example, the consumer of a
+  /// lock-free queue may be waiting for a preempted producer.
   private long interruptLoop(Site site, String line, long now) {
     if (line.isEmpty() || (++site.slices > SLICES_MAX && lastResumeNanos <= now)) {
       return 0;
     }
-    if (site.slices >= SLICES_WATCHED) {
-      Collector.onLongLoop(world.carrier(), site.slices == SLICES_WATCHED);
+    if (site.slices >= SLICES_BEFORE_HEAP_CHECK) {
+      Collector.onLongLoop(world.carrier(), site.slices == SLICES_BEFORE_HEAP_CHECK);
     }
     long nanos = Math.max(SPIN_NANOS, lastResumeNanos - now);
     if (site.slices == 1) {
@@ -191,7 +194,7 @@ final class Preemptions {
     if (line.isEmpty()) {
       return 0;
     }
-    Duration maxDelay = world.programFaults().haveEnded() ? MAX_DELAYS.getFirst() : longest;
+    Duration maxDelay = world.programFaults().haveEnded() ? MAX_DELAYS.getFirst() : runMaxDelay;
     int step = delays.choice(site.number + "#" + site.visits).below(STEPS);
     long nanos = (long) (maxDelay.toNanos() / StrictMath.pow(2, HALVINGS * step / (double) STEPS));
     budgetFullNanos = Math.max(budgetFullNanos, now) + BUDGET_DIVISOR * nanos;
@@ -216,9 +219,9 @@ final class Preemptions {
 
   private Site add(int number) {
     if (siteCount++ == 0) {
-      Choices ofRun = simulation.choices("preemption");
-      rate = RATES.get(ofRun.choice("rate").below(RATES.size()));
-      longest = MAX_DELAYS.get(ofRun.choice("longest").below(MAX_DELAYS.size()));
+      Choices runChoices = simulation.choices("preemption");
+      rate = RATES.get(runChoices.choice("rate").below(RATES.size()));
+      runMaxDelay = MAX_DELAYS.get(runChoices.choice("longest").below(MAX_DELAYS.size()));
     } else if (2 * siteCount > sites.length) {
       @Nullable Site[] oldSites = sites;
       sites = new Site[2 * oldSites.length];
@@ -228,7 +231,7 @@ final class Preemptions {
         }
       }
     }
-    Site site = new Site(number, surprises.choice(Integer.toUnsignedString(number)));
+    Site site = new Site(number, decisions.choice(Integer.toUnsignedString(number)));
     sites[slotOf(number)] = site;
     return site;
   }

@@ -36,7 +36,7 @@ public final class ProcessMachine extends Machine {
   private static final long JUMP_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
   /// After this uptime, a failure no longer counts as part of a crash loop.
-  private static final long SETTLED_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long STABLE_UPTIME_NANOS = Duration.ofMinutes(1).toNanos();
 
   private static final int FIRST_PID = 100;
 
@@ -65,21 +65,24 @@ public final class ProcessMachine extends Machine {
   private long downtimeNanos = -1;
 
   private @Nullable Skew skew;
-  private int skews;
+  private int skewCount;
 
-  /// A wall clock fault. It holds the size of the jump, and the time at which the fault began, both
-  /// on the simulation's clock (`trueNanos`) and on the machine's monotonic clock (`clockNanos`).
+  /// A wall clock fault.
+  ///
+  /// @param jumpNanos how far the wall clock jumped
+  /// @param trueNanos when the fault began, on the simulation's clock
+  /// @param clockNanos when the fault began, on the machine's monotonic clock
   private record Skew(long jumpNanos, long trueNanos, long clockNanos) {}
 
   ProcessMachine(World world, String name) {
     super(world, name);
     this.host = world.network().add(name, process.index());
-    Choices ofDisk = simulation.choices("world").of(name).of("disk");
-    this.tree = new Overlay(simulation.queue(), process.disk(), ofDisk);
+    Choices diskChoices = simulation.choices("world").of(name).of("disk");
+    this.tree = new Overlay(simulation.queue(), process.disk(), diskChoices);
     this.files = SimFiles.of(tree, World::caller);
   }
 
-  // ------------------------------------------------------------------------------- for the program
+  // ---------------------------------------------------------------------------- Called by the test
 
   public InetAddress address() {
     return host.address();
@@ -125,7 +128,7 @@ public final class ProcessMachine extends Machine {
     } else if (process.running()) {
       process.kill();
     } else if (losesPower) {
-      tree.losePower(this::onLoss);
+      tree.losePower(this::onDataLoss);
       host.onPowerLoss();
       process.disk().losePower();
     }
@@ -159,7 +162,7 @@ public final class ProcessMachine extends Machine {
     return lastFailure == null ? "" : lastFailure;
   }
 
-  // -------------------------------------------------------------------------------- for the faults
+  // ------------------------------------------------------------------ Called by the fault injector
 
   SimFiles files() {
     return files;
@@ -172,7 +175,7 @@ public final class ProcessMachine extends Machine {
 
   @Override
   public void start() {
-    Program program = Invariant.present(desiredProgram, process + " has a program");
+    Program program = Invariant.present(desiredProgram, process + " has no program to run");
     Incarnation started = new Incarnation(world, this, incarnationName(), process.clock());
     incarnation = started;
     status = OptionalInt.empty();
@@ -212,7 +215,7 @@ public final class ProcessMachine extends Machine {
   }
 
   private Jvm jvm() {
-    return Invariant.present(incarnation().jvm, "a process has a JVM");
+    return Invariant.present(incarnation().jvm, "the process has no JVM");
   }
 
   @Override
@@ -220,12 +223,12 @@ public final class ProcessMachine extends Machine {
     incarnation().end();
     files.onProcessEnded();
     if (!simulation.network().hasPower(process.index())) {
-      tree.losePower(this::onLoss);
+      tree.losePower(this::onDataLoss);
       host.onPowerLoss();
     }
   }
 
-  private void onLoss(String description) {
+  private void onDataLoss(String description) {
     simulation.observer().traced(process, new DiskActivity(description, Level.WARNING));
   }
 
@@ -250,7 +253,7 @@ public final class ProcessMachine extends Machine {
   /// Extends a clock drift fault to the wall clock, which may also jump. When the fault ends, the
   /// wall clock is stepped back to its normal time.
   void onClockDrift(long nanos) {
-    Choices random = simulation.choices("chaos").of(process.name() + "-clock-" + skews++);
+    Choices random = simulation.choices("chaos").of(process.name() + "-clock-" + skewCount++);
     long jump = 0;
     if (random.choice("jumps").chance(0.5)) {
       jump =
@@ -340,15 +343,16 @@ public final class ProcessMachine extends Machine {
       String cause = uncaught == null ? supervised.lastErrorLine() : describe(uncaught);
       lastFailure = "it exited with status " + code + (cause.isEmpty() ? "" : ": " + cause);
       reportFailure(lastFailure.replaceFirst("it", "the process"));
-      failures = supervised.uptimeNanos() > SETTLED_NANOS ? 1 : failures + 1;
-      if (failures >= FAILURES_MAX && !world.programFaults().mayHaveCaused()) {
-        String why = process + " fails repeatedly: " + lastFailure;
+      failures = supervised.uptimeNanos() > STABLE_UPTIME_NANOS ? 1 : failures + 1;
+      if (failures >= FAILURES_MAX && !world.programFaults().couldExplainFailure()) {
+        String message = process + " fails repeatedly: " + lastFailure;
         if (uncaught == null) {
-          world.carrier().fail(why);
+          world.carrier().fail(message);
         } else {
-          world.carrier().fail(why, Stacks.rootCause(uncaught));
+          world.carrier().fail(message, Stacks.rootCause(uncaught));
         }
       }
+      // Restart with exponential backoff.
       exit(supervised, (RESTART_NANOS / 2) << Math.min(failures - 1, FAILURES_MAX - 1));
     }
   }

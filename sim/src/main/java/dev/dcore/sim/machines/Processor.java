@@ -25,11 +25,12 @@ final class Processor extends Event {
   private static final long YIELD_NANOS = 100_000;
 
   private final World world;
+  /// Executes all simulated threads, one at a time, on a single real thread.
   private final Carrier carrier;
   private final EventQueue queue;
   private final Choice order;
   private final BooleanSupplier paused;
-  private final LongSupplier slowness;
+  private final LongSupplier extraTurnNanos;
   private final List<SimThread> ready = new ArrayList<>();
 
   /// The threads that are waiting out a delay after a yield, by thread number. Each value is a
@@ -37,25 +38,26 @@ final class Processor extends Event {
   private final Map<Integer, Object> delayed = new TreeMap<>();
 
   /// The thread that must run next, because it is in a system call that stops the whole process.
-  private @Nullable SimThread reserved;
+  private @Nullable SimThread exclusiveThread;
 
   private long lastTurnNanos;
+  /// The number of the last turn in which a thread was interrupted, or -1 if there was none.
   private long interruptStep = -1;
 
-  /// @param slowness the extra cost of a turn, in nanoseconds
-  Processor(World world, Choice order, BooleanSupplier paused, LongSupplier slowness) {
+  /// @param extraTurnNanos the extra cost of a turn, in nanoseconds
+  Processor(World world, Choice order, BooleanSupplier paused, LongSupplier extraTurnNanos) {
     this.world = world;
     this.carrier = world.carrier();
     this.queue = world.simulation().queue();
     this.order = order;
     this.paused = paused;
-    this.slowness = slowness;
+    this.extraTurnNanos = extraTurnNanos;
   }
 
   void ready(SimThread thread, boolean yielded) {
     if (yielded) {
       SimThread.Delay delay = thread.takeDelay();
-      reserved = delay != null && delay.exclusive() ? thread : reserved;
+      exclusiveThread = delay != null && delay.exclusive() ? thread : exclusiveThread;
       Object token = new Object();
       delayed.put(thread.number(), token);
       queue.in(
@@ -89,10 +91,11 @@ final class Processor extends Event {
     interruptStep = carrier.steps();
   }
 
-  /// Schedules the next turn. Call it also when the process resumes.
+  /// Schedules the next turn if a thread is ready. Must also be called when a paused process
+  /// resumes.
   void wake() {
     if (!scheduled() && !ready.isEmpty()) {
-      queue.in(TURN_NANOS + slowness.getAsLong(), this);
+      queue.in(TURN_NANOS + extraTurnNanos.getAsLong(), this);
     }
   }
 
@@ -106,13 +109,13 @@ final class Processor extends Event {
     if (paused.getAsBoolean() || ready.isEmpty()) {
       return;
     }
-    SimThread next = reserved;
+    SimThread next = exclusiveThread;
     if (next == null || next.isFrozen()) {
       next = ready.remove(ready.size() == 1 ? 0 : order.below(ready.size()));
     } else if (!ready.remove(next)) {
       return;
     }
-    reserved = null;
+    exclusiveThread = null;
     lastTurnNanos = queue.nowNanos();
     world.onTurn(next);
     carrier.step(next);

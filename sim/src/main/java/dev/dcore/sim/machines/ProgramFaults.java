@@ -45,7 +45,7 @@ public final class ProgramFaults implements Observer {
   /// would end before a server has started.
   private static final int SLOW_PACES = 2;
 
-  /// The fault duration that is passed to the plan, chosen so that typical leases expire.
+  /// The maximum duration of a random fault, chosen so that typical leases expire.
   private static final long FAULT_NANOS = Duration.ofSeconds(15).toNanos();
 
   private static final int SLOTS_MIN = 6;
@@ -72,6 +72,7 @@ public final class ProgramFaults implements Observer {
   private @Nullable FileOperationNemesis fileNemesis;
   private @Nullable SocketNemesis socketNemesis;
   private boolean hasProcesses;
+  /// Whether fault injection has ever been started or ended in this run.
   private boolean begun;
   private int slotsUsed;
   private long endNanos;
@@ -137,7 +138,7 @@ public final class ProgramFaults implements Observer {
     }
   }
 
-  /// Starts faults for a program that runs this long.
+  /// Starts injecting faults into a program that will run for the given time.
   public void begin(Duration time) {
     begin(new Pace(SLOW.slot, Math.toIntExact(time.dividedBy(SLOW.slot))));
   }
@@ -158,44 +159,44 @@ public final class ProgramFaults implements Observer {
 
   private void begin(Pace pace, int firstSlot) {
     long slot = pace.slot.toNanos();
-    long first = simulation.queue().nowNanos() + slot / 2;
-    open(first, slot, first + pace.slots * slot, 2 * FAULT_NANOS).arm(firstSlot, pace.slots);
+    long firstNanos = simulation.queue().nowNanos() + slot / 2;
+    open(firstNanos, slot, firstNanos + pace.slots * slot, 2 * FAULT_NANOS).arm(firstSlot, pace.slots);
   }
 
   private void armThreadNemesis(Pace pace, List<FaultKind> kinds, Choices choices) {
     long slot = pace.slot.toNanos();
-    long first =
+    long firstNanos =
         simulation.queue().nowNanos() + choices.choice("after").between(0, pace.slots * slot);
     FaultSchedule schedule =
-        open(first, slot, first + THREAD_NEMESIS_NANOS, BlockedThreadNemesis.LASTS_MAX.toNanos());
+        open(firstNanos, slot, firstNanos + THREAD_NEMESIS_NANOS, BlockedThreadNemesis.DURATION_MAX.toNanos());
     runAtIfActive(
-        schedule, first, () -> threadNemesis = new BlockedThreadNemesis(schedule, kinds, choices));
+        schedule, firstNanos, () -> threadNemesis = new BlockedThreadNemesis(schedule, kinds, choices));
   }
 
-  /// Creates a schedule whose faults begin between the times `first` and `last`. The schedule ends
-  /// when all its faults have ended.
-  private FaultSchedule open(long first, long slot, long last, long lastsNanosMax) {
+  /// Creates and activates a schedule whose faults begin between `firstNanos` and `lastNanos`. The
+  /// schedule ends when all its faults have ended.
+  private FaultSchedule open(long firstNanos, long slot, long lastNanos, long durationMaxNanos) {
     endSchedule();
-    endNanos = last + lastsNanosMax;
+    endNanos = lastNanos + durationMaxNanos;
     List<FaultKind> kinds = FaultPlan.OF_CONSENSUS;
-    FaultPlan usual = new FaultPlan(first, endNanos, slot, FAULT_NANOS, 0.5, 0, kinds, kinds);
-    FaultPlan plan = faults.plan(usual, List.of(), swarmChoices());
+    FaultPlan defaultPlan = new FaultPlan(firstNanos, endNanos, slot, FAULT_NANOS, 0.5, 0, kinds, kinds);
+    FaultPlan plan = faults.plan(defaultPlan, List.of(), swarmChoices());
     FaultSchedule schedule = new FaultSchedule(simulation, plan);
     fileNemesis =
         new FileOperationNemesis(simulation, schedule, plan, "file-" + schedules.size() + "-");
     socketNemesis =
         new SocketNemesis(
-            simulation, network, schedule, plan, "socket-" + schedules.size() + "-", last);
+            simulation, network, schedule, plan, "socket-" + schedules.size() + "-", lastNanos);
     armSocketNemesis();
     schedules.add(schedule);
     current = schedule;
     runAtIfActive(
         schedule,
-        last,
+        lastNanos,
         () -> {
           threadNemesis = null;
           fileNemesis = null;
-          runAtIfActive(schedule, Math.max(last, lastFaultEndNanos), this::endSchedule);
+          runAtIfActive(schedule, Math.max(lastNanos, lastFaultEndNanos), this::endSchedule);
         });
     return schedule;
   }
@@ -244,6 +245,7 @@ public final class ProgramFaults implements Observer {
     }
   }
 
+  /// Returns the random streams that vary the mix of faults from run to run (swarm testing).
   private Choices swarmChoices() {
     return simulation.choices("chaos").of("swarm");
   }
@@ -256,12 +258,13 @@ public final class ProgramFaults implements Observer {
     }
     chosen.onRandomFault(fault);
     lastFaultEndNanos = Math.max(lastFaultEndNanos, simulation.queue().nowNanos() + fault.nanos());
-    // Track the effects of scheduled faults only. `counts()` subtracts the faults that had no
-    // effect from `fired()`, and `fired()` includes only scheduled faults.
+    // Pass the fault to `effects` only if a schedule injected it, in which case the total of
+    // `fired()` has grown. Otherwise `counts()` could subtract an ineffective fault that `fired()`
+    // never included.
     int scheduled = fired().values().stream().mapToInt(Integer::intValue).sum();
     if (scheduled > trackedFaultCount) {
       trackedFaultCount = scheduled;
-      effects.onStruck(fault);
+      effects.onInjected(fault);
     }
     for (Machine each : machines) {
       if (each instanceof ProcessMachine processMachine
@@ -305,29 +308,29 @@ public final class ProgramFaults implements Observer {
     }
   }
 
-  boolean areOn() {
+  boolean areActive() {
     return current != null;
   }
 
   boolean haveEnded() {
-    return begun && !areOn();
+    return begun && !areActive();
   }
 
   /// Returns whether an injected fault could explain a process failure at this moment.
-  boolean mayHaveCaused() {
-    return chosen.areOn() || (areOn() && lastFaultEndNanos > 0);
+  boolean couldExplainFailure() {
+    return chosen.areActive() || (areActive() && lastFaultEndNanos > 0);
   }
 
   /// Returns an estimate of the remaining fault time. It is zero only when the faults have ended
   /// and all nodes are running again.
   public Duration left() {
-    long faulty = areOn() ? Math.max(1, endNanos - simulation.queue().nowNanos()) : 0;
-    return Duration.ofNanos(faulty + (recovering ? POLL_NANOS : 0));
+    long remainingNanos = areActive() ? Math.max(1, endNanos - simulation.queue().nowNanos()) : 0;
+    return Duration.ofNanos(remainingNanos + (recovering ? POLL_NANOS : 0));
   }
 
   /// Counts the faults that had an effect, by kind. Call it after the run has ended.
   public Map<FaultKind, Integer> counts() {
-    return effects.among(fired());
+    return effects.subtractIneffective(fired());
   }
 
   /// Counts all injected faults, with or without effect. Unlike [#counts], it has no side effects.

@@ -27,13 +27,13 @@ public final class RealServer {
     this.thread = new RealThread(world.carrier());
   }
 
-  /// Returns the object of this type in which the calling module keeps its state for the named
-  /// machine. The first call in each run creates it with `maker`.
-  public static <T> T on(String machine, Class<T> type, Function<RealServer, T> maker) {
+  /// Returns the state that the calling module keeps for the named machine. There is one instance
+  /// of `type` per machine and run, which the first call creates with `factory`.
+  public static <T> T on(String machine, Class<T> type, Function<RealServer, T> factory) {
     World world = World.current();
-    Map<String, T> all = world.shared(type, TreeMap::new);
-    return all.computeIfAbsent(
-        machine, _ -> maker.apply(new RealServer(world, world.machine(machine))));
+    Map<String, T> stateByMachine = world.shared(type, TreeMap::new);
+    return stateByMachine.computeIfAbsent(
+        machine, _ -> factory.apply(new RealServer(world, world.machine(machine))));
   }
 
   /// Runs `work` on a real thread while the simulation is paused.
@@ -46,9 +46,9 @@ public final class RealServer {
       return thread.call(work);
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());
-      if (cause instanceof RuntimeException mistake && world.carrier().home().jvm() == null) {
-        mistake.setStackTrace(e.getStackTrace());
-        throw mistake;
+      if (cause instanceof RuntimeException unchecked && world.carrier().home().jvm() == null) {
+        unchecked.setStackTrace(e.getStackTrace());
+        throw unchecked;
       }
       world
           .carrier()
@@ -75,8 +75,8 @@ public final class RealServer {
   }
 
   /// Records a warning about something that could hide a bug from this run; see [World#warn].
-  public void warn(String sentence) {
-    world.warn(sentence);
+  public void warn(String message) {
+    world.warn(message);
   }
 
   /// Returns the client's host name. This bypasses DNS, so DNS faults cannot affect it.

@@ -28,7 +28,7 @@ public final class Shares {
 
   /// All values of `objects` in one list. It is cached because the simulator reads it every time
   /// that it preempts a thread.
-  private List<Object> all = List.of();
+  private List<Object> allObjects = List.of();
 
   Shares() {
     for (String type : API_TYPES) {
@@ -39,11 +39,11 @@ public final class Shares {
   public void put(String name, Object object) {
     shareClassAndSupertypes(object.getClass());
     objects.computeIfAbsent(name, _ -> new ArrayList<>()).add(object);
-    all = objects.values().stream().flatMap(List::stream).toList();
+    allObjects = objects.values().stream().flatMap(List::stream).toList();
   }
 
   List<Object> all() {
-    return all;
+    return allObjects;
   }
 
   private void shareClassAndSupertypes(@Nullable Class<?> type) {
@@ -61,12 +61,12 @@ public final class Shares {
 
   /// @throws IllegalArgumentException if no object has this name and type
   public <T> T get(String name, Class<T> type) {
-    List<Object> named = objects.get(name);
-    if (named == null) {
+    List<Object> versions = objects.get(name);
+    if (versions == null) {
       throw new IllegalArgumentException(
           "nothing is shared as \"" + name + "\": call Simulated.share before the process starts");
     }
-    Object object = named.getLast();
+    Object object = versions.getLast();
     if (!type.isInstance(object)) {
       throw new IllegalArgumentException(
           "\"%s\" is a %s, which this process cannot use as a %s: that type must be public, and be shared before the process starts"

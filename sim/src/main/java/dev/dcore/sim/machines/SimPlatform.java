@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// loops, sockets and disks, and reports the node's events to the run's observers.
 final class SimPlatform extends Platform {
   static {
+    // Give each simulated thread its process's platform, and all other threads the real one.
     findWith(
         () -> {
           Incarnation incarnation = World.caller();
@@ -55,7 +56,7 @@ final class SimPlatform extends Platform {
 
   private NodeMachine machine() {
     return (NodeMachine)
-        Invariant.present(incarnation.machine, "a simulated node is started by a NodeBuilder");
+        Invariant.present(incarnation.machine, "a simulated node must be started by a NodeBuilder");
   }
 
   @Override
@@ -77,11 +78,11 @@ final class SimPlatform extends Platform {
         : work.get();
   }
 
-  /// Returns the simulation's own instance of a global value. The real instance serves only as a
-  /// key.
+  /// Returns this simulation's replacement for the JVM-wide object `real`, creating it with
+  /// `factory` on first use. `real` serves only as the lookup key.
   @Override
-  protected <T> T shared(T real, Supplier<T> maker) {
-    return world.shared(real, maker);
+  protected <T> T shared(T real, Supplier<T> factory) {
+    return world.shared(real, factory);
   }
 
   @Override
@@ -90,8 +91,8 @@ final class SimPlatform extends Platform {
   }
 
   @Override
-  public Path directory(Path named) {
-    return world.files().toSimulatedPath(named);
+  public Path directory(Path path) {
+    return world.files().toSimulatedPath(path);
   }
 
   @Override
@@ -110,9 +111,9 @@ final class SimPlatform extends Platform {
   }
 
   @Override
-  public NodeTransport bind(NodeTransport.Binder real, Loop loop, InetSocketAddress where)
+  public NodeTransport bind(NodeTransport.Binder real, Loop loop, InetSocketAddress address)
       throws IOException {
-    SimSockets sockets = world.bind(machine().process, loop, where);
+    SimSockets sockets = world.bind(machine().process, loop, address);
     incarnation.atEnd(sockets::close);
     return sockets;
   }
@@ -160,6 +161,7 @@ final class SimPlatform extends Platform {
     return world.machine(name, directory).launch(incarnation, node);
   }
 
+  /// Called once a node has started. `halt` stops it abruptly, and `close` stops it gracefully.
   @Override
   public void launched(Runnable halt, Runnable close) {
     incarnation.atEnd(() -> incarnation.spawn("halt", halt));
@@ -234,10 +236,10 @@ final class SimPlatform extends Platform {
   /// Reports an application's failure to the observers. The event is excluded from the trace hash,
   /// because an exception's message may differ between otherwise identical runs.
   @Override
-  public void applicationFailed(String what, Throwable why) {
-    if (incarnation.isAlive() && !(why instanceof RunOver)) {
-      String thrown = why.toString().lines().findFirst().orElse("");
-      String message = what + ": " + thrown + " (" + Stacks.line(why.getStackTrace()) + ")";
+  public void applicationFailed(String description, Throwable cause) {
+    if (incarnation.isAlive() && !(cause instanceof RunOver)) {
+      String thrown = cause.toString().lines().findFirst().orElse("");
+      String message = description + ": " + thrown + " (" + Stacks.line(cause.getStackTrace()) + ")";
       world.simulation().observer().traced(machine().process, new ApplicationFailure(message));
     }
   }

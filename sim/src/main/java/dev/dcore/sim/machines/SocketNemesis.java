@@ -76,9 +76,9 @@ final class SocketNemesis {
   private int skipsLeft = -1;
 
   /// The number of commits, by slot.
-  private final Map<Long, Integer> commits = new TreeMap<>();
+  private final Map<Long, Integer> commitsBySlot = new TreeMap<>();
 
-  private long allCommits;
+  private long commitCount;
 
   /// Creates an inactive injector.
   ///
@@ -192,7 +192,7 @@ final class SocketNemesis {
     if (skipsLeft < 0 || skipsLeft-- > 0) {
       return false;
     }
-    recordFault(CONNECTION_RESET, Fault.NETWORK, lostReply(connection), 0);
+    recordFault(CONNECTION_RESET, Fault.NETWORK, describeLostReply(connection), 0);
     return true;
   }
 
@@ -201,12 +201,12 @@ final class SocketNemesis {
     if (!mayBegin(CONNECTION_RESET)) {
       return false;
     }
-    int nth = commits.merge(slot(), 1, Integer::sum);
-    // The name of the random stream does not include the slot. Minimizing a failing run removes
-    // delays, which may move a commit to an earlier slot, and the commit must still get the same
+    int nth = commitsBySlot.merge(slot(), 1, Integer::sum);
+    // Name the random stream after the commit's number rather than its slot. When the simulator
+    // minimizes a failing run, a commit may move to an earlier slot, and it must still get the same
     // fault.
-    allCommits++;
-    Choices draws = simulation.choices("chaos").of(label + "commit-" + allCommits);
+    commitCount++;
+    Choices draws = simulation.choices("chaos").of(label + "commit-" + commitCount);
     if (!draws.choice("happens").chance(COMMIT_PROBABILITY / nth)) {
       return false;
     }
@@ -218,7 +218,7 @@ final class SocketNemesis {
     return true;
   }
 
-  static String lostReply(Connection connection) {
+  static String describeLostReply(Connection connection) {
     return connection + " is reset between a request and its reply";
   }
 

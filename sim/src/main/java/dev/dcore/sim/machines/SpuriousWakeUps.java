@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// wait at a call site is chosen with a probability proportional to 1/*n*.
 final class SpuriousWakeUps {
   /// Only one run in this many has spurious wake-ups, because they can hide a lost notification.
-  private static final int RUNS = 4;
+  private static final int ONE_IN_RUNS = 4;
 
   private static final double RATE = 0.5;
 
@@ -56,41 +56,41 @@ final class SpuriousWakeUps {
   /// Decides whether the wait that is about to begin will end spuriously, and if so schedules the
   /// wake-up. Implements [dev.dcore.sim.threads.Home#beforeWait].
   ///
-  /// @param number the id of the call site
+  /// @param siteId the id of the call site
   /// @param line a supplier of the source location. It returns an empty string if a wake-up is not
   ///   allowed there
   /// @param wake a callback that wakes the thread if it is still waiting at that location
-  void beforeWait(int number, Supplier<String> line, Predicate<String> wake) {
+  void beforeWait(int siteId, Supplier<String> line, Predicate<String> wake) {
     if (process.world.preemption() == Preemption.NONE || !enabled()) {
       return;
     }
-    Site site = sites.computeIfAbsent(number, this::newSite);
-    String at = site.wakes.chance(RATE / (double) ++site.visits) ? line.get() : "";
-    if (at.isEmpty()) {
+    Site site = sites.computeIfAbsent(siteId, this::newSite);
+    String location = site.wakes.chance(RATE / (double) ++site.visits) ? line.get() : "";
+    if (location.isEmpty()) {
       return;
     }
     SimThread thread = Objects.requireNonNull(process.world.carrier().running());
-    Choice delay = simulation.choices("wake-ups").of(name).choice(number + "#" + site.visits);
+    Choice delay = simulation.choices("wake-ups").of(name).choice(siteId + "#" + site.visits);
     var _ =
         process.schedule(
             LONGEST_NANOS >> delay.below(HALVINGS),
             () -> {
-              if (wake.test(at)) {
-                report("wakes \"" + thread.name() + "\" spuriously at " + at);
+              if (wake.test(location)) {
+                report("wakes \"" + thread.name() + "\" spuriously at " + location);
               }
             });
   }
 
   private boolean enabled() {
     if (enabled == null) {
-      enabled = simulation.choices("wake-ups").choice("occur").below(RUNS) == 0;
+      enabled = simulation.choices("wake-ups").choice("occur").below(ONE_IN_RUNS) == 0;
     }
     return enabled;
   }
 
-  private Site newSite(int number) {
+  private Site newSite(int siteId) {
     Choices wakeUpChoices = simulation.choices("world").of(name).of("wake-ups");
-    return new Site(wakeUpChoices.choice(Integer.toUnsignedString(number)));
+    return new Site(wakeUpChoices.choice(Integer.toUnsignedString(siteId)));
   }
 
   private void report(String description) {

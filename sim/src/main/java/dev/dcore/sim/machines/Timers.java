@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The timers of one process, on its machine's clock.
+/// The timers of one simulated process. Their deadlines are measured on its machine's clock.
 final class Timers {
   /// About 30 years. Longer delays are clamped, so that a deadline cannot overflow.
   private static final long DELAY_NANOS_MAX = 1L << 60;
@@ -20,8 +20,8 @@ final class Timers {
   private final SimClock clock;
   private final SimAlarm alarm;
   private final BooleanSupplier paused;
-  private final Consumer<Throwable> failed;
-  private final TreeSet<Timer> waiting =
+  private final Consumer<Throwable> onFailure;
+  private final TreeSet<Timer> pending =
       new TreeSet<>(
           Comparator.<Timer>comparingLong(timer -> timer.deadlineNanos)
               .thenComparingLong(timer -> timer.number));
@@ -29,19 +29,19 @@ final class Timers {
   private long nextNumber;
   private long alarmNanos = Long.MAX_VALUE;
 
-  /// @param failed receives the exceptions that actions throw
-  Timers(EventQueue queue, SimClock clock, BooleanSupplier paused, Consumer<Throwable> failed) {
+  /// @param onFailure a handler for the exceptions that timer actions throw
+  Timers(EventQueue queue, SimClock clock, BooleanSupplier paused, Consumer<Throwable> onFailure) {
     this.clock = clock;
-    this.alarm = new SimAlarm(queue, clock, this::ring);
+    this.alarm = new SimAlarm(queue, clock, this::fireDue);
     this.paused = paused;
-    this.failed = failed;
+    this.onFailure = onFailure;
   }
 
-  /// @param executor runs the action when it is due
+  /// Schedules an action, which is passed to `executor` once the delay has elapsed.
   Future<?> schedule(long delayNanos, Runnable action, Executor executor) {
     long deadline = clock.nowNanos() + Math.clamp(delayNanos, 0, DELAY_NANOS_MAX);
     Timer timer = new Timer(deadline, action, executor);
-    waiting.add(timer);
+    pending.add(timer);
     if (deadline < alarmNanos) {
       setAlarm(deadline);
     }
@@ -49,19 +49,20 @@ final class Timers {
   }
 
   boolean isEmpty() {
-    return waiting.isEmpty();
+    return pending.isEmpty();
   }
 
-  /// Fires the timers that are due. Call it also when the process resumes, or its clock changes.
-  void ring() {
+  /// Fires the timers that are due. Must also be called when the process resumes or its clock
+  /// changes.
+  void fireDue() {
     if (paused.getAsBoolean()) {
       return;
     }
-    while (!waiting.isEmpty() && waiting.first().deadlineNanos <= clock.nowNanos()) {
-      Timer due = waiting.removeFirst();
+    while (!pending.isEmpty() && pending.first().deadlineNanos <= clock.nowNanos()) {
+      Timer due = pending.removeFirst();
       due.executor.execute(due);
     }
-    setAlarm(waiting.isEmpty() ? Long.MAX_VALUE : waiting.first().deadlineNanos);
+    setAlarm(pending.isEmpty() ? Long.MAX_VALUE : pending.first().deadlineNanos);
   }
 
   private void setAlarm(long deadlineNanos) {
@@ -82,13 +83,13 @@ final class Timers {
 
     @Override
     public boolean cancel(boolean interrupts) {
-      waiting.remove(this);
+      pending.remove(this);
       return super.cancel(false);
     }
 
     @Override
     protected void setException(Throwable thrown) {
-      failed.accept(thrown);
+      onFailure.accept(thrown);
       super.setException(thrown);
     }
   }

@@ -128,7 +128,7 @@ public final class World {
   public World(Simulation simulation, FaultChoice faults, Diary diary) {
     this.simulation = simulation;
     this.queue = simulation.queue();
-    this.carrier = Invariant.present(Carrier.current(), "a world is made on its carrier");
+    this.carrier = Invariant.present(Carrier.current(), "a World must be created on a carrier thread");
     this.shares = new Shares();
     this.diary = diary;
     this.files =
@@ -217,10 +217,10 @@ public final class World {
   /// Returns whether any nodes are exempt from being killed by faults, because they could not be
   /// restarted.
   public boolean hasSparedNodes() {
-    return nodes.values().stream().anyMatch(NodeMachine::isSpared);
+    return nodes.values().stream().anyMatch(NodeMachine::isExemptFromCrashes);
   }
 
-  /// Sets the heap's limit for the nodes that start from now on.
+  /// Sets the heap limit of nodes that start from now on.
   public void memory(long bytes) {
     memoryBytes = bytes;
   }
@@ -262,7 +262,7 @@ public final class World {
             .toList());
   }
 
-  /// Sets how many turns all threads may take together.
+  /// Sets the maximum total number of thread turns in the run.
   public void turnLimit(long limit) {
     turnLimit = limit;
   }
@@ -270,13 +270,13 @@ public final class World {
   /// Runs the program until its `main` returns or the run fails.
   public void run(Callable<?> program) {
     SimThread mainThread = main.spawn("main", () -> runMain(program));
-    carrier.runEvents(() -> carrier.failure() == null && takeEvent(mainThread));
+    carrier.runEvents(() -> carrier.failure() == null && runNextEvent(mainThread));
   }
 
-  private boolean takeEvent(SimThread mainThread) {
+  private boolean runNextEvent(SimThread mainThread) {
     String description = whyStuck();
     if (!description.isEmpty()) {
-      giveUp(mainThread, description);
+      failAsStuck(mainThread, description);
       return false;
     }
     try {
@@ -299,13 +299,13 @@ public final class World {
         && main.processor.idleNanos() >= TimeUnit.NANOSECONDS.convert(waitLimit)) {
       return " has waited for "
           + TypedSpan.text(waitLimit.toMillis())
-          + " of virtual time without a timeout, which is the limit: if it is not deadlocked,"
+          + " of virtual time without a timeout: if it is not deadlocked,"
           + " raise Simulated.waitLimit";
     }
     if (carrier.steps() >= turnLimit) {
       return " has not ended after "
           + turnLimit
-          + " turns of threads, which is the limit: if it is not endless, raise"
+          + " thread turns: if it is not in an infinite loop, raise"
           + " Simulated.turnLimit";
     }
     return "";
@@ -320,7 +320,7 @@ public final class World {
     }
   }
 
-  private void giveUp(SimThread mainThread, String description) {
+  private void failAsStuck(SimThread mainThread, String description) {
     List<SimThread> waiting =
         carrier.threads().stream().filter(each -> !each.isFrozen() && each.isUsers()).toList();
     carrier.fail(Stacks.line(mainThread.stack()) + description, Stacks.withHolders(waiting));
@@ -342,17 +342,17 @@ public final class World {
     return memoryBytes;
   }
 
-  /// Returns this run's value for the key `real`, creating it on first use. Keys are compared by
-  /// identity. This gives each run its own copy of state that real nodes share within a JVM.
-  @SuppressWarnings({"unchecked", "ReferenceEquality"}) // A key has values of one type.
-  public <T> T shared(Object real, Supplier<T> factory) {
+  /// Returns this run's value for `key`, creating it on first use. Keys are compared by identity.
+  /// This gives each run its own copy of state that real nodes share within a JVM.
+  @SuppressWarnings({"unchecked", "ReferenceEquality"}) // The key determines the type.
+  public <T> T shared(Object key, Supplier<T> factory) {
     for (Map.Entry<Object, Object> each : shared) {
-      if (each.getKey() == real) {
+      if (each.getKey() == key) {
         return (T) each.getValue();
       }
     }
     T value = factory.get();
-    shared.add(Map.entry(real, value));
+    shared.add(Map.entry(key, value));
     return value;
   }
 
@@ -381,8 +381,8 @@ public final class World {
         port++;
       }
     }
-    SimSockets last = ports.get(port);
-    if (last != null && last.alive()) {
+    SimSockets previous = ports.get(port);
+    if (previous != null && previous.alive()) {
       throw new IOException("port " + port + " is in use: choose another port");
     }
     Address address = new Address(where.getAddress().getHostAddress(), port);
@@ -399,6 +399,8 @@ public final class World {
 
   private void onPacket(
       int from, int to, long sentNanos, boolean lost, String description, boolean isRequest) {
+    // Trace a delivered packet at its receiver, and a lost packet at its sender. A negative index
+    // stands for the test itself, so the other end is used in that case.
     SimProcess process = simulation.processes().get(to < 0 || (lost && from >= 0) ? from : to);
     Level level = isRequest ? Level.NOTABLE : Level.DETAIL;
     simulation
@@ -411,23 +413,23 @@ public final class World {
         .observer()
         .noted(
             new Content(
-                machine, verb, () -> SharedState.emitsForJvm() ? "" : repeatable(text.get())));
+                machine, verb, () -> SharedState.emitsForJvm() ? "" : maskIdentities(text.get())));
   }
 
-  private static String repeatable(String text) {
+  private static String maskIdentities(String text) {
     return IDENTITY.matcher(text).replaceAll("@…");
   }
 
   /// Reports a line of output.
   ///
   /// @param process the process that printed the line, or null for `main`
-  /// @param counts whether to include the line in the trace hash. Log lines are excluded, because
+  /// @param includeInHash whether to include the line in the trace hash. Log lines are excluded, because
   ///   they contain thread names that vary between runs
-  void onLine(@Nullable SimProcess process, String line, boolean counts) {
-    if (counts) {
-      String repeatable = repeatable(line);
-      simulation.fact(repeatable.hashCode());
-      diary.output(repeatable);
+  void onLine(@Nullable SimProcess process, String line, boolean includeInHash) {
+    if (includeInHash) {
+      String normalized = maskIdentities(line);
+      simulation.fact(normalized.hashCode());
+      diary.output(normalized);
     }
     if (process == null) {
       simulation.observer().printed(line);

@@ -25,7 +25,7 @@ public final class BootstrapScenario {
     return run(seed, nodes, choices, watched -> {});
   }
 
-  /// @param watch receives the simulation before it starts
+  /// Runs the scenario, and passes the simulation to `watch` before it starts.
   public static ScenarioResult run(
       long seed, int nodes, RunChoices choices, Consumer<Simulation> watch) {
     MeasuredCluster cluster = new MeasuredCluster(seed, nodes, SwimConfig.DEFAULT, choices);

@@ -15,42 +15,42 @@ import org.jspecify.annotations.Nullable;
 /// they contain the same bytes.
 ///
 /// ```text
-/// … | id 16, little endian | incarnation, name, address … | value | …
+/// … | id 16, little endian | incarnation, name, address … | marker | …
 /// ```
 final class CarriedClaim {
   private final byte[] id;
-  private final byte[] value;
+  private final byte[] marker;
   private byte @Nullable [] claimBytes;
 
-  /// @param value a marker that no earlier claim contains
-  CarriedClaim(NodeId owner, String value) {
+  /// @param marker a marker that no earlier claim contains
+  CarriedClaim(NodeId owner, String marker) {
     this.id =
         ByteBuffer.allocate(Long.BYTES * 2)
             .order(ByteOrder.LITTLE_ENDIAN)
             .putLong(owner.high())
             .putLong(owner.low())
             .array();
-    this.value = value.getBytes(StandardCharsets.UTF_8);
+    this.marker = marker.getBytes(StandardCharsets.UTF_8);
   }
 
   boolean isIn(byte[] frame) {
     byte[] claim = claimBytes;
     if (claim != null) {
-      return lastBefore(frame, claim, frame.length) >= 0;
+      return lastIndexBefore(frame, claim, frame.length) >= 0;
     }
-    int at = lastBefore(frame, value, frame.length);
-    if (at < 0) {
+    int offset = lastIndexBefore(frame, marker, frame.length);
+    if (offset < 0) {
       return false;
     }
-    int begins = lastBefore(frame, id, at);
-    claimBytes = Arrays.copyOfRange(frame, Math.max(0, begins), at + value.length);
+    int idOffset = lastIndexBefore(frame, id, offset);
+    claimBytes = Arrays.copyOfRange(frame, Math.max(0, idOffset), offset + marker.length);
     return true;
   }
 
-  private static int lastBefore(byte[] frame, byte[] part, int end) {
-    for (int at = end - part.length; at >= 0; at--) {
-      if (Arrays.equals(frame, at, at + part.length, part, 0, part.length)) {
-        return at;
+  private static int lastIndexBefore(byte[] frame, byte[] part, int end) {
+    for (int offset = end - part.length; offset >= 0; offset--) {
+      if (Arrays.equals(frame, offset, offset + part.length, part, 0, part.length)) {
+        return offset;
       }
     }
     return -1; // Not found.

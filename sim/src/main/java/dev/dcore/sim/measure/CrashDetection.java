@@ -33,8 +33,8 @@ public final class CrashDetection {
 
   private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
 
-  /// Each round crashes one member per this many members, and at least one. With so few victims, a
-  /// member hardly ever crashes together with the node that probes it.
+  /// Each round crashes `cluster size / MEMBERS_PER_CRASH` members, and at least one. With so few
+  /// victims, a member hardly ever crashes together with the node that probes it.
   private static final int MEMBERS_PER_CRASH = 400;
 
   /// The detection times of one crash. Each is measured from the crash, and is [#NEVER] if the
@@ -49,7 +49,7 @@ public final class CrashDetection {
   private final Choice victimChoice;
   private final Choice momentChoice;
   private final List<Sample> samples = new ArrayList<>();
-  private final List<Watched> currentCrashes = new ArrayList<>();
+  private final List<CrashTracker> currentCrashes = new ArrayList<>();
 
   public CrashDetection(MeasuredCluster cluster) {
     this.cluster = cluster;
@@ -81,10 +81,10 @@ public final class CrashDetection {
     }
     long limit = cluster.now() + period + LIMIT_NANOS;
     cluster.simulation().runFor(period);
-    while (cluster.now() < limit && !currentCrashes.stream().allMatch(Watched::known)) {
+    while (cluster.now() < limit && !currentCrashes.stream().allMatch(CrashTracker::isKnownToAll)) {
       cluster.simulation().runFor(POLL_NANOS);
     }
-    for (Watched each : currentCrashes) {
+    for (CrashTracker each : currentCrashes) {
       cluster.watch().unlisten(each);
       samples.add(each.sample());
       each.victim.start();
@@ -94,9 +94,9 @@ public final class CrashDetection {
 
   private void crash(SimProcess victim) {
     victim.losePower();
-    Watched watched = new Watched(victim);
-    cluster.watch().listen(watched);
-    currentCrashes.add(watched);
+    CrashTracker tracker = new CrashTracker(victim);
+    cluster.watch().listen(tracker);
+    currentCrashes.add(tracker);
   }
 
   /// Picks a running node that a majority lists as a member. Spares the seed node, through which
@@ -112,25 +112,25 @@ public final class CrashDetection {
   }
 
   private boolean knownByMajority(int subject) {
-    int knowing = 0;
+    int observers = 0;
     List<SimProcess> processes = cluster.simulation().processes();
     for (SimProcess process : processes) {
-      knowing += cluster.watch().sees(process.index(), subject) ? 1 : 0;
+      observers += cluster.watch().sees(process.index(), subject) ? 1 : 0;
     }
-    return knowing > processes.size() / 2;
+    return observers > processes.size() / 2;
   }
 
   /// Tracks the detection of one crash.
-  private final class Watched implements ViewWatch.Listener {
+  private final class CrashTracker implements ViewWatch.Listener {
     private final SimProcess victim;
     private final int subject;
     private final long crashedNanos = cluster.now();
     private final BitSet unaware = cluster.running();
-    private long suspected = NEVER;
-    private long died = NEVER;
-    private long allKnow = NEVER;
+    private long suspectedNanos = NEVER;
+    private long diedNanos = NEVER;
+    private long allKnowNanos = NEVER;
 
-    Watched(SimProcess victim) {
+    CrashTracker(SimProcess victim) {
       this.victim = victim;
       this.subject = victim.index();
       for (int i = unaware.nextSetBit(0); i >= 0; i = unaware.nextSetBit(i + 1)) {
@@ -140,25 +140,25 @@ public final class CrashDetection {
       }
     }
 
-    boolean known() {
-      return allKnow != NEVER;
+    boolean isKnownToAll() {
+      return allKnowNanos != NEVER;
     }
 
     Sample sample() {
-      return new Sample(suspected, died, allKnow);
+      return new Sample(suspectedNanos, diedNanos, allKnowNanos);
     }
 
     @Override
-    public void changed(SimProcess observer, int about, MemberEvent event) {
-      if (about != subject) {
+    public void changed(SimProcess observer, int member, MemberEvent event) {
+      if (member != subject) {
         return;
       }
       long elapsedNanos = cluster.now() - crashedNanos;
       if (event.kind() == MemberEvent.Kind.SUSPECTED) {
-        suspected = Math.min(suspected, elapsedNanos);
+        suspectedNanos = Math.min(suspectedNanos, elapsedNanos);
       } else if (event.kind() == MemberEvent.Kind.DIED) {
-        suspected = Math.min(suspected, elapsedNanos);
-        died = Math.min(died, elapsedNanos);
+        suspectedNanos = Math.min(suspectedNanos, elapsedNanos);
+        diedNanos = Math.min(diedNanos, elapsedNanos);
         stopWaitingFor(observer.index());
       }
     }
@@ -171,7 +171,7 @@ public final class CrashDetection {
     private void stopWaitingFor(int observer) {
       unaware.clear(observer);
       if (unaware.isEmpty()) {
-        allKnow = Math.min(allKnow, cluster.now() - crashedNanos);
+        allKnowNanos = Math.min(allKnowNanos, cluster.now() - crashedNanos);
       }
     }
   }

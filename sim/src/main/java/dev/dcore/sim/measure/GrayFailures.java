@@ -25,7 +25,7 @@ import java.util.Set;
 @Internal
 public final class GrayFailures {
   /// How long the cluster is observed after the failure starts.
-  private static final long WATCHED_NANOS = Duration.ofMinutes(2).toNanos();
+  private static final long OBSERVATION_NANOS = Duration.ofMinutes(2).toNanos();
 
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
   private static final long FLAP_NANOS = Duration.ofSeconds(20).toNanos();
@@ -51,7 +51,7 @@ public final class GrayFailures {
   public record Result(OptionalLong goneNanos, long views, int healthyRemoved) {}
 
   private final MeasuredCluster cluster;
-  private final Watched viewTracker = new Watched();
+  private final ViewTracker viewTracker = new ViewTracker();
 
   /// Create this before the cluster starts, so that it observes every view.
   public GrayFailures(MeasuredCluster cluster) {
@@ -64,7 +64,7 @@ public final class GrayFailures {
   /// @return whether that happened within the limit
   public boolean settle(long limitNanos) {
     long until = cluster.now() + limitNanos;
-    while (!viewTracker.allIn()) {
+    while (!viewTracker.hasConverged()) {
       if (cluster.now() >= until) {
         return false;
       }
@@ -77,15 +77,15 @@ public final class GrayFailures {
   ///
   /// @param count the number of nodes that fail, all at once
   public Result run(Kind kind, int count) {
-    BitSet gray = pick(kind, count);
+    BitSet faulty = pick(kind, count);
     long initialViewNumber = viewTracker.number();
-    viewTracker.begin(gray);
+    viewTracker.begin(faulty);
     long began = cluster.now();
-    injectFailure(kind, gray);
+    injectFailure(kind, faulty);
     OptionalLong gone = OptionalLong.empty();
-    while (cluster.now() - began < WATCHED_NANOS) {
+    while (cluster.now() - began < OBSERVATION_NANOS) {
       cluster.simulation().runFor(POLL_NANOS);
-      if (gone.isEmpty() && viewTracker.withoutGray()) {
+      if (gone.isEmpty() && viewTracker.allFaultyRemoved()) {
         gone = OptionalLong.of(cluster.now() - began);
       }
     }
@@ -94,101 +94,101 @@ public final class GrayFailures {
 
   private BitSet pick(Kind kind, int count) {
     Choice member = cluster.choices("gray-" + kind).choice("member");
-    BitSet gray = new BitSet();
-    while (gray.cardinality() < count) {
-      gray.set(member.below(cluster.simulation().processes().size()));
+    BitSet faulty = new BitSet();
+    while (faulty.cardinality() < count) {
+      faulty.set(member.below(cluster.simulation().processes().size()));
     }
-    return gray;
+    return faulty;
   }
 
-  private void injectFailure(Kind kind, BitSet gray) {
+  private void injectFailure(Kind kind, BitSet faulty) {
     SimNetwork network = cluster.simulation().network();
     switch (kind) {
-      case ONE_WAY_CUT -> inbound(gray, network::cut);
-      case LOSS -> gray.stream().forEach(index -> network.lossTo(index, LOSS));
-      case FLAPPING -> flap(gray, true);
+      case ONE_WAY_CUT -> forEachInboundLink(faulty, network::cut);
+      case LOSS -> faulty.stream().forEach(index -> network.lossTo(index, LOSS));
+      case FLAPPING -> flap(faulty, true);
     }
   }
 
-  private void flap(BitSet gray, boolean cut) {
+  private void flap(BitSet faulty, boolean cut) {
     SimNetwork network = cluster.simulation().network();
-    inbound(gray, cut ? network::cut : network::heal);
-    cluster.simulation().queue().in(FLAP_NANOS, () -> flap(gray, !cut));
+    forEachInboundLink(faulty, cut ? network::cut : network::heal);
+    cluster.simulation().queue().in(FLAP_NANOS, () -> flap(faulty, !cut));
   }
 
-  private interface Link {
+  private interface LinkAction {
     void change(int from, int to);
   }
 
-  private void inbound(BitSet gray, Link what) {
+  private void forEachInboundLink(BitSet faulty, LinkAction action) {
     for (SimProcess from : cluster.simulation().processes()) {
-      gray.stream().filter(to -> to != from.index()).forEach(to -> what.change(from.index(), to));
+      faulty.stream().filter(to -> to != from.index()).forEach(to -> action.change(from.index(), to));
     }
   }
 
-  private final class Watched implements ViewWatch.Listener {
+  private final class ViewTracker implements ViewWatch.Listener {
     private final Map<SimProcess, StableView> views = new LinkedHashMap<>();
     private final Set<NodeId> removed = new LinkedHashSet<>();
-    private final Set<NodeId> grayIds = new LinkedHashSet<>();
-    private BitSet gray = new BitSet();
+    private final Set<NodeId> faultyIds = new LinkedHashSet<>();
+    private BitSet faulty = new BitSet();
     private boolean began;
     private long seenDigest;
 
     void begin(BitSet chosen) {
-      gray = chosen;
-      gray.stream().forEach(index -> grayIds.add(idOf(index)));
+      faulty = chosen;
+      faulty.stream().forEach(index -> faultyIds.add(idOf(index)));
       began = true;
     }
 
     private NodeId idOf(int index) {
-      return Invariant.present(cluster.watch().id(index), "every node has reported its id");
+      return Invariant.present(cluster.watch().id(index), "a node has not reported its id");
     }
 
     // Returns whether all nodes have the same view, and that view lists every node.
-    boolean allIn() {
-      int all = cluster.simulation().processes().size();
-      return views.size() == all
-          && views.values().stream().allMatch(view -> view.size() == all)
+    boolean hasConverged() {
+      int nodeCount = cluster.simulation().processes().size();
+      return views.size() == nodeCount
+          && views.values().stream().allMatch(view -> view.size() == nodeCount)
           && views.values().stream().mapToLong(StableView::digest).distinct().count() == 1;
     }
 
     /// Returns the highest view number on any healthy node.
     long number() {
       return views.entrySet().stream()
-          .filter(each -> !gray.get(each.getKey().index()))
+          .filter(each -> !faulty.get(each.getKey().index()))
           .mapToLong(each -> each.getValue().number())
           .max()
           .orElse(0);
     }
 
     // Returns whether the faulty nodes are gone from every healthy node's view.
-    boolean withoutGray() {
+    boolean allFaultyRemoved() {
       for (Map.Entry<SimProcess, StableView> each : views.entrySet()) {
-        if (!gray.get(each.getKey().index()) && holdsGray(each.getValue())) {
+        if (!faulty.get(each.getKey().index()) && containsFaulty(each.getValue())) {
           return false;
         }
       }
       return true;
     }
 
-    private boolean holdsGray(StableView view) {
-      return view.members().stream().anyMatch(member -> grayIds.contains(member.id()));
+    private boolean containsFaulty(StableView view) {
+      return view.members().stream().anyMatch(member -> faultyIds.contains(member.id()));
     }
 
     @Override
     public void changed(SimProcess observer, int subject, MemberEvent event) {}
 
     @Override
-    public void viewed(SimProcess observer, StableView view) {
+    public void stableViewChanged(SimProcess observer, StableView view) {
       views.put(observer, view);
-      if (began && !gray.get(observer.index()) && view.digest() != seenDigest) {
+      if (began && !faulty.get(observer.index()) && view.digest() != seenDigest) {
         seenDigest = view.digest();
         Set<NodeId> members = new LinkedHashSet<>();
         view.members().stream().map(StableMember::id).forEach(members::add);
         List<SimProcess> processes = cluster.simulation().processes();
         for (SimProcess process : processes) {
           NodeId id = idOf(process.index());
-          if (!gray.get(process.index()) && !members.contains(id)) {
+          if (!faulty.get(process.index()) && !members.contains(id)) {
             removed.add(id);
           }
         }

@@ -37,9 +37,9 @@ public final class MeasuredCluster {
     this(seed, nodes, config, RunChoices.plain());
   }
 
-  MeasuredCluster(long seed, int nodes, SwimConfig config, RunChoices log) {
+  MeasuredCluster(long seed, int nodes, SwimConfig config, RunChoices runChoices) {
     this.config = config;
-    simulation = new Simulation(seed, log, false);
+    simulation = new Simulation(seed, runChoices, false);
     watch = new ViewWatch(simulation.processes());
     for (int i = 1; i <= nodes; i++) {
       simulation.add(LABEL, "n" + i, List.of("n1"), config);
@@ -58,8 +58,8 @@ public final class MeasuredCluster {
       simulation.queue().in(at, process::start);
     }
     simulation.runFor(START_SPREAD_NANOS + 1);
-    OptionalLong more = awaitOneView(limitNanos);
-    return more.isEmpty() ? more : OptionalLong.of(simulation.queue().nowNanos());
+    OptionalLong waitedNanos = awaitOneView(limitNanos);
+    return waitedNanos.isEmpty() ? waitedNanos : OptionalLong.of(simulation.queue().nowNanos());
   }
 
   /// Advances time until all running nodes have the same view.
@@ -67,7 +67,7 @@ public final class MeasuredCluster {
   /// @return the time that it took, or empty if the limit passed first
   public OptionalLong awaitOneView(long limitNanos) {
     long began = now();
-    while (!watch.oneView()) {
+    while (!watch.hasConverged()) {
       if (now() - began >= limitNanos) {
         return OptionalLong.empty();
       }
@@ -89,8 +89,8 @@ public final class MeasuredCluster {
   }
 
   /// Drops this fraction of all datagrams from now on.
-  public void loss(double share) {
-    simulation.network().profile(LinkProfile.CALM.withLoss(share));
+  public void loss(double fraction) {
+    simulation.network().profile(LinkProfile.CALM.withLoss(fraction));
   }
 
   public Simulation simulation() {

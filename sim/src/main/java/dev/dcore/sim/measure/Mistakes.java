@@ -14,9 +14,9 @@ import java.util.BitSet;
 public final class Mistakes implements ViewWatch.Listener {
   private final BitSet slow;
   private final MeasuredCluster cluster;
-  private final BitSet wronged = new BitSet();
+  private final BitSet falselyDeclaredDead = new BitSet();
   private long declarations;
-  private long atHealthy;
+  private long declarationsByHealthy;
   private long suspicions;
 
   /// Starts counting.
@@ -33,24 +33,25 @@ public final class Mistakes implements ViewWatch.Listener {
     cluster.watch().unlisten(this);
   }
 
-  /// Returns the false declarations of death by all nodes (Lifeguard's FP).
+  /// Returns how often any node falsely declared a member dead (Lifeguard's FP).
   public long declarations() {
     return declarations;
   }
 
-  /// Returns the false declarations of death by nodes that were not slow (Lifeguard's FP-).
+  /// Returns how often a node that was not slowed down falsely declared a member dead (Lifeguard's
+  /// FP-).
   public long atHealthy() {
-    return atHealthy;
+    return declarationsByHealthy;
   }
 
-  /// Returns the false suspicions by all nodes.
+  /// Returns how often any node falsely suspected a member.
   public long suspicions() {
     return suspicions;
   }
 
   /// Returns the number of members that at least one node falsely declared dead.
   public int wronged() {
-    return wronged.cardinality();
+    return falselyDeclaredDead.cardinality();
   }
 
   @Override
@@ -62,8 +63,8 @@ public final class Mistakes implements ViewWatch.Listener {
       suspicions++;
     } else if (event.kind() == MemberEvent.Kind.DIED) {
       declarations++;
-      atHealthy += slow.get(observer.index()) ? 0 : 1;
-      wronged.set(subject);
+      declarationsByHealthy += slow.get(observer.index()) ? 0 : 1;
+      falselyDeclaredDead.set(subject);
     }
   }
 }

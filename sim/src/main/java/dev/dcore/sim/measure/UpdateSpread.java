@@ -21,7 +21,7 @@ import java.util.List;
 /// The change is part of a *claim*, the node's description of itself, which other nodes forward
 /// byte for byte. [CarriedClaim] finds these bytes in datagrams (gossip) and in stream frames
 /// (anti-entropy). If the node refutes a suspicion meanwhile, it issues a new claim with the same
-/// metadata, whose transmissions are not counted.
+/// metadata. Transmissions of that new claim are not counted.
 @Internal
 public final class UpdateSpread {
   /// The value of a duration whose event did not happen within the time limit.
@@ -70,14 +70,14 @@ public final class UpdateSpread {
 
   private Sample update(SimProcess owner, int number) {
     LinkProfile originalProfile = cluster.simulation().network().profile();
-    Watched tracker = new Watched(owner, "update-" + number + ".");
+    UpdateTracker tracker = new UpdateTracker(owner, "update-" + number + ".");
     cluster.watch().listen(tracker);
     cluster.simulation().network().tap(tracker);
     cluster.loss(Math.max(loss, originalProfile.loss()));
     owner.command(
         new Command.SetMetadata(new Metadata(List.of(new Tag("measured", tracker.value)))));
     long limit = cluster.now() + LIMIT_NANOS;
-    while (tracker.allKnow == NEVER && cluster.now() < limit) {
+    while (tracker.allKnowNanos == NEVER && cluster.now() < limit) {
       cluster.simulation().runFor(POLL_NANOS);
     }
     cluster.simulation().network().profile(originalProfile);
@@ -87,7 +87,7 @@ public final class UpdateSpread {
     return tracker.sample();
   }
 
-  private final class Watched implements ViewWatch.Listener, NetworkTap {
+  private final class UpdateTracker implements ViewWatch.Listener, NetworkTap {
     private final String value;
     private final CarriedClaim claim;
     private final int subject;
@@ -95,18 +95,18 @@ public final class UpdateSpread {
     private final BitSet unaware = cluster.running();
     private final int nodes = unaware.cardinality();
     private final int[] sends = new int[cluster.simulation().processes().size()];
-    private long allKnow = NEVER;
+    private long allKnowNanos = NEVER;
     private long reconciled;
 
     /// Creates a tracker for one update.
     ///
     /// @param value the tag value that identifies the update. It ends in a delimiter, so that it is
     ///   not a prefix of another update's value
-    Watched(SimProcess owner, String value) {
+    UpdateTracker(SimProcess owner, String value) {
       this.value = value;
       this.claim =
           new CarriedClaim(
-              Invariant.present(cluster.watch().id(owner.index()), "the owner has started"), value);
+              Invariant.present(cluster.watch().id(owner.index()), "the node has not started"), value);
       this.subject = owner.index();
     }
 
@@ -117,19 +117,19 @@ public final class UpdateSpread {
         sum += each;
         max = Math.max(max, each);
       }
-      return new Sample(allKnow, (double) sum / nodes, max, reconciled);
+      return new Sample(allKnowNanos, (double) sum / nodes, max, reconciled);
     }
 
     @Override
-    public void changed(SimProcess observer, int about, MemberEvent event) {
-      if (about != subject || !unaware.get(observer.index())) {
+    public void changed(SimProcess observer, int member, MemberEvent event) {
+      if (member != subject || !unaware.get(observer.index())) {
         return;
       }
       List<Tag> tags = event.member().metadata().tags();
       if (!tags.isEmpty() && tags.getFirst().value().equals(value)) {
         unaware.clear(observer.index());
         if (unaware.isEmpty()) {
-          allKnow = cluster.now() - beganNanos;
+          allKnowNanos = cluster.now() - beganNanos;
         }
       }
     }

@@ -25,7 +25,7 @@ final class ViewWatch implements Observer {
 
     /// Called when a node installs a new *stable view*, the member list that nodes agree on by
     /// vote.
-    default void viewed(SimProcess observer, StableView view) {}
+    default void stableViewChanged(SimProcess observer, StableView view) {}
 
     /// Called when a process has stopped.
     default void stopped(SimProcess process) {}
@@ -81,7 +81,7 @@ final class ViewWatch implements Observer {
   }
 
   /// Returns whether all running nodes have the same view, and that view lists exactly those nodes.
-  boolean oneView() {
+  boolean hasConverged() {
     int running = 0;
     long digest = 0;
     for (SimProcess process : processes) {
@@ -120,7 +120,7 @@ final class ViewWatch implements Observer {
   @Override
   public void delivered(SimProcess process, Delivery delivery) {
     if (delivery instanceof Delivery.StableViewChanged(StableView view, boolean _)) {
-      listeners.forEach(listener -> listener.viewed(process, view));
+      listeners.forEach(listener -> listener.stableViewChanged(process, view));
       return;
     }
     if (!(delivery instanceof Delivery.MemberChanged(MemberEvent event))

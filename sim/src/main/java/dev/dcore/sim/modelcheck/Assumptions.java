@@ -10,30 +10,30 @@ import java.util.stream.Stream;
 /// search restarts without that assumption.
 ///
 /// @param timed whether clocks and deadlines are part of the state
-/// @param globalsChange whether the [Globals] change, in which case the steps of different nodes do
-///   not commute
-/// @param apart the pairs of nodes that are not symmetric
-/// @param lasting the message types that a node may ignore at first but act on later; see
-///   [StaleMessages]
+/// @param globalsChange whether the state that all nodes share ([Globals]) changes. If it does, the
+///   steps of different nodes do not commute
+/// @param asymmetricPairs the pairs of nodes that are not interchangeable
+/// @param neverStaleTypes the message types that must not be discarded as stale, because a node may
+///   ignore such a message at first but act on it later; see [StaleMessages]
 record Assumptions(
-    boolean timed, boolean globalsChange, List<List<Integer>> apart, List<Integer> lasting) {
+    boolean timed, boolean globalsChange, List<List<Integer>> asymmetricPairs, List<Integer> neverStaleTypes) {
   Assumptions withTime() {
-    return new Assumptions(true, globalsChange, apart, lasting);
+    return new Assumptions(true, globalsChange, asymmetricPairs, neverStaleTypes);
   }
 
   Assumptions withChangingGlobals() {
-    return new Assumptions(timed, true, apart, lasting);
+    return new Assumptions(timed, true, asymmetricPairs, neverStaleTypes);
   }
 
-  Assumptions withApart(int one, int other) {
-    List<List<Integer>> pairs = new ArrayList<>(apart);
-    pairs.add(List.of(one, other));
-    pairs.add(List.of(other, one));
-    return new Assumptions(timed, globalsChange, pairs, lasting);
+  Assumptions withAsymmetricPair(int first, int second) {
+    List<List<Integer>> pairs = new ArrayList<>(asymmetricPairs);
+    pairs.add(List.of(first, second));
+    pairs.add(List.of(second, first));
+    return new Assumptions(timed, globalsChange, pairs, neverStaleTypes);
   }
 
-  Assumptions withLasting(Collection<Integer> types) {
+  Assumptions withNeverStaleTypes(Collection<Integer> types) {
     return new Assumptions(
-        timed, globalsChange, apart, Stream.concat(lasting.stream(), types.stream()).toList());
+        timed, globalsChange, asymmetricPairs, Stream.concat(neverStaleTypes.stream(), types.stream()).toList());
   }
 }

@@ -93,17 +93,17 @@ final class Bypasses {
   private static final Pattern CLOCKS =
       Pattern.compile("java/lang/\\w+\\.(nanoTime|currentTimeMillis)\\(\\)J");
 
-  private record Call(String name, String advice) {}
+  private record Bypass(String name, String advice) {}
 
   /// The static fields whose initializers bypass the host.
-  private final Map<String, Call> fields = new TreeMap<>();
+  private final Map<String, Bypass> fields = new TreeMap<>();
 
   private Bypasses() {}
 
   /// Creates a detector for a protocol, and scans the protocol's static initializers.
   ///
   /// @param classes all classes of the protocol
-  static Bypasses in(List<ClassModel> classes) {
+  static Bypasses scan(List<ClassModel> classes) {
     Map<String, MethodModel> methods = new TreeMap<>();
     for (ClassModel type : classes) {
       String owner = type.thisClass().asInternalName();
@@ -120,7 +120,7 @@ final class Bypasses {
   /// Records the static fields that are initialized from a bypass. Each bypass is attributed to the
   /// next field that the initializer assigns.
   private void addFields(MethodModel initializer, Map<String, MethodModel> methods) {
-    Optional<Call> pending = Optional.empty();
+    Optional<Bypass> pending = Optional.empty();
     for (CodeElement element : code(initializer).toList()) {
       if (element instanceof FieldInstruction write && write.opcode() == Opcode.PUTSTATIC) {
         if (!Shape.isLogger(write.typeSymbol())) {
@@ -128,45 +128,45 @@ final class Bypasses {
         }
         pending = Optional.empty();
       } else if (pending.isEmpty()) {
-        pending = reached(element, methods, new TreeSet<>());
+        pending = findTransitively(element, methods, new TreeSet<>());
       }
     }
   }
 
   /// Returns the bypass at this instruction, following calls into the protocol's own methods.
-  private Optional<Call> reached(
+  private Optional<Bypass> findTransitively(
       CodeElement element, Map<String, MethodModel> methods, Set<String> seen) {
     if (element instanceof InvokeInstruction call && seen.add(key(call.method()))) {
       MethodModel callee = methods.get(key(call.method()));
       if (callee != null) {
-        return code(callee).flatMap(each -> reached(each, methods, seen).stream()).findFirst();
+        return code(callee).flatMap(each -> findTransitively(each, methods, seen).stream()).findFirst();
       }
     }
-    return call(element);
+    return findBypass(element);
   }
 
   boolean occurIn(ClassModel type) {
-    return type.methods().stream().flatMap(Bypasses::code).anyMatch(it -> at(it).isPresent());
+    return type.methods().stream().flatMap(Bypasses::code).anyMatch(it -> describe(it).isPresent());
   }
 
   /// If this instruction is a bypass, returns its name and advice on what to use instead.
-  Optional<String> at(CodeElement element) {
+  Optional<String> describe(CodeElement element) {
     String field =
         element instanceof FieldInstruction read
             ? ", which initializes " + simpleOwner(read.field()) + "." + read.name()
             : "";
-    return call(element).map(call -> call.name + field + ": " + call.advice);
+    return findBypass(element).map(call -> call.name + field + ": " + call.advice);
   }
 
-  private Optional<Call> call(CodeElement element) {
+  private Optional<Bypass> findBypass(CodeElement element) {
     return switch (element) {
-      case InvokeInstruction call -> call(call.method());
+      case InvokeInstruction call -> findBypass(call.method());
       case InvokeDynamicInstruction site ->
           site.invokedynamic().bootstrap().arguments().stream()
               .flatMap(
                   argument ->
                       argument instanceof MethodHandleEntry handle
-                          ? call(handle.reference()).stream()
+                          ? findBypass(handle.reference()).stream()
                           : Stream.empty())
               .findFirst();
       case FieldInstruction read when read.opcode() == Opcode.GETSTATIC ->
@@ -175,7 +175,7 @@ final class Bypasses {
     };
   }
 
-  private static Optional<Call> call(MemberRefEntry method) {
+  private static Optional<Bypass> findBypass(MemberRefEntry method) {
     String key = key(method);
     if (!JDK.matcher(key).lookingAt()) {
       return Optional.empty();
@@ -187,7 +187,7 @@ final class Bypasses {
     return KINDS.stream()
         .filter(kind -> kind.calls.matcher(signature).lookingAt())
         .findFirst()
-        .map(kind -> new Call(displayName, kind.advice));
+        .map(kind -> new Bypass(displayName, kind.advice));
   }
 
   private static Stream<CodeElement> code(MethodModel method) {

@@ -8,7 +8,7 @@ final class Clocks {
   /// The initial reading. Not zero, because no real clock starts there.
   static final long START_NANOS = Duration.ofSeconds(1000).toNanos();
 
-  /// The length of a pause, which exceeds any timeout or lease of a protocol.
+  /// The length of a simulated process pause. It exceeds any timeout or lease of a protocol.
   static final long PAUSE_NANOS = Duration.ofHours(1).toNanos();
 
   /// A restart takes this long, so that a node never sees the same time before and after it.

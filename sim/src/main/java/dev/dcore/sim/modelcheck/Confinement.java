@@ -40,8 +40,8 @@ public final class Confinement implements ClassFileTransformer {
 
   /// What is known about one class.
   private static final class Status {
-    /// Whether the class and all classes that it reaches are instrumented.
-    boolean covered;
+    /// Whether this class, and every class reachable from it, has been instrumented.
+    boolean instrumented;
 
     /// The bypasses to check for in this class, or null if the class needs no checks.
     volatile @Nullable Bypasses bypasses;
@@ -66,21 +66,21 @@ public final class Confinement implements ClassFileTransformer {
   /// Adds the checks to `root`, and to all user classes that are reachable from it.
   ///
   /// @throws NotCheckable if this JVM does not allow an instrumentation agent
-  static synchronized void cover(Class<?> root) {
+  static synchronized void instrument(Class<?> root) {
     Instrumentation jvm = agent();
-    if (Shape.isJdk(root) || STATUS.get(root.getNestHost()).covered) {
+    if (Shape.isJdk(root) || STATUS.get(root.getNestHost()).instrumented) {
       return;
     }
     List<Class<?>> types = OwnClasses.reachedFrom(root);
     List<Optional<ClassModel>> files = types.stream().map(OwnClasses::file).toList();
-    Bypasses bypasses = Bypasses.in(files.stream().flatMap(Optional::stream).toList());
+    Bypasses bypasses = Bypasses.scan(files.stream().flatMap(Optional::stream).toList());
     for (int i = 0; i < types.size(); i++) {
       if (STATUS.get(types.get(i)).bypasses == null
           && files.get(i).filter(bypasses::occurIn).isPresent()) {
         retransform(jvm, types.get(i), bypasses);
       }
     }
-    STATUS.get(root.getNestHost()).covered = true;
+    STATUS.get(root.getNestHost()).instrumented = true;
   }
 
   private static Instrumentation agent() {
@@ -140,7 +140,8 @@ public final class Confinement implements ClassFileTransformer {
     }
   }
 
-  /// Called by the confined code before a bypass.
+  /// Throws if it is called inside [#run], except from a static initializer. The instrumented code
+  /// calls it before each bypass.
   public static void check(String bypass) {
     if (REFUSALS.isBound() && !isInitializing()) {
       NotCheckable refusal = new NotCheckable("the search cannot follow " + bypass);
@@ -149,12 +150,12 @@ public final class Confinement implements ClassFileTransformer {
     }
   }
 
-  /// Whether a static initializer is running. Initializers may use a bypass, because otherwise the
-  /// verdict would depend on whether an earlier test had initialized the class. Reading a field
-  /// that was initialized from a bypass is rejected instead.
+  /// Returns whether a static initializer is running. Initializers are not checked, because a class
+  /// is initialized only once per JVM, so the verdict would depend on which tests ran earlier.
+  /// Instead, the check fails when the protocol reads a field that was initialized from a bypass.
   private static boolean isInitializing() {
     return StackWalker.getInstance()
-        .walk(all -> all.anyMatch(it -> it.getMethodName().equals(ConstantDescs.CLASS_INIT_NAME)));
+        .walk(frames -> frames.anyMatch(it -> it.getMethodName().equals(ConstantDescs.CLASS_INIT_NAME)));
   }
 
   @Override
@@ -195,7 +196,7 @@ public final class Confinement implements ClassFileTransformer {
   /// classes.
   private static void copy(CodeModel code, CodeBuilder out, Bypasses bypasses) {
     for (CodeElement element : code) {
-      bypasses.at(element).ifPresent(it -> out.ldc(it).invokestatic(SELF, "check", CHECK));
+      bypasses.describe(element).ifPresent(it -> out.ldc(it).invokestatic(SELF, "check", CHECK));
       out.with(element);
     }
     code.findAttribute(Attributes.stackMapTable())

@@ -26,18 +26,18 @@ final class Counterexample {
 
   /// Reconstructs a run from a path of stored states.
   ///
-  /// The checker stores only one representative of each set of [symmetric][Symmetry] states. A
-  /// state in the path may therefore not be a direct successor of the previous one. So the run is
-  /// replayed from the start, each time taking a step whose result is symmetric to the next stored
-  /// state.
+  /// States that differ only in the order of their nodes are [symmetric][Symmetry], and the checker
+  /// stores only one of them. A state in the path may therefore not be a direct successor of the
+  /// previous one. So the run is replayed from the start, each time taking a step whose result is
+  /// symmetric to the next stored state.
   ///
   /// @param path the stored states. The last one either violates an `eventually` property, or has
   ///   an outgoing step that fails.
-  static CheckResult.Verdict through(Rules rules, List<int[]> path) {
+  static CheckResult.Verdict fromPath(Rules rules, List<int[]> path) {
     List<Edge> run = new ArrayList<>();
-    for (List<Edge> beginning : rules.beginnings()) {
-      if (run.isEmpty() && leadsTo(rules, beginning.getLast(), path.getFirst())) {
-        run.addAll(beginning);
+    for (List<Edge> startup : rules.startupSequences()) {
+      if (run.isEmpty() && leadsTo(rules, startup.getLast(), path.getFirst())) {
+        run.addAll(startup);
       }
     }
     for (int[] stored : path.subList(1, path.size())) {
@@ -48,12 +48,12 @@ final class Counterexample {
               .orElseThrow());
     }
     int[] last = run.getLast().next();
-    // If a run can end in this state, `ending` holds the steps that deliver the remaining messages,
-    // and the `eventually` properties must hold.
-    List<Edge> ending = rules.ending(last);
-    Failure unmetGoal = ending == null ? null : rules.symmetry.judgeGoals(rules.layout.view(last));
-    if (ending != null && unmetGoal != null) {
-      run.addAll(ending);
+    // If a run can end in this state, check the `eventually` properties (the goals). `finalSteps`
+    // delivers the remaining messages, and is null if a run cannot end here.
+    List<Edge> finalSteps = rules.finalSteps(last);
+    Failure unmetGoal = finalSteps == null ? null : rules.symmetry.judgeGoals(rules.layout.view(last));
+    if (finalSteps != null && unmetGoal != null) {
+      run.addAll(finalSteps);
       return of(rules, run, unmetGoal);
     }
     for (Edge edge : next(rules, run)) {
@@ -79,16 +79,16 @@ final class Counterexample {
 
   static CheckResult.Verdict of(Rules rules, List<Edge> run, Failure failure) {
     List<Step> steps = new ArrayList<>();
-    Map<Integer, Deque<Integer>> sentIn = new TreeMap<>();
+    Map<Integer, Deque<Integer>> sendingSteps = new TreeMap<>();
     for (Edge edge : run) {
       // The index of the step that sent this step's message, or -1 if it involves no message.
       int senderStep = -1;
       if (edge.message() >= 0) {
-        Deque<Integer> copies = Objects.requireNonNull(sentIn.get(edge.message()));
+        Deque<Integer> copies = Objects.requireNonNull(sendingSteps.get(edge.message()));
         senderStep = edge.kind() == Step.Kind.DUPLICATE ? copies.element() : copies.remove();
       }
       for (int message : edge.move() == null ? new int[0] : edge.move().sent()) {
-        sentIn.computeIfAbsent(message, _ -> new ArrayDeque<>()).add(steps.size());
+        sendingSteps.computeIfAbsent(message, _ -> new ArrayDeque<>()).add(steps.size());
       }
       steps.add(step(rules, edge, senderStep));
     }
@@ -96,11 +96,11 @@ final class Counterexample {
         readable(failure.why()), List.copyOf(steps), failure.thrown());
   }
 
-  private static Step step(Rules rules, Edge edge, int sentIn) {
+  private static Step step(Rules rules, Edge edge, int senderStep) {
     Nodes nodes = rules.nodes;
     int time = edge.next()[rules.layout.time(edge.node())];
     int peer = -1;
-    String what = "";
+    String detail = "";
     List<String> notes = List.of();
     List<Step.Sent> sent = new ArrayList<>();
     Move.Cause cause = edge.cause();
@@ -110,7 +110,7 @@ final class Counterexample {
       nodes.narrate(cause, move);
       time = cause.time();
       peer = Input.kind(cause.input()) == Input.JUDGE ? Input.argument(cause.input()) : -1;
-      what = Objects.requireNonNullElse(nodes.turn.what, "");
+      detail = Objects.requireNonNullElse(nodes.turn.detail, "");
       notes = nodes.turn.notes.stream().map(Counterexample::readable).toList();
       for (int number : move.sent()) {
         Message message = nodes.message(number);
@@ -119,12 +119,12 @@ final class Counterexample {
     }
     if (edge.message() >= 0) {
       peer = nodes.message(edge.message()).from();
-      what = nodes.message(edge.message()).text().get();
+      detail = nodes.message(edge.message()).text().get();
     }
     long clockNanos = nodes.clocks.nanos(time) - Clocks.START_NANOS;
     // A `Step` numbers nodes from 1, so a peer of -1 (none) becomes 0.
     return new Step(
-        edge.kind(), edge.node() + 1, peer + 1, readable(what), sentIn, sent, notes, clockNanos);
+        edge.kind(), edge.node() + 1, peer + 1, readable(detail), senderStep, sent, notes, clockNanos);
   }
 
   private static String readable(String text) {

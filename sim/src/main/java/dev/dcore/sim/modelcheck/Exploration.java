@@ -38,10 +38,10 @@ final class Exploration {
 
   /// The address in [Visited] of a state that violates an `eventually` property or has a failing
   /// step.
-  private final AtomicLong failing = new AtomicLong(Visited.NONE);
+  private final AtomicLong failingAddress = new AtomicLong(Visited.NONE);
 
   private volatile boolean stopped;
-  private volatile boolean full;
+  private volatile boolean memoryFull;
 
   /// The current level of the search. Written by one thread, between levels.
   private final AtomicInteger depth = new AtomicInteger();
@@ -77,12 +77,12 @@ final class Exploration {
   ///
   /// @throws Refuted if one of the assumptions that reduce the state space proves false
   CheckResult.Verdict run(ExecutorService threads) throws InterruptedException, ExecutionException {
-    // Add the initial states. Each "beginning" is a sequence of steps that starts all nodes.
-    for (List<Edge> beginning : rules.beginnings()) {
-      Edge last = beginning.getLast();
+    // Add the initial states. Each is reached by a sequence of steps that starts all nodes.
+    for (List<Edge> startup : rules.startupSequences()) {
+      Edge last = startup.getLast();
       Failure failure = rules.violation(last);
       if (failure != null) {
-        return Counterexample.of(rules, beginning, failure);
+        return Counterexample.of(rules, startup, failure);
       }
       boolean _ =
           visited.add(
@@ -92,13 +92,13 @@ final class Exploration {
         !level.isEmpty();
         level = visited.nextLevel()) {
       explore(new ConcurrentLinkedQueue<>(level), threads);
-      if (failing.get() != Visited.NONE) {
-        return Counterexample.through(rules, visited.path(failing.get()));
-      } else if (full) {
+      if (failingAddress.get() != Visited.NONE) {
+        return Counterexample.fromPath(rules, visited.path(failingAddress.get()));
+      } else if (memoryFull) {
         return new CheckResult.Verdict.CutShort(Search.MEMORY_FULL);
       }
-      // Check the assumption that a node never acts on a message that it would have ignored
-      // earlier.
+      // The search discards a message once its receiver would ignore it. Check that this was safe,
+      // which means that the receiver would not have acted on it in a later state.
       rules.stale.verify();
       if (visited.states() > explored.sum()) {
         depth.incrementAndGet();
@@ -144,7 +144,7 @@ final class Exploration {
     @Override
     public boolean read(long address, int[] state, int group) {
       if (!expand(address, state, group)) {
-        failing.compareAndSet(Visited.NONE, address);
+        failingAddress.compareAndSet(Visited.NONE, address);
         stopped = true;
       }
       if (++states == BATCH_STATES) {
@@ -156,7 +156,7 @@ final class Exploration {
     /// Adds a state's successors to the visited set. Returns false on a violation.
     private boolean expand(long address, int[] state, int group) {
       // If a run can end in this state, the `eventually` properties (the goals) must hold in it.
-      if (rules.ending(state) != null
+      if (rules.finalSteps(state) != null
           && rules.symmetry.judgeGoals(rules.layout.view(state)) != null) {
         return false;
       }
@@ -169,10 +169,11 @@ final class Exploration {
         if (edge.failure() != null) {
           return false;
         }
-        // Remember the symmetry group of the node that took this step. Partial-order reduction uses
-        // it to skip equivalent orders of steps.
-        int last = edge.commutes() ? rules.symmetry.group(edge.node()) : Rules.NO_GROUP;
-        if (visited.add(rules.symmetry.canonical(edge.next()), address, last, buffer)
+        // If the step commutes with the steps of other nodes, store its node's symmetry group (the
+        // set of interchangeable nodes) with the new state. Partial-order reduction uses the group
+        // to skip equivalent orders of steps.
+        int lastGroup = edge.commutes() ? rules.symmetry.group(edge.node()) : Rules.NO_GROUP;
+        if (visited.add(rules.symmetry.canonical(edge.next()), address, lastGroup, buffer)
             && rules.violation(edge) != null) {
           return false;
         }
@@ -189,7 +190,7 @@ final class Exploration {
         throw new CancellationException();
       }
       if (sizeBytes() > effort.memoryBytes()) {
-        full = true;
+        memoryFull = true;
         stopped = true;
       }
     }

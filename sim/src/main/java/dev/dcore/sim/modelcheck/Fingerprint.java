@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// states that it has already visited. Graphs with equal fingerprints behave alike. A fingerprint
 /// encodes the whole state; it is not a hash. Use a new instance for each traversal.
 final class Fingerprint {
+  // Each reference starts with a tag. It marks null, an object that was already written, a shared
+  // object, or (from FIRST_SHAPE upwards) the class of a new object.
   private static final int NULL = 0;
   private static final int SEEN = 1;
   private static final int SHARED = 2;
@@ -22,7 +24,7 @@ final class Fingerprint {
 
   private final Lookup<Object, Integer> constants;
   private final Lookup<Object, Integer> shared;
-  private final boolean ofNode;
+  private final boolean isNodeState;
   private final Packed out = new Packed();
   private final Lookup<Object, Integer> seen = Lookup.identity();
   private final List<Object> objects = new ArrayList<>();
@@ -32,23 +34,26 @@ final class Fingerprint {
 
   private Place place = Place.ROOT;
 
+  /// Creates an empty fingerprint.
+  ///
   /// @param constants the ids of immutable objects that are compared by identity. Newly found
   ///   constants are added to this map
   /// @param shared the ids of objects whose state is kept in [Globals]. Only their ids are written
-  /// @param ofNode whether the graph is a node's state. This decides how objects with state outside
-  ///   the heap, such as executors, are treated. In a node's state they are an error. Elsewhere
-  ///   they count as constants, provided that they hold no data
-  Fingerprint(Lookup<Object, Integer> constants, Lookup<Object, Integer> shared, boolean ofNode) {
+  /// @param isNodeState whether the graph is a node's state. If true, an object whose state cannot
+  ///   be read, such as an executor, is an error. If false, such an object is treated as a
+  ///   constant, unless it holds data
+  Fingerprint(Lookup<Object, Integer> constants, Lookup<Object, Integer> shared, boolean isNodeState) {
     this.constants = constants;
     this.shared = shared;
-    this.ofNode = ofNode;
+    this.isNodeState = isNodeState;
   }
 
   Packed packed() {
     return out.trimmed();
   }
 
-  /// Returns the visited objects whose identity matters. Values and shared objects are excluded.
+  /// Returns the visited objects whose identity matters. Immutable values and shared objects are
+  /// excluded.
   List<Object> objects() {
     return objects;
   }
@@ -76,13 +81,13 @@ final class Fingerprint {
     }
     Shape shape = Shape.of(object);
     switch (shape.kind()) {
-      case STATELESS, CONSTANT, TEXT, VALUE, LIST_VALUE -> content(object, shape);
-      case CONTAINER, ARRAY, OBJECT, FOREIGN -> identified(object, shape);
+      case STATELESS, CONSTANT, TEXT, VALUE, LIST_VALUE -> writeContent(object, shape);
+      case CONTAINER, ARRAY, OBJECT, FOREIGN -> writeWithIdentity(object, shape);
     }
     return this;
   }
 
-  private void identified(Object object, Shape shape) {
+  private void writeWithIdentity(Object object, Shape shape) {
     Integer sharedId = shared.get(object);
     Integer seenIndex = seen.get(object);
     if (sharedId != null) {
@@ -95,39 +100,39 @@ final class Fingerprint {
       seen.put(object, objects.size());
       objects.add(object);
       places.add(place);
-      content(object, shape);
+      writeContent(object, shape);
     }
   }
 
   /// Writes an object's contents. Unlike [#add], it does so even for a shared object.
-  void content(Object object, Place at) {
+  void writeContent(Object object, Place at) {
     place = at;
-    content(object, Shape.of(object));
+    writeContent(object, Shape.of(object));
     place = Place.ROOT;
   }
 
-  private void content(Object object, Shape shape) {
+  private void writeContent(Object object, Shape shape) {
     out.add(FIRST_SHAPE + (long) shape.number());
     switch (shape.kind()) {
       case STATELESS -> {}
-      case CONSTANT -> constant(object);
-      case TEXT -> text(object.toString());
-      case VALUE, OBJECT -> fields(object, shape);
-      case LIST_VALUE -> elements(object);
+      case CONSTANT -> writeConstant(object);
+      case TEXT -> writeText(object.toString());
+      case VALUE, OBJECT -> writeFields(object, shape);
+      case LIST_VALUE -> writeElements(object);
       case CONTAINER -> {
-        fields(object, shape);
-        elements(object);
+        writeFields(object, shape);
+        writeElements(object);
       }
-      case ARRAY -> array(object);
+      case ARRAY -> writeArray(object);
       case FOREIGN -> {
-        if (ofNode || Shape.holdsData(object)) {
+        if (isNodeState || Shape.holdsData(object)) {
           throw new NotCheckable(
               place.describe()
                   + " holds a "
                   + object.getClass().getName()
                   + ", whose state the search cannot read");
         }
-        constant(object);
+        writeConstant(object);
       }
     }
   }
@@ -144,13 +149,13 @@ final class Fingerprint {
     }
   }
 
-  private void fields(Object object, Shape shape) {
+  private void writeFields(Object object, Shape shape) {
     for (Slot slot : shape.compared()) {
       field(object, slot);
     }
   }
 
-  private void constant(Object object) {
+  private void writeConstant(Object object) {
     Integer number = constants.get(object);
     if (number == null) {
       number = constants.size();
@@ -159,14 +164,14 @@ final class Fingerprint {
     out.add(number);
   }
 
-  private void text(String text) {
+  private void writeText(String text) {
     out.add(text.length());
     for (int i = 0; i < text.length(); i++) {
       out.add(text.charAt(i));
     }
   }
 
-  private void elements(Object container) {
+  private void writeElements(Object container) {
     if (container instanceof Map<?, ?> map) {
       out.add(map.size());
       map.forEach((key, value) -> add(key).add(value));
@@ -174,11 +179,11 @@ final class Fingerprint {
       out.add(collection.size());
       collection.forEach(this::add);
     } else {
-      text(container.toString());
+      writeText(container.toString());
     }
   }
 
-  private void array(Object array) {
+  private void writeArray(Object array) {
     int length = Array.getLength(array);
     out.add(length);
     for (int i = 0; i < length; i++) {

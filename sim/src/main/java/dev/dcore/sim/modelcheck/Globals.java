@@ -20,19 +20,21 @@ import java.util.stream.Stream;
 final class Globals {
   private final Lookup<Object, Integer> constants = Lookup.identity();
   private final Lookup<Object, Integer> globalObjectIds = Lookup.identity();
+  /// The latest saved copy of each object. Snapshots reuse it while the object is unchanged.
   private final Lookup<Object, Snapshot.Part> parts = Lookup.identity();
   private final List<Object> objects;
   private final Fingerprint initial;
   private final List<Snapshot.Static> statics = new ArrayList<>();
-  private final List<Snapshot.Static> variables = new ArrayList<>();
+  private final List<Snapshot.Static> mutableStatics = new ArrayList<>();
   private final Interner<Packed, Snapshot> states = new Interner<>();
   private long sizeBytes;
 
-  /// Records the current values as state 0.
+  /// Records the current global state as state 0.
   ///
-  /// @param code additional classes of the protocol, besides those of `roots`
-  Globals(List<Object> roots, List<Class<?>> code) {
-    Stream.concat(roots.stream().<Class<?>>map(Object::getClass), code.stream())
+  /// @param roots the objects from which the captured state is reachable
+  /// @param extraClasses classes of the protocol in addition to those of `roots`
+  Globals(List<Object> roots, List<Class<?>> extraClasses) {
+    Stream.concat(roots.stream().<Class<?>>map(Object::getClass), extraClasses.stream())
         .map(Class::getNestHost)
         .filter(type -> !Shape.isJdk(type))
         .distinct()
@@ -62,7 +64,7 @@ final class Globals {
     Snapshot.Static found = new Snapshot.Static(base, Slot.of(field));
     statics.add(found);
     if (!Modifier.isFinal(field.getModifiers())) {
-      variables.add(found);
+      mutableStatics.add(found);
     }
   }
 
@@ -98,21 +100,21 @@ final class Globals {
 
   /// Returns the id of the current global state.
   ///
-  /// @param nodes a supplier of the fingerprint of the nodes that have just run. It is used to
-  ///   check that none of their mutable objects has leaked into the global state
+  /// @param nodes a function that fingerprints the nodes whose code has just run. It is used to
+  ///   check that no mutable object of a node has leaked into the global state
   int current(Supplier<Fingerprint> nodes) {
-    if (objects.isEmpty() && variables.isEmpty() && states.size() > 0) {
+    if (objects.isEmpty() && mutableStatics.isEmpty() && states.size() > 0) {
       return 0;
     }
     Fingerprint fingerprint = new Fingerprint(constants, globalObjectIds, false);
-    objects.forEach(each -> fingerprint.content(each, initial.placeOf(each)));
-    variables.forEach(each -> fingerprint.field(each.base(), each.slot()));
+    objects.forEach(each -> fingerprint.writeContent(each, initial.placeOf(each)));
+    mutableStatics.forEach(each -> fingerprint.field(each.base(), each.slot()));
     requireNoSharing(fingerprint, nodes);
     Packed key = fingerprint.packed();
     return states.number(
         key,
         () -> {
-          Snapshot snapshot = Snapshot.of(objects, variables, Lookup.identity(), parts);
+          Snapshot snapshot = Snapshot.of(objects, mutableStatics, Lookup.identity(), parts);
           sizeBytes += key.length() + snapshot.sizeBytes();
           return snapshot;
         });

@@ -27,8 +27,8 @@ final class Histories {
   ///
   /// @param input the id of its request
   /// @param output the id of its response, or -1 until it returns
-  /// @param after the bit set of the operations that had returned when this one was invoked
-  private record Call(int input, int output, long after) {}
+  /// @param predecessors the bit set of the operations that had returned when this one was invoked
+  private record Call(int input, int output, long predecessors) {}
 
   private record History(List<Call> calls, List<Move.Event> events, @Nullable Failure failure) {}
 
@@ -65,9 +65,9 @@ final class Histories {
     }
     List<Call> calls = new ArrayList<>(histories.get(history).calls);
     events.forEach(event -> add(calls, event));
-    List<Move.Event> all =
+    List<Move.Event> allEvents =
         Stream.concat(histories.get(history).events.stream(), events.stream()).toList();
-    int number = histories.number(calls, () -> new History(calls, all, check(all)));
+    int number = histories.number(calls, () -> new History(calls, allEvents, check(allEvents)));
     extensions.put(extension, number);
     return number;
   }
@@ -75,11 +75,11 @@ final class Histories {
   private void add(List<Call> calls, Move.Event event) {
     if (!subject.linearizable) {
       if (!event.response()) {
-        calls.add(new Call(0, -1, 0)); // only their number matters
+        calls.add(new Call(0, -1, 0)); // Without the check, calls are only counted.
       }
     } else if (event.response()) {
       Call call = calls.get(event.operation());
-      calls.set(event.operation(), new Call(call.input, event.value(), call.after));
+      calls.set(event.operation(), new Call(call.input, event.value(), call.predecessors));
     } else {
       long returned = 0;
       for (int i = 0; i < calls.size(); i++) {
@@ -89,7 +89,7 @@ final class Histories {
     }
   }
 
-  @SuppressWarnings("unchecked") // The model is that of these questions and answers.
+  @SuppressWarnings("unchecked") // The model's types match the requests and responses.
   private @Nullable Failure check(List<Move.Event> events) {
     if (!subject.linearizable || subject.clients == null) {
       return null;
@@ -113,20 +113,20 @@ final class Histories {
 
   /// Pairs invocations with responses. The index of an event serves as its time.
   private List<Operation<Object, Object>> operations(List<Move.Event> events) {
-    Map<Integer, Operation<Object, Object>> all = new TreeMap<>();
+    Map<Integer, Operation<Object, Object>> byNumber = new TreeMap<>();
     for (int time = 0; time < events.size(); time++) {
       int number = events.get(time).operation();
       Object value = nodes.value(events.get(time).value());
-      Operation<Object, Object> open = all.get(number);
-      if (open == null) {
-        all.put(number, Operation.unknown(number, value, time));
+      Operation<Object, Object> invoked = byNumber.get(number);
+      if (invoked == null) {
+        byNumber.put(number, Operation.unknown(number, value, time));
       } else if (value instanceof Outcome.Rejected) {
-        all.remove(number);
+        byNumber.remove(number);
       } else if (!(value instanceof Outcome.Indeterminate)) {
-        all.put(number, new Operation<>(number, open.input(), value, open.invokedNanos(), time));
+        byNumber.put(number, new Operation<>(number, invoked.input(), value, invoked.invokedNanos(), time));
       }
     }
-    return List.copyOf(all.values());
+    return List.copyOf(byNumber.values());
   }
 
   private static String describe(

@@ -15,14 +15,14 @@ enum Input {
   SAVE,
   /// Invokes a client operation. The argument is its number.
   ASK,
-  /// A failure detector's verdict, which declares a live member dead or a dead one alive. The
+  /// Delivers a failure detector's verdict, which toggles a member between alive and dead. The
   /// argument is that member's index.
   JUDGE;
 
   private static final int BITS = 3;
   private static final List<Input> ALL = List.of(values());
 
-  @SuppressWarnings("EnumOrdinal") // It is never stored.
+  @SuppressWarnings("EnumOrdinal") // The ordinal is never persisted.
   int of(int argument) {
     return argument << BITS | ordinal();
   }

@@ -60,10 +60,10 @@ final class Judge {
     reached.or(judgement.reached());
   }
 
-  /// Returns whether the situation with this index has occurred in any state so far. A situation is
-  /// a condition that the search is expected to reach.
-  synchronized boolean hasReached(int situation) {
-    return reached.get(situation);
+  /// Returns whether the `sometimes` property with this index has held in any state so far. Such a
+  /// property is expected to hold in at least one reachable state.
+  synchronized boolean hasReached(int property) {
+    return reached.get(property);
   }
 
   long sizeBytes() {

@@ -67,23 +67,23 @@ record Layout(int nodes) {
   /// Sorts the network entries into their canonical order, after entries were appended or replaced.
   ///
   /// @param from the first entry that may be out of place
-  void sort(int[] state, int from, Nodes known) {
+  void sort(int[] state, int from, Nodes registry) {
     int first = network();
     for (int i = from; i < state.length; i++) {
       int entry = state[i];
-      int rank = rank(entry, known);
-      int place = i;
-      for (; place > first && rank(state[place - 1], known) > rank; place--) {
-        state[place] = state[place - 1];
+      int rank = rank(entry, registry);
+      int position = i;
+      for (; position > first && rank(state[position - 1], registry) > rank; position--) {
+        state[position] = state[position - 1];
       }
-      state[place] = entry;
+      state[position] = entry;
     }
   }
 
   /// Returns the sort key of a network entry. Equal datagrams have the same key, and so do all
   /// messages on one stream.
-  int rank(int entry, Nodes known) {
-    Message message = known.message(entry >> 1);
+  int rank(int entry, Nodes registry) {
+    Message message = registry.message(entry >> 1);
     // The keys of stream messages are negative, so that they sort before all datagrams.
     return message.stream() ? (message.from() - nodes) * nodes + message.to() : entry;
   }

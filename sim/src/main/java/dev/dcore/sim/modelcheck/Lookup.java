@@ -28,7 +28,7 @@ final class Lookup<K, V> {
     return map.get(key);
   }
 
-  /// Returns whether the key is new.
+  /// Stores the value, and returns whether the key is new.
   boolean put(K key, V value) {
     return map.put(key, value) == null;
   }

@@ -20,24 +20,26 @@ final class ModelCalls {
   /// number of times that the node has started, so ids stay unique across restarts.
   private static final int COUNT_BITS = 32;
 
-  private record Timeout(NodeId to, long call) {
+  /// Identifies a call, and is the key of its timeout timer. `toString` names that timer in a
+  /// counterexample.
+  private record CallKey(NodeId to, long call) {
     @Override
     public String toString() {
       return "for a call to " + to;
     }
   }
 
-  private record Pending(Timeout timeout, Consumer<Outcome> done) {}
+  private record Pending(CallKey key, Consumer<Outcome> callback) {}
 
   private final ModelHost host;
-  private final Timers<Timeout> timeouts;
+  private final Timers<CallKey> timeouts;
   private final Map<String, Handler> handlers = new TreeMap<>();
-  private final Map<NodeId, Long> counts = new TreeMap<>();
+  private final Map<NodeId, Long> callCounts = new TreeMap<>();
   private final List<Pending> pending = new ArrayList<>();
 
   ModelCalls(ModelHost host, ModelTimers timers) {
     this.host = host;
-    this.timeouts = timers.group(it -> end(it, new Outcome.Indeterminate("no answer in time")));
+    this.timeouts = timers.group(it -> complete(it, new Outcome.Indeterminate("no answer in time")));
   }
 
   void serve(String subject, Handler handler) {
@@ -45,30 +47,30 @@ final class ModelCalls {
         handlers.putIfAbsent(subject, handler) == null, subject + " already has a handler");
   }
 
-  void call(NodeId to, String subject, byte[] body, long timeoutNanos, Consumer<Outcome> done) {
-    Outcome.Rejected refusal = refusal(to, body);
-    if (refusal != null) {
-      host.later(() -> done.accept(refusal));
+  void call(NodeId to, String subject, byte[] body, long timeoutNanos, Consumer<Outcome> callback) {
+    Outcome.Rejected rejection = validate(to, body);
+    if (rejection != null) {
+      host.later(() -> callback.accept(rejection));
       return;
     }
-    long call = ((long) host.starts() << COUNT_BITS) + counts.merge(to, 1L, Long::sum);
-    Timeout timeout = new Timeout(to, call);
-    pending.add(new Pending(timeout, done));
-    timeouts.set(timeout, timeoutNanos);
+    long call = ((long) host.starts() << COUNT_BITS) + callCounts.merge(to, 1L, Long::sum);
+    CallKey key = new CallKey(to, call);
+    pending.add(new Pending(key, callback));
+    timeouts.set(key, timeoutNanos);
     send(to, new Message.Request(subject, call, body.clone()), "a call of " + subject);
   }
 
   /// Sends a one-way message. Its call id is 0, which tells the receiver not to respond.
   String tell(NodeId to, String subject, byte[] body) {
-    Outcome.Rejected refusal = refusal(to, body);
-    if (refusal != null) {
-      return refusal.reason();
+    Outcome.Rejected rejection = validate(to, body);
+    if (rejection != null) {
+      return rejection.reason();
     }
     send(to, new Message.Request(subject, 0, body.clone()), subject);
     return ""; // An empty error means success.
   }
 
-  private Outcome.@Nullable Rejected refusal(NodeId to, byte[] body) {
+  private Outcome.@Nullable Rejected validate(NodeId to, byte[] body) {
     host.requireStarted();
     if (host.member(to) == null) {
       return new Outcome.Rejected(ErrorCode.NOT_FOUND, to + " is not a member");
@@ -86,7 +88,7 @@ final class ModelCalls {
   void onRequest(NodeId caller, Message.Request request) {
     Handler handler = handlers.get(request.subject());
     long call = request.call();
-    Consumer<Outcome> answer =
+    Consumer<Outcome> respond =
         outcome -> {
           if (call != 0) {
             String text = "the response " + outcome.getClass().getSimpleName();
@@ -94,31 +96,31 @@ final class ModelCalls {
           }
         };
     if (handler == null) {
-      String why = "no handler for \"" + request.subject() + "\"";
-      answer.accept(new Outcome.Rejected(ErrorCode.UNSUPPORTED, why));
+      String reason = "no handler for \"" + request.subject() + "\"";
+      respond.accept(new Outcome.Rejected(ErrorCode.UNSUPPORTED, reason));
     } else {
-      handler.serve(caller, request.body().clone(), answer);
+      handler.serve(caller, request.body().clone(), respond);
     }
   }
 
   void onResponse(NodeId sender, Message.Response response) {
-    end(new Timeout(sender, response.call()), copy(response.outcome()));
+    complete(new CallKey(sender, response.call()), copy(response.outcome()));
   }
 
   void onDied(NodeId member) {
     for (Pending each : List.copyOf(pending)) {
-      if (each.timeout.to.equals(member)) {
-        end(each.timeout, new Outcome.Indeterminate("the member died"));
+      if (each.key.to.equals(member)) {
+        complete(each.key, new Outcome.Indeterminate("the member died"));
       }
     }
   }
 
-  private void end(Timeout call, Outcome outcome) {
+  private void complete(CallKey call, Outcome outcome) {
     for (int i = 0; i < pending.size(); i++) {
-      if (pending.get(i).timeout.equals(call)) {
-        Consumer<Outcome> done = pending.remove(i).done;
+      if (pending.get(i).key.equals(call)) {
+        Consumer<Outcome> callback = pending.remove(i).callback;
         timeouts.cancel(call);
-        host.later(() -> done.accept(outcome));
+        host.later(() -> callback.accept(outcome));
         return;
       }
     }

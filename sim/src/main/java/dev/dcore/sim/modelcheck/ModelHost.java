@@ -61,7 +61,7 @@ final class ModelHost implements Host {
   /// Wraps a channel's codecs, so that they do not count as part of the node's state.
   private record Codecs<M>(MessageTable<M> table) implements Shape.Stateless {}
 
-  private record Port<M>(ModelHost host, Codecs<M> codecs, boolean stream, Receiver<M> receiver)
+  private record ModelChannel<M>(ModelHost host, Codecs<M> codecs, boolean stream, Receiver<M> receiver)
       implements Channel<M> {
     @Override
     public void send(NodeId to, M message) {
@@ -91,20 +91,20 @@ final class ModelHost implements Host {
   /// The volatile state, which a crash destroys.
   private final class Boot {
     final List<Service> services = new ArrayList<>();
-    final List<Port<?>> ports = new ArrayList<>();
+    final List<ModelChannel<?>> channels = new ArrayList<>();
     final ModelTimers timers = new ModelTimers(ModelHost.this);
     final ModelCalls calls = new ModelCalls(ModelHost.this, timers);
-    final Map<Class<?>, BiConsumer<Object, Consumer<Object>>> answers = new LinkedHashMap<>();
+    final Map<Class<?>, BiConsumer<Object, Consumer<Object>>> questionHandlers = new LinkedHashMap<>();
     final Set<String> opened = new TreeSet<>();
     final Deque<Runnable> callbacks = new ArrayDeque<>();
     boolean started;
 
-    /// `operations` is the bit set of client operations that await an answer. `dead` is the bit set
-    /// of members declared dead. `names` counts the unique names generated since this boot.
+    /// The bit set of the client operations that await an answer.
     long operations;
 
+    /// The bit set of the members that this node has declared dead.
     int dead;
-    int names;
+    int uniqueNameCount;
   }
 
   private final Turn turn;
@@ -134,15 +134,15 @@ final class ModelHost implements Host {
     return boot == null ? List.of() : boot.services;
   }
 
-  /// Returns the inputs that are enabled in the current state.
-  Local.Offers offers() {
+  /// Returns the pending timers, disk writes and client operations.
+  Local.Status status() {
     if (boot == null) {
-      return new Local.Offers(false, List.of(), List.of(), 0);
+      return new Local.Status(false, List.of(), List.of(), 0);
     }
-    List<Storage> all = List.copyOf(disk.values());
+    List<Storage> stores = List.copyOf(disk.values());
     List<Integer> saves =
-        IntStream.range(0, all.size()).filter(i -> all.get(i).saving()).boxed().toList();
-    return new Local.Offers(true, boot.timers.due(), saves, Long.bitCount(boot.operations));
+        IntStream.range(0, stores.size()).filter(i -> stores.get(i).saving()).boxed().toList();
+    return new Local.Status(true, boot.timers.due(), saves, Long.bitCount(boot.operations));
   }
 
   int dead() {
@@ -174,39 +174,39 @@ final class ModelHost implements Host {
             lost.add(name);
           }
         });
-    turn.what = lost.isEmpty() ? null : "loses a save of " + String.join(" and ", lost);
+    turn.detail = lost.isEmpty() ? null : "loses a save of " + String.join(" and ", lost);
     boot = null;
   }
 
   void onMessage(int from, Message.Payload payload) {
     switch (payload) {
       case Message.Frame frame ->
-          boot().ports.stream()
-              .filter(port -> port.codecs.table.knows(frame.code()))
+          boot().channels.stream()
+              .filter(channel -> channel.codecs.table.knows(frame.code()))
               .findFirst()
-              .ifPresent(port -> port.receive(id(from), frame));
+              .ifPresent(channel -> channel.receive(id(from), frame));
       case Message.Request request -> boot().calls.onRequest(id(from), request);
       case Message.Response response -> boot().calls.onResponse(id(from), response);
     }
   }
 
   void onTimer(int index) {
-    turn.what = boot().timers.name(index);
+    turn.detail = boot().timers.name(index);
     boot().timers.fire(index);
   }
 
   void onSaved(int index) {
     Map.Entry<String, Storage> saved = List.copyOf(disk.entrySet()).get(index);
-    turn.what = saved.getKey();
+    turn.detail = saved.getKey();
     saved.getValue().complete();
   }
 
   void onQuestion(int operation, Question<?> question) {
-    BiConsumer<Object, Consumer<Object>> handler = boot().answers.get(question.getClass());
+    BiConsumer<Object, Consumer<Object>> handler = boot().questionHandlers.get(question.getClass());
     if (handler == null) {
       throw new NotCheckable("no service answers " + question.getClass().getSimpleName());
     }
-    turn.asked = question;
+    turn.request = question;
     boot().operations |= 1L << operation;
     handler.accept(question, answer -> onAnswer(operation, answer));
   }
@@ -220,7 +220,7 @@ final class ModelHost implements Host {
   }
 
   /// Declares a live member dead, or a dead one alive.
-  void onJudged(int peer) {
+  void toggleLiveness(int peer) {
     boot().dead ^= 1 << peer;
     Member member = member(peer);
     if (!member.alive()) {
@@ -233,11 +233,11 @@ final class ModelHost implements Host {
 
   /// Queries a service in order to evaluate a checked property. The query is not added to the
   /// client history.
-  @SuppressWarnings("unchecked") // A question has the type of its answer.
+  @SuppressWarnings("unchecked") // A Question<A> is always answered with an A.
   <A> void probe(Question<A> question, Consumer<A> answer) {
-    BiConsumer<Object, Consumer<Object>> handler = boot().answers.get(question.getClass());
+    BiConsumer<Object, Consumer<Object>> handler = boot().questionHandlers.get(question.getClass());
     if (handler != null) {
-      handler.accept(question, given -> answer.accept((A) given));
+      handler.accept(question, result -> answer.accept((A) result));
       finishStep();
     }
   }
@@ -270,7 +270,7 @@ final class ModelHost implements Host {
   }
 
   long uniqueName() {
-    return Mix.combine(Mix.combine(Mix.finish(node + 1L), starts), boot().names++);
+    return Mix.combine(Mix.combine(Mix.finish(node + 1L), starts), boot().uniqueNameCount++);
   }
 
   void requireStarted() {
@@ -280,14 +280,14 @@ final class ModelHost implements Host {
     }
   }
 
-  static void require(boolean holds, String errorMessage) {
-    if (!holds) {
+  static void require(boolean condition, String errorMessage) {
+    if (!condition) {
       throw new IllegalArgumentException(errorMessage);
     }
   }
 
   private Boot boot() {
-    return Invariant.present(boot, "only a running node takes a step");
+    return Invariant.present(boot, "the node is not running");
   }
 
   @Override
@@ -333,12 +333,12 @@ final class ModelHost implements Host {
   @Override
   public <M> Channel<M> channel(MessageTable<M> messages, Carrier carrier, Receiver<M> receiver) {
     for (int code : IntStream.range(0, MessageTable.CODES).filter(messages::knows).toArray()) {
-      boolean free = boot().ports.stream().noneMatch(port -> port.codecs.table.knows(code));
+      boolean free = boot().channels.stream().noneMatch(channel -> channel.codecs.table.knows(code));
       require(free && code >= Channel.CODE_MIN, "the message code " + code + " is already in use");
     }
-    Port<M> port = new Port<>(this, new Codecs<>(messages), carrier == Carrier.STREAM, receiver);
-    boot().ports.add(port);
-    return port;
+    ModelChannel<M> channel = new ModelChannel<>(this, new Codecs<>(messages), carrier == Carrier.STREAM, receiver);
+    boot().channels.add(channel);
+    return channel;
   }
 
   @Override
@@ -356,13 +356,13 @@ final class ModelHost implements Host {
     return (DurableKeys) open("the keys ", name, ModelKeys::new);
   }
 
-  private Storage open(String kind, String name, Function<ModelHost, Storage> empty) {
+  private Storage open(String kind, String name, Function<ModelHost, Storage> factory) {
     require(!boot().started, "a service must open its values and keys in its constructor");
     require(
         NAME.matcher(name).matches(),
         "a name needs 1 to 40 lower-case letters, digits or dashes, and no leading dash");
     require(boot().opened.add(kind + name), "the name " + name + " is already in use");
-    return disk.computeIfAbsent(kind + name, _ -> empty.apply(this));
+    return disk.computeIfAbsent(kind + name, _ -> factory.apply(this));
   }
 
   @Override
@@ -386,9 +386,9 @@ final class ModelHost implements Host {
   public <A, Q extends Question<A>> void answer(
       Class<Q> question, BiConsumer<Q, Consumer<A>> handler) {
     BiConsumer<Object, Consumer<Object>> erased =
-        (asked, answer) -> handler.accept((Q) asked, answer::accept);
+        (request, answer) -> handler.accept((Q) request, answer::accept);
     require(
-        boot().answers.putIfAbsent(question, erased) == null,
+        boot().questionHandlers.putIfAbsent(question, erased) == null,
         question.getSimpleName() + " already has a handler");
   }
 

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// The model checker's implementation of [DurableKeys]. Writes become durable one by one and in
 /// order. In a crash, any prefix of the pending writes may survive.
 final class ModelKeys implements DurableKeys, Storage {
-  private record Write(List<Edit> edits, boolean opens, Consumer<String> saved) {}
+  private record Write(List<Edit> edits, boolean opensStore, Consumer<String> callback) {}
 
   private final ModelHost host;
   private final NavigableMap<byte[], byte[]> keys = new TreeMap<>(Arrays::compareUnsigned);
-  private final Deque<Write> writes = new ArrayDeque<>();
+  private final Deque<Write> pendingWrites = new ArrayDeque<>();
   private boolean exists;
-  private boolean kept;
+  private boolean existedAtStart;
   private boolean openRequested;
   private boolean open;
 
@@ -38,14 +38,14 @@ final class ModelKeys implements DurableKeys, Storage {
   /// Returns whether the store already existed when the node last started.
   @Override
   public boolean kept() {
-    return kept;
+    return existedAtStart;
   }
 
   @Override
   public void open(Consumer<String> opened) {
     host.requireStarted();
     openRequested = true;
-    writes.add(new Write(List.of(), true, opened));
+    pendingWrites.add(new Write(List.of(), true, opened));
   }
 
   @Override
@@ -57,7 +57,7 @@ final class ModelKeys implements DurableKeys, Storage {
   }
 
   @Override
-  public void write(List<Edit> edits, Consumer<String> saved) {
+  public void write(List<Edit> edits, Consumer<String> callback) {
     long bytes = 0;
     for (Edit edit : edits) {
       byte[] value = edit.value();
@@ -67,24 +67,24 @@ final class ModelKeys implements DurableKeys, Storage {
       throw new IllegalArgumentException(
           "a write of " + bytes + " bytes exceeds the limit of " + WRITE_BYTES_MAX);
     }
-    writes.add(new Write(List.copyOf(edits), false, saved));
+    pendingWrites.add(new Write(List.copyOf(edits), false, callback));
   }
 
   /// Returns whether a write is waiting to become durable.
   @Override
   public boolean saving() {
-    return openRequested && !writes.isEmpty();
+    return openRequested && !pendingWrites.isEmpty();
   }
 
   @Override
   public void complete() {
     Write write = apply();
-    open |= write.opens;
-    host.later(() -> write.saved.accept("")); // An empty error means success.
+    open |= write.opensStore;
+    host.later(() -> write.callback.accept("")); // An empty error means success.
   }
 
   private Write apply() {
-    Write write = writes.remove();
+    Write write = pendingWrites.remove();
     exists = true;
     for (Edit edit : write.edits) {
       byte[] value = edit.value();
@@ -101,12 +101,12 @@ final class ModelKeys implements DurableKeys, Storage {
   /// `turn` how many pending writes survive.
   @Override
   public boolean crash(Turn turn) {
-    for (int left = saving() ? turn.choose(writes.size() + 1) : 0; left > 0; left--) {
+    for (int left = saving() ? turn.choose(pendingWrites.size() + 1) : 0; left > 0; left--) {
       Write _ = apply();
     }
-    boolean lost = !writes.isEmpty();
-    writes.clear();
-    kept = exists;
+    boolean lost = !pendingWrites.isEmpty();
+    pendingWrites.clear();
+    existedAtStart = exists;
     openRequested = false;
     open = false;
     return lost;

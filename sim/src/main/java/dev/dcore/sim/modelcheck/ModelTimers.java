@@ -25,49 +25,49 @@ final class ModelTimers {
 
   private final ModelHost host;
   private final List<Consumer<Object>> groups = new ArrayList<>();
-  private final List<Timer> set = new ArrayList<>();
+  private final List<Timer> pending = new ArrayList<>();
 
   ModelTimers(ModelHost host) {
     this.host = host;
   }
 
-  @SuppressWarnings("unchecked") // A group is given only its own keys.
+  @SuppressWarnings("unchecked") // A group's callback receives only that group's keys.
   <K> Timers<K> group(Consumer<K> due) {
     groups.add((Consumer<Object>) due);
     return new Group<>(this, groups.size() - 1);
   }
 
   List<Due> due() {
-    return set.stream().map(Timer::due).toList();
+    return pending.stream().map(Timer::due).toList();
   }
 
   /// Returns the timer's name.
   String name(int index) {
-    Timer timer = set.get(index);
+    Timer timer = pending.get(index);
     // Fall back to the group's number if the key is meaningless, like the Boolean that `Host.every`
     // uses. Group 0 belongs to the host, so the user's groups are numbered from 1.
     return timer.key instanceof Boolean || timer.label.isEmpty() ? "#" + timer.group : timer.label;
   }
 
   void fire(int index) {
-    Timer timer = set.remove(index);
+    Timer timer = pending.remove(index);
     groups.get(timer.group).accept(timer.key);
   }
 
-  private record Group<K>(ModelTimers all, int number) implements Timers<K> {
+  private record Group<K>(ModelTimers owner, int number) implements Timers<K> {
     @Override
     public void set(K key, long delayNanos) {
-      all.host.requireStarted();
+      owner.host.requireStarted();
       cancel(key);
       Object name = Objects.requireNonNull(key);
-      Due due = new Due(all.host.deadlineNanos(delayNanos), delayNanos > 0);
-      all.set.add(new Timer(number, label(name), name, due));
-      all.set.sort(ORDER);
+      Due due = new Due(owner.host.deadlineNanos(delayNanos), delayNanos > 0);
+      owner.pending.add(new Timer(number, label(name), name, due));
+      owner.pending.sort(ORDER);
     }
 
     @Override
     public void cancel(K key) {
-      all.set.removeIf(timer -> timer.group == number && timer.key.equals(key));
+      owner.pending.removeIf(timer -> timer.group == number && timer.key.equals(key));
     }
 
     /// Returns the key's `toString`, or an empty string if that may contain an identity hash code.

@@ -13,9 +13,9 @@ final class ModelValue implements DurableValue, Storage {
   private final ModelHost host;
   private byte[] durable = {};
   private byte[] latest = {};
-  private byte @Nullable [] writing;
-  private final List<Runnable> inFlight = new ArrayList<>();
-  private final List<Runnable> waiting = new ArrayList<>();
+  private byte @Nullable [] inFlightValue;
+  private final List<Runnable> inFlightCallbacks = new ArrayList<>();
+  private final List<Runnable> queuedCallbacks = new ArrayList<>();
 
   ModelValue(ModelHost host) {
     this.host = host;
@@ -34,29 +34,29 @@ final class ModelValue implements DurableValue, Storage {
       throw new IllegalArgumentException("a value can have at most " + BYTES_MAX + " bytes");
     }
     latest = value.clone();
-    waiting.add(saved);
+    queuedCallbacks.add(saved);
     write();
   }
 
   private void write() {
-    if (writing == null && !waiting.isEmpty()) {
-      writing = latest.clone();
-      inFlight.addAll(waiting);
-      waiting.clear();
+    if (inFlightValue == null && !queuedCallbacks.isEmpty()) {
+      inFlightValue = latest.clone();
+      inFlightCallbacks.addAll(queuedCallbacks);
+      queuedCallbacks.clear();
     }
   }
 
   @Override
   public boolean saving() {
-    return writing != null;
+    return inFlightValue != null;
   }
 
   @Override
   public void complete() {
-    durable = Objects.requireNonNull(writing);
-    writing = null;
-    inFlight.forEach(host::later);
-    inFlight.clear();
+    durable = Objects.requireNonNull(inFlightValue);
+    inFlightValue = null;
+    inFlightCallbacks.forEach(host::later);
+    inFlightCallbacks.clear();
     write();
   }
 
@@ -64,14 +64,14 @@ final class ModelValue implements DurableValue, Storage {
   /// checker chooses whether the save in flight survives.
   @Override
   public boolean crash(Turn turn) {
-    if (writing != null && turn.choose(2) == 1) {
-      durable = writing;
+    if (inFlightValue != null && turn.choose(2) == 1) {
+      durable = inFlightValue;
     }
     boolean lost = !Arrays.equals(durable, latest);
     latest = durable.clone();
-    writing = null;
-    inFlight.clear();
-    waiting.clear();
+    inFlightValue = null;
+    inFlightCallbacks.clear();
+    queuedCallbacks.clear();
     return lost;
   }
 }

@@ -5,16 +5,17 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One outcome of a node's step in the model checker. States, messages and values are given by the
-/// ids that [Nodes] assigns.
+/// One outcome of a node's step in the model checker. States, messages and values are represented
+/// by the ids that [Nodes] assigns.
 ///
-/// @param local the node's next state
-/// @param globals the next state of the [Globals]
-/// @param sent the messages, in the order of sending
+/// @param local the id of the node's next state
+/// @param globals the id of the next state of the variables that all nodes share ([Globals])
+/// @param sent the ids of the sent messages, in order
 /// @param events the invocations and responses of client operations
 /// @param usesTime whether the step read the clock or set a deadline
 /// @param script the random choices that lead to this outcome
-/// @param thrown if not null, the step failed and the other components are meaningless
+/// @param thrown the exception that the step threw, or null. If there is one, the step has no next
+///   state
 record Move(
     int local,
     int globals,

@@ -55,7 +55,7 @@ final class Nodes {
   private final List<ModelHost> hosts = new ArrayList<>();
   private final Interner<Packed, Local> locals = new Interner<>();
   private final Interner<Packed, Message> messages = new Interner<>();
-  private final Interner<Packed, Kept> values = new Interner<>();
+  private final Interner<Packed, SavedValue> values = new Interner<>();
   private final Lookup<Move.Cause, Move[]> moves = Lookup.concurrent();
   private final List<Change> changes = new ArrayList<>();
   private final AtomicLong sizeBytes = new AtomicLong();
@@ -82,9 +82,9 @@ final class Nodes {
   /// Returns a client's request or response. The caller must hold this object's lock while using
   /// it.
   Object value(int number) {
-    Kept kept = values.get(number);
-    kept.snapshot.restore();
-    return kept.value;
+    SavedValue saved = values.get(number);
+    saved.snapshot.restore();
+    return saved.value;
   }
 
   int count() {
@@ -116,33 +116,33 @@ final class Nodes {
     int tried = 0;
     for (int[] script = {}; script != null; script = turn.nextScript()) {
       int constants = globals.constants();
-      Move move = take(cause, script);
+      Move move = runStep(cause, script);
       // Do not rerun a step that created an object that is compared by identity (a "constant"). The
       // rerun would create a different object, and so look nondeterministic.
       boolean repeat = sampled && constants == globals.constants();
-      if (repeat && !move.sameAs(take(cause, script))) {
-        throw unrepeatable(hosts.get(local(cause.local()).node()));
+      if (repeat && !move.sameAs(runStep(cause, script))) {
+        throw nondeterminismError(hosts.get(local(cause.local()).node()));
       }
       if (move.thrown() != null || outcomes.stream().noneMatch(move::sameAs)) {
         outcomes.add(move);
       }
       if (++tried > OUTCOMES_MAX) {
         throw new NotCheckable(
-            "the draws of one step have more than " + OUTCOMES_MAX + " outcomes");
+            "the random draws of one step have more than " + OUTCOMES_MAX + " outcomes");
       }
     }
-    Move[] all = outcomes.toArray(Move[]::new);
-    for (Move move : all) {
+    Move[] result = outcomes.toArray(Move[]::new);
+    for (Move move : result) {
       if (move.thrown() == null && move.local() != cause.local()) {
         changes.add(new Change(cause.local(), move.local()));
       }
     }
-    moves.put(cause, all);
-    sizeBytes.addAndGet((long) MOVE_BYTES * all.length);
-    return all;
+    moves.put(cause, result);
+    sizeBytes.addAndGet((long) MOVE_BYTES * result.length);
+    return result;
   }
 
-  private NotCheckable unrepeatable(ModelHost host) {
+  private NotCheckable nondeterminismError(ModelHost host) {
     String cause =
         globals
             .fingerprint()
@@ -157,31 +157,31 @@ final class Nodes {
     return new NotCheckable("a service is not deterministic: " + cause);
   }
 
-  private Move take(Move.Cause cause, int[] script) {
+  private Move runStep(Move.Cause cause, int[] script) {
     Local local = local(cause.local());
     ModelHost host = hosts.get(local.node());
     local.snapshot().restore();
     globals.restore(cause.globals());
     turn.begin(script);
-    turn.names = host::uniqueName;
+    turn.uniqueIds = host::uniqueName;
     turn.clocksNanos[local.node()] = clocks.nanos(cause.time());
-    Throwable thrown = attempt(() -> apply(host, cause.input()));
+    Throwable thrown = runUserCode(() -> apply(host, cause.input()));
     int[] sent = turn.sent.stream().mapToInt(this::intern).toArray();
     if (thrown != null) {
       // The step failed, so it has no resulting node state or global state.
       return new Move(-1, -1, sent, List.of(), turn.usesTime, script, thrown);
     }
     List<Move.Event> events = new ArrayList<>();
-    if (turn.asked != null) {
-      events.add(new Move.Event(Input.argument(cause.input()), false, internValue(turn.asked)));
+    if (turn.request != null) {
+      events.add(new Move.Event(Input.argument(cause.input()), false, internValue(turn.request)));
     }
     turn.answers.forEach(
         it -> events.add(new Move.Event(it.operation(), true, internValue(it.value()))));
     Fingerprint fingerprint = globals.fingerprint().add(host);
-    int shared = globals.current(() -> fingerprint);
+    int globalsId = globals.current(() -> fingerprint);
     return new Move(
         intern(local.node(), fingerprint),
-        shared,
+        globalsId,
         sent,
         List.copyOf(events),
         turn.usesTime,
@@ -202,13 +202,13 @@ final class Nodes {
         host.onQuestion(
             argument, Objects.requireNonNull(subject.clients).questions().apply(random));
       }
-      case JUDGE -> host.onJudged(argument);
+      case JUDGE -> host.toggleLiveness(argument);
     }
     host.finishStep();
   }
 
   /// Runs the user's code, and returns the exception that it throws, or null.
-  private @Nullable Throwable attempt(Runnable code) {
+  private @Nullable Throwable runUserCode(Runnable code) {
     Throwable thrown = null;
     try {
       watchdog.run(() -> Confinement.run(code));
@@ -234,7 +234,7 @@ final class Nodes {
         () -> {
           Snapshot snapshot = globals.snapshot(host);
           sizeBytes.addAndGet(LOCAL_BYTES + key.length() + snapshot.sizeBytes());
-          return new Local(node, snapshot, host.offers(), host.dead());
+          return new Local(node, snapshot, host.status(), host.dead());
         });
   }
 
@@ -247,10 +247,11 @@ final class Nodes {
   /// object may be part of a node's state and change later.
   private int internValue(Object value) {
     Packed key = globals.fingerprint().add(value).packed();
-    return values.number(key, () -> new Kept(value, globals.snapshot(value)));
+    return values.number(key, () -> new SavedValue(value, globals.snapshot(value)));
   }
 
-  /// Evaluates the invariants and the `sometimes` properties.
+  /// Evaluates the invariants, and the `sometimes` properties, which must each hold in at least one
+  /// reachable state. See [#evaluateIn] for the layout of `view`.
   synchronized Judgement judge(int[] view) {
     BitSet reached = new BitSet();
     Failure failure =
@@ -262,8 +263,8 @@ final class Nodes {
               }
               return firstFalse(subject.invariants, "it is not true that ");
             });
-    int shared = globals.current(() -> globals.fingerprint().add(hosts));
-    return new Judgement(shared, failure, reached);
+    int globalsId = globals.current(() -> globals.fingerprint().add(hosts));
+    return new Judgement(globalsId, failure, reached);
   }
 
   /// Evaluates the `eventually` properties (goals), in a state in which nothing more can happen.
@@ -285,7 +286,7 @@ final class Nodes {
     }
     globals.restore(view[2 * nodes]);
     turn.begin(new int[0]);
-    subject.visible = hosts;
+    subject.readableHosts = hosts;
     try {
       Failure failure = evaluate("a property", properties);
       for (int node = 0; failure == null && node < nodes; node++) {
@@ -293,13 +294,13 @@ final class Nodes {
       }
       return failure;
     } finally {
-      subject.visible = null;
+      subject.readableHosts = null;
     }
   }
 
-  /// Rejects a property that modifies a node. The change would be rolled back, so a violation that
-  /// depends on it would be missed. It is not a modification if a map merely caches its `keySet()`
-  /// or a similar view.
+  /// Throws if evaluating a property has modified the node. The next restore would undo the change,
+  /// so the search could miss a violation that depends on it. Changes that leave the fingerprint
+  /// intact are allowed, such as a map caching its `keySet()`.
   private void requireUnchanged(int node, int local) {
     if (!local(local).snapshot().isCurrent()
         && !locals.hasNumber(globals.fingerprint().add(hosts.get(node)).packed(), local)) {
@@ -312,7 +313,7 @@ final class Nodes {
   /// too.
   synchronized @Nullable Failure evaluate(String name, Supplier<Optional<Failure>> check) {
     List<Failure> found = new ArrayList<>();
-    Throwable thrown = attempt(() -> check.get().ifPresent(found::add));
+    Throwable thrown = runUserCode(() -> check.get().ifPresent(found::add));
     if (thrown != null) {
       return new Failure(name + " throws " + thrown, thrown);
     }
@@ -322,7 +323,7 @@ final class Nodes {
   private static Optional<Failure> firstFalse(List<Subject.Property> properties, String prefix) {
     for (Subject.Property property : properties) {
       if (!property.holds().getAsBoolean()) {
-        return Optional.of(new Failure(prefix + property.words(), null));
+        return Optional.of(new Failure(prefix + property.description(), null));
       }
     }
     return Optional.empty();
@@ -331,12 +332,12 @@ final class Nodes {
   /// Reruns a step to produce a readable description, which the caller can then read from [#turn].
   synchronized void narrate(Move.Cause cause, Move move) {
     turn.narrating = true;
-    Move _ = take(cause, move.script());
+    Move _ = runStep(cause, move.script());
     turn.narrating = false;
-    if (turn.asked != null) {
-      turn.what = turn.asked.toString();
+    if (turn.request != null) {
+      turn.detail = turn.request.toString();
     }
   }
 
-  private record Kept(Object value, Snapshot snapshot) {}
+  private record SavedValue(Object value, Snapshot snapshot) {}
 }

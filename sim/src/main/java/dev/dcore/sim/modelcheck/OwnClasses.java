@@ -29,17 +29,17 @@ public final class OwnClasses {
     return follow(
         outermost,
         name -> isInPackageTreeOf(name, outermost),
-        used -> sharesPackageTreeAndOrigin(used, outermost));
+        referenced -> sharesPackageTreeAndOrigin(referenced, outermost));
   }
 
-  /// Like [#around], but also includes classes of any package that are not in a jar. Starting from
-  /// a test, this finds the code under test but still no libraries.
+  /// Like [#around], but also follows references into other packages, unless the class comes from a
+  /// jar. Starting from a test, this finds the code under test but still no libraries.
   static List<Class<?>> reachedFrom(Class<?> type) {
     Class<?> outermost = type.getNestHost();
     return follow(
         outermost,
         name -> isInPackageTreeOf(name, outermost) || !name.startsWith("java."),
-        used -> sharesPackageTreeAndOrigin(used, outermost) || isUserCodeOutsideJar(used));
+        referenced -> sharesPackageTreeAndOrigin(referenced, outermost) || isUserCodeOutsideJar(referenced));
   }
 
   private static boolean isInPackageTreeOf(String name, Class<?> outermost) {
@@ -47,9 +47,9 @@ public final class OwnClasses {
         || name.startsWith(outermost.getPackageName() + ".");
   }
 
-  private static boolean sharesPackageTreeAndOrigin(Class<?> used, Class<?> outermost) {
-    return isInPackageTreeOf(used.getName(), outermost)
-        && used.getProtectionDomain().equals(outermost.getProtectionDomain());
+  private static boolean sharesPackageTreeAndOrigin(Class<?> referenced, Class<?> outermost) {
+    return isInPackageTreeOf(referenced.getName(), outermost)
+        && referenced.getProtectionDomain().equals(outermost.getProtectionDomain());
   }
 
   /// Whether a class is user code outside a jar. dcore's own modules always count as libraries.
@@ -74,9 +74,9 @@ public final class OwnClasses {
       for (String name : file(found.get(i)).map(OwnClasses::namesIn).orElse(List.of())) {
         if (nameFilter.test(name) && seen.add(name)) {
           try {
-            Class<?> used = Class.forName(name, false, outermost.getClassLoader());
-            if (classFilter.test(used)) {
-              found.add(used);
+            Class<?> referenced = Class.forName(name, false, outermost.getClassLoader());
+            if (classFilter.test(referenced)) {
+              found.add(referenced);
             }
           } catch (ClassNotFoundException | LinkageError _) {
             // A class that cannot be loaded has no state, and never runs.
@@ -90,8 +90,8 @@ public final class OwnClasses {
   private static List<String> namesIn(ClassModel file) {
     List<String> names = new ArrayList<>();
     for (PoolEntry entry : file.constantPool()) {
-      if (entry instanceof ClassEntry used && !used.asSymbol().isArray()) {
-        names.add(used.asInternalName().replace('/', '.'));
+      if (entry instanceof ClassEntry referenced && !referenced.asSymbol().isArray()) {
+        names.add(referenced.asInternalName().replace('/', '.'));
       }
     }
     return names;

@@ -21,13 +21,13 @@ record Place(@Nullable Place outer, @Nullable Field field) {
   /// model checker are omitted.
   String describe() {
     List<String> names = new ArrayList<>();
-    for (Place at = this; at != null && at.field != null; at = at.outer) {
-      Class<?> owner = at.field.getDeclaringClass();
-      if (Shape.isJdk(owner) || isModel(owner)) {
+    for (Place place = this; place != null && place.field != null; place = place.outer) {
+      Class<?> owner = place.field.getDeclaringClass();
+      if (Shape.isJdk(owner) || isCheckerClass(owner)) {
         continue;
       }
-      if (!owner.isHidden() && !at.field.isSynthetic()) {
-        names.addFirst(shortName(owner) + "." + at.field.getName());
+      if (!owner.isHidden() && !place.field.isSynthetic()) {
+        names.addFirst(shortName(owner) + "." + place.field.getName());
       } else if (names.isEmpty()) {
         names.add("a variable captured in " + shortName(owner.getNestHost()));
       }
@@ -39,7 +39,7 @@ record Place(@Nullable Place outer, @Nullable Field field) {
     return chain.startsWith("a variable ") ? chain : "the field " + chain;
   }
 
-  private static boolean isModel(Class<?> type) {
+  private static boolean isCheckerClass(Class<?> type) {
     return type.getPackageName().equals(Place.class.getPackageName())
         && type.getProtectionDomain().equals(Place.class.getProtectionDomain());
   }

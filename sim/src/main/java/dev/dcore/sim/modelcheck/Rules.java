@@ -21,14 +21,17 @@ import org.jspecify.annotations.Nullable;
 /// shortest run that violates it is still found.
 ///
 /// - A step that does nothing except consume a message, a timer or a duplicate is omitted, because
-///   it enables nothing new. If there are goals, such deliveries are kept: a goal can fail because
-///   a message arrived too early and was ignored.
+///   it enables nothing new. If there are goals, such deliveries are kept, because a goal can fail
+///   when a message arrives too early and is ignored.
 /// - Losing a datagram is indistinguishable from never delivering it. So losses are not separate
-///   steps. [#ending] applies them all at once, when nothing else can happen.
-/// - Partial-order reduction: if steps A and B of different nodes commute, both orders end in the
-///   same state. So B is omitted after A if B's node is in a lower group than A's. Every state
-///   remains reachable: among the last steps of all shortest runs to it, the one in the highest
-///   group is never omitted.
+///   steps. [#finalSteps] applies them all at once, when nothing else can happen.
+/// - Partial-order reduction: if two steps of different nodes commute, both orders end in the same
+///   state. So the search takes them only in ascending order of their nodes' groups.
+///
+/// Partial-order reduction loses no state. Consider all shortest runs to a state, and pick the run
+/// whose last step is in the highest group. That step could be omitted only if it commuted with a
+/// preceding step in an even higher group. But swapping the two would give a shortest run that ends
+/// in that higher group, which is a contradiction.
 final class Rules {
   /// The value of `lastGroup` if the last step might not commute with others. It disables
   /// partial-order reduction for the next step.
@@ -43,21 +46,21 @@ final class Rules {
 
   private final Subject subject;
   private final Bounds bounds;
-  private final Assumptions assumed;
+  private final Assumptions assumptions;
   private final boolean reductionsEnabled;
 
-  Rules(Subject subject, Bounds bounds, Effort effort, Assumptions assumed, Nodes nodes) {
+  Rules(Subject subject, Bounds bounds, Effort effort, Assumptions assumptions, Nodes nodes) {
     this.subject = subject;
     this.bounds = bounds;
-    this.assumed = assumed;
+    this.assumptions = assumptions;
     this.reductionsEnabled = effort.independence();
     this.nodes = nodes;
     this.layout = new Layout(bounds.nodes());
     this.symmetry =
         new Symmetry(
-            nodes, layout, (a, b) -> !effort.symmetry() || assumed.apart().contains(List.of(a, b)));
+            nodes, layout, (a, b) -> !effort.symmetry() || assumptions.asymmetricPairs().contains(List.of(a, b)));
     this.judge = new Judge(symmetry, layout, effort.memoryBytes());
-    this.stale = new StaleMessages(nodes, symmetry, assumed.lasting());
+    this.stale = new StaleMessages(nodes, symmetry, assumptions.neverStaleTypes());
     this.histories = new Histories(subject, nodes);
   }
 
@@ -69,26 +72,26 @@ final class Rules {
         + stale.sizeBytes();
   }
 
-  /// Returns every possible beginning of a run. A beginning is a sequence of steps that starts all
-  /// nodes in order. It ends early if a node fails to start.
-  List<List<Edge>> beginnings() {
+  /// Returns all possible sequences of steps that start the nodes, one after another. A sequence
+  /// ends early if a node fails to start.
+  List<List<Edge>> startupSequences() {
     int[] blank = new int[layout.network()];
     Arrays.setAll(blank, i -> i < bounds.nodes() ? i : 0);
-    List<List<Edge>> all = new ArrayList<>();
-    begin(blank, List.of(), all);
-    return all;
+    List<List<Edge>> sequences = new ArrayList<>();
+    startRemainingNodes(blank, List.of(), sequences);
+    return sequences;
   }
 
-  private void begin(int[] state, List<Edge> run, List<List<Edge>> all) {
+  private void startRemainingNodes(int[] state, List<Edge> run, List<List<Edge>> sequences) {
     if (run.size() == bounds.nodes() || (!run.isEmpty() && run.getLast().failure() != null)) {
-      all.add(run);
+      sequences.add(run);
       return;
     }
     List<Edge> starts = new ArrayList<>();
     new Successors(state, NO_GROUP, starts)
         .step(Step.Kind.START, run.size(), Input.START.of(0), -1, 0);
     for (Edge start : starts) {
-      begin(start.next(), Stream.concat(run.stream(), Stream.of(start)).toList(), all);
+      startRemainingNodes(start.next(), Stream.concat(run.stream(), Stream.of(start)).toList(), sequences);
     }
   }
 
@@ -97,18 +100,18 @@ final class Rules {
   /// @param lastGroup the group of the node whose step first reached the state, or [#NO_GROUP]
   void successors(int[] state, int lastGroup, List<Edge> edges) {
     Successors next = new Successors(state, reductionsEnabled ? lastGroup : NO_GROUP, edges);
-    next.messages();
+    next.addMessageSteps();
     for (int node = 0; node < bounds.nodes(); node++) {
-      next.timers(node);
-      next.work(node);
-      next.faults(node);
+      next.addTimerSteps(node);
+      next.addDiskAndClientSteps(node);
+      next.addFaultSteps(node);
     }
   }
 
   /// Returns the step's own failure if it has one, and otherwise the invariant violation in the
   /// resulting state. Returns null if there is neither.
   @Nullable Failure violation(Edge edge) {
-    if (edge.failure() != null || assumed.globalsChange()) {
+    if (edge.failure() != null || assumptions.globalsChange()) {
       return edge.failure();
     }
     Judgement judgement = judge.of(edge.next());
@@ -119,7 +122,7 @@ final class Rules {
   /// The search initially assumes that global variables keep their initial state, whose id is 0. If
   /// they have changed, this throws so that the search restarts without that assumption.
   private void requireConstant(int globals) {
-    if (globals != 0 && !assumed.globalsChange()) {
+    if (globals != 0 && !assumptions.globalsChange()) {
       throw new Refuted(Assumptions::withChangingGlobals);
     }
   }
@@ -127,47 +130,47 @@ final class Rules {
   /// Checks whether a run can end in this state, in which case the goals must hold here. If it can,
   /// returns the steps that deliver or lose all remaining messages without changing any node.
   /// Returns null if the run cannot end here, or if goals are not checked.
-  @Nullable List<Edge> ending(int[] state) {
+  @Nullable List<Edge> finalSteps(int[] state) {
     boolean clientsDone = subject.clients == null || operations(state) == bounds.operations();
     if (!checksGoals() || !clientsDone) {
       return null;
     }
     for (int node = 0; node < bounds.nodes(); node++) {
       Local local = nodes.local(state[node]);
-      Local.Offers offers = local.offers();
-      if (!offers.up()
+      Local.Status status = local.status();
+      if (!status.up()
           || local.dead() != 0
-          || !offers.timers().isEmpty()
-          || !offers.saves().isEmpty()) {
+          || !status.timers().isEmpty()
+          || !status.saves().isEmpty()) {
         return null;
       }
     }
-    List<Edge> ending = new ArrayList<>();
+    List<Edge> finalSteps = new ArrayList<>();
     int losses = state[layout.losses()];
     for (int messageIndex = layout.network(); messageIndex < state.length; messageIndex++) {
-      int number = state[messageIndex] >> 1;
-      int to = nodes.message(number).to();
-      if (!reductionsEnabled || nodes.message(number).stream()) {
+      int messageId = state[messageIndex] >> 1;
+      int to = nodes.message(messageId).to();
+      if (!reductionsEnabled || nodes.message(messageId).stream()) {
         return null;
       }
       Move.Cause cause =
-          new Move.Cause(state[to], Input.RECEIVE.of(number), 0, state[layout.globals()]);
+          new Move.Cause(state[to], Input.RECEIVE.of(messageId), 0, state[layout.globals()]);
       Move idle =
           Stream.of(symmetry.moves(cause)).filter(it -> it.isIdle(cause)).findFirst().orElse(null);
       if (idle != null) {
-        ending.add(new Edge(Step.Kind.DELIVERY, to, number, cause, idle, state, false, null));
+        finalSteps.add(new Edge(Step.Kind.DELIVERY, to, messageId, cause, idle, state, false, null));
       } else if (++losses <= bounds.losses()) {
-        ending.add(new Edge(Step.Kind.LOSS, to, number, null, null, state, false, null));
+        finalSteps.add(new Edge(Step.Kind.LOSS, to, messageId, null, null, state, false, null));
       } else {
         return null;
       }
     }
-    return ending;
+    return finalSteps;
   }
 
   /// Goals are not checked if clocks are modelled: time can always pass, so no state is final.
   private boolean checksGoals() {
-    return !subject.goals.isEmpty() && !assumed.timed();
+    return !subject.goals.isEmpty() && !assumptions.timed();
   }
 
   private int operations(int[] state) {
@@ -186,21 +189,22 @@ final class Rules {
       this.edges = edges;
     }
 
-    void messages() {
+    void addMessageSteps() {
       int previous = Integer.MIN_VALUE;
       for (int messageIndex = layout.network(); messageIndex < state.length; messageIndex++) {
         int rank = layout.rank(state[messageIndex], nodes);
+        // Only the first message of a stream can be delivered, and equal datagrams need one step.
         if (rank == previous) {
           continue;
         }
         previous = rank;
-        int number = state[messageIndex] >> 1;
-        Message message = nodes.message(number);
+        int messageId = state[messageIndex] >> 1;
+        Message message = nodes.message(messageId);
         int to = message.to();
-        if (offers(to).up()) {
-          step(Step.Kind.DELIVERY, to, Input.RECEIVE.of(number), messageIndex, time(to));
+        if (status(to).up()) {
+          step(Step.Kind.DELIVERY, to, Input.RECEIVE.of(messageId), messageIndex, time(to));
           if (!message.stream() && state[layout.duplicates()] < bounds.duplicates()) {
-            step(Step.Kind.DUPLICATE, to, Input.RECEIVE.of(number), messageIndex, time(to));
+            step(Step.Kind.DUPLICATE, to, Input.RECEIVE.of(messageId), messageIndex, time(to));
           }
         }
         boolean broken = (state[messageIndex] & 1) != 0;
@@ -209,13 +213,13 @@ final class Rules {
         if (broken || losable) {
           int[] next = copy(messageIndex, 0);
           next[layout.losses()] += broken ? 0 : 1;
-          add(Step.Kind.LOSS, to, number, null, null, next, false);
+          add(Step.Kind.LOSS, to, messageId, null, null, next, false);
         }
       }
     }
 
-    void timers(int node) {
-      List<ModelTimers.Due> timers = offers(node).timers();
+    void addTimerSteps(int node) {
+      List<ModelTimers.Due> timers = status(node).timers();
       for (int index = 0; index < timers.size(); index++) {
         ModelTimers.Due due = timers.get(index);
         if ((due.counted() && state[layout.fired(node)] == bounds.timers())
@@ -223,7 +227,7 @@ final class Rules {
                 && due.deadlineNanos() > firstDeadlineNanos())) {
           continue;
         }
-        boolean advances = assumed.timed() && due.deadlineNanos() > nodes.clocks.nanos(time(node));
+        boolean advances = assumptions.timed() && due.deadlineNanos() > nodes.clocks.nanos(time(node));
         int time = advances ? nodes.clocks.time(due.deadlineNanos()) : time(node);
         step(Step.Kind.TIMER, node, Input.FIRE.of(index), -1, time);
       }
@@ -232,22 +236,22 @@ final class Rules {
     private long firstDeadlineNanos() {
       long first = Long.MAX_VALUE;
       for (int node = 0; node < bounds.nodes(); node++) {
-        for (ModelTimers.Due due : offers(node).timers()) {
+        for (ModelTimers.Due due : status(node).timers()) {
           first = Math.min(first, due.deadlineNanos());
         }
       }
       return first;
     }
 
-    void work(int node) {
-      for (int index : offers(node).saves()) {
+    void addDiskAndClientSteps(int node) {
+      for (int index : status(node).saves()) {
         step(Step.Kind.SAVE, node, Input.SAVE.of(index), -1, time(node));
       }
       Subject.Clients clients = subject.clients;
-      if (clients != null && offers(node).up() && operations(state) < bounds.operations()) {
+      if (clients != null && status(node).up() && operations(state) < bounds.operations()) {
         int waiting = 0;
         for (int each = 0; each < bounds.nodes(); each++) {
-          waiting += offers(each).operations();
+          waiting += status(each).operations();
         }
         if (waiting < clients.count()) {
           step(Step.Kind.QUESTION, node, Input.ASK.of(operations(state)), -1, time(node));
@@ -255,9 +259,9 @@ final class Rules {
       }
     }
 
-    void faults(int node) {
-      if (!offers(node).up()) {
-        step(Step.Kind.RESTART, node, Input.START.of(0), -1, later(node, Clocks.RESTART_NANOS));
+    void addFaultSteps(int node) {
+      if (!status(node).up()) {
+        step(Step.Kind.RESTART, node, Input.START.of(0), -1, timeAfter(node, Clocks.RESTART_NANOS));
       } else if (state[layout.crashes()] < bounds.crashes()) {
         step(Step.Kind.CRASH, node, Input.CRASH.of(0), -1, time(node));
       }
@@ -265,16 +269,17 @@ final class Rules {
         if ((nodes.local(state[node]).dead() & (1 << peer)) != 0) {
           step(Step.Kind.REVIVAL, node, Input.JUDGE.of(peer), -1, time(node));
         } else if (peer != node
-            && offers(node).up()
+            && status(node).up()
             && state[layout.suspicions()] < bounds.suspicions()) {
           step(Step.Kind.SUSPICION, node, Input.JUDGE.of(peer), -1, time(node));
         }
       }
+      // If all nodes share one clock, pausing node 0 covers them all.
       boolean ownClock = node == 0 || bounds.time() == Bounds.Time.FREE;
-      if (assumed.timed() && ownClock && state[layout.pauses()] < bounds.pauses()) {
+      if (assumptions.timed() && ownClock && state[layout.pauses()] < bounds.pauses()) {
         int[] next = state.clone();
         next[layout.pauses()]++;
-        setTime(next, node, later(node, Clocks.PAUSE_NANOS));
+        setTime(next, node, timeAfter(node, Clocks.PAUSE_NANOS));
         add(Step.Kind.PAUSE, node, -1, null, null, next, false);
       }
     }
@@ -288,11 +293,11 @@ final class Rules {
       boolean mayCommute = mayCommute(kind, node, time);
       // Never omit a delivery whose sender is in the group that took the last step. That step may
       // have sent the message, in which case the two steps cannot be swapped.
-      boolean omitted =
+      boolean outOfOrder =
           mayCommute
               && symmetry.group(node) < lastGroup
               && (message < 0 || symmetry.group(nodes.message(message).from()) != lastGroup);
-      boolean removable =
+      boolean omitIfIdle =
           kind == Step.Kind.DELIVERY
               ? !nodes.message(message).stream() && !checksGoals()
               : kind == Step.Kind.TIMER || kind == Step.Kind.DUPLICATE;
@@ -306,24 +311,24 @@ final class Rules {
         }
         requireConstant(move.globals());
         boolean commutes = mayCommute && move.events().isEmpty();
-        boolean idle = reductionsEnabled && removable && time == time(node) && move.isIdle(cause);
+        boolean idle = reductionsEnabled && omitIfIdle && time == time(node) && move.isIdle(cause);
         // Duplicating a datagram has no effect if its receiver ignores it from now on.
         idle |= kind == Step.Kind.DUPLICATE && isStale(move.local(), message);
-        if (!idle && !(omitted && commutes)) {
+        if (!idle && !(outOfOrder && commutes)) {
           add(
               kind,
               node,
               message,
               cause,
               move,
-              after(kind, node, cause, move, messageIndex),
+              nextState(kind, node, cause, move, messageIndex),
               commutes);
         }
       }
     }
 
     private boolean mayCommute(Step.Kind kind, int node, int time) {
-      if (assumed.globalsChange()) {
+      if (assumptions.globalsChange()) {
         return false;
       }
       boolean privateTime =
@@ -334,7 +339,7 @@ final class Rules {
           || (kind == Step.Kind.TIMER && privateTime);
     }
 
-    private int[] after(Step.Kind kind, int node, Move.Cause cause, Move move, int messageIndex) {
+    private int[] nextState(Step.Kind kind, int node, Move.Cause cause, Move move, int messageIndex) {
       int[] sent = move.sent();
       int[] next = copy(kind == Step.Kind.DELIVERY ? messageIndex : -1, sent.length);
       next[node] = move.local();
@@ -342,7 +347,7 @@ final class Rules {
       setTime(next, node, cause.time());
       for (int i = 0; i < sent.length; i++) {
         Message message = nodes.message(sent[i]);
-        boolean broken = message.stream() && kind != Step.Kind.START && !offers(message.to()).up();
+        boolean broken = message.stream() && kind != Step.Kind.START && !status(message.to()).up();
         next[next.length - sent.length + i] = sent[i] << 1 | (broken ? 1 : 0);
       }
       layout.sort(next, next.length - sent.length, nodes);
@@ -353,7 +358,7 @@ final class Rules {
         case DUPLICATE -> next[layout.duplicates()]++;
         case SUSPICION -> next[layout.suspicions()]++;
         case TIMER -> {
-          boolean counted = offers(node).timers().get(Input.argument(cause.input())).counted();
+          boolean counted = status(node).timers().get(Input.argument(cause.input())).counted();
           next[layout.fired(node)] += counted ? 1 : 0;
         }
         case CRASH -> {
@@ -370,10 +375,10 @@ final class Rules {
     private int[] withoutStale(int[] next, int node) {
       int length = layout.network();
       for (int messageIndex = length; messageIndex < next.length; messageIndex++) {
-        int number = next[messageIndex] >> 1;
-        Message message = nodes.message(number);
+        int messageId = next[messageIndex] >> 1;
+        Message message = nodes.message(messageId);
         if ((message.to() != node && message.from() != node)
-            || !isStale(next[message.to()], number)) {
+            || !isStale(next[message.to()], messageId)) {
           next[length++] = next[messageIndex];
         }
       }
@@ -381,7 +386,7 @@ final class Rules {
     }
 
     private boolean isStale(int local, int message) {
-      return reductionsEnabled && !assumed.globalsChange() && stale.isStale(local, message);
+      return reductionsEnabled && !assumptions.globalsChange() && stale.isStale(local, message);
     }
 
     /// Marks the stream messages from or to a crashed node as broken. Each may be lost, or still
@@ -405,7 +410,7 @@ final class Rules {
         boolean commutes) {
       Failure failure = histories.failure(next[layout.history()]);
       boolean allStarted = kind != Step.Kind.START || node == bounds.nodes() - 1;
-      if (failure == null && assumed.globalsChange() && allStarted) {
+      if (failure == null && assumptions.globalsChange() && allStarted) {
         // Evaluating a property may update a global variable in which the property remembers
         // earlier states. So the evaluation must be part of the step.
         Judgement judgement = judge.of(next);
@@ -415,13 +420,13 @@ final class Rules {
       edges.add(new Edge(kind, node, message, cause, move, next, commutes, failure));
     }
 
-    /// Copies the state, removes the entry at `messageIndex` unless that is -1, and appends `more`
+    /// Copies the state, removes the entry at `messageIndex` unless that is -1, and appends `extraEntries`
     /// empty entries.
-    private int[] copy(int messageIndex, int more) {
+    private int[] copy(int messageIndex, int extraEntries) {
       if (messageIndex < 0) {
-        return Arrays.copyOf(state, state.length + more);
+        return Arrays.copyOf(state, state.length + extraEntries);
       }
-      int[] next = Arrays.copyOf(state, state.length - 1 + more);
+      int[] next = Arrays.copyOf(state, state.length - 1 + extraEntries);
       System.arraycopy(
           state, messageIndex + 1, next, messageIndex, state.length - messageIndex - 1);
       return next;
@@ -435,8 +440,8 @@ final class Rules {
       }
     }
 
-    private int later(int node, long nanos) {
-      return assumed.timed() ? nodes.clocks.time(nodes.clocks.nanos(time(node)) + nanos) : 0;
+    private int timeAfter(int node, long nanos) {
+      return assumptions.timed() ? nodes.clocks.time(nodes.clocks.nanos(time(node)) + nanos) : 0;
     }
 
     private int time(int node) {
@@ -444,8 +449,8 @@ final class Rules {
     }
 
     // Returns whether the node is up, and its pending timers, disk writes and client operations.
-    private Local.Offers offers(int node) {
-      return nodes.local(state[node]).offers();
+    private Local.Status status(int node) {
+      return nodes.local(state[node]).status();
     }
   }
 }

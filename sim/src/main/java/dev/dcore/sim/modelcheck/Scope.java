@@ -18,28 +18,30 @@ final class Scope {
 
   /// Replaces each bound that is set to `AUTO` with a concrete value, based on the faults that the
   /// protocol claims to tolerate.
-  static Bounds resolve(Bounds given, Set<FaultKind> faults) {
-    Bounds.Time time = given.time();
+  static Bounds resolve(Bounds requested, Set<FaultKind> faults) {
+    Bounds.Time time = requested.time();
     if (time == Bounds.Time.AUTO) {
       time = faults.contains(FaultKind.SUSPEND) ? Bounds.Time.FREE : Bounds.Time.SHARED;
     }
-    return given
-        .withCrashes(resolve(given.crashes(), CRASHES, faults))
-        .withLosses(resolve(given.losses(), LOSSES, faults))
-        .withDuplicates(resolve(given.duplicates(), List.of(FaultKind.DUPLICATION), faults))
-        .withPauses(time == Bounds.Time.PUNCTUAL ? 0 : given.pauses())
+    return requested
+        .withCrashes(resolve(requested.crashes(), CRASHES, faults))
+        .withLosses(resolve(requested.losses(), LOSSES, faults))
+        .withDuplicates(resolve(requested.duplicates(), List.of(FaultKind.DUPLICATION), faults))
+        .withPauses(time == Bounds.Time.PUNCTUAL ? 0 : requested.pauses())
         .withTime(time);
   }
 
-  private static int resolve(int given, List<FaultKind> kinds, Set<FaultKind> faults) {
-    if (given != Bounds.AUTO) {
-      return given;
+  private static int resolve(int requested, List<FaultKind> kinds, Set<FaultKind> faults) {
+    if (requested != Bounds.AUTO) {
+      return requested;
     }
     return Collections.disjoint(kinds, faults) ? 0 : 1;
   }
 
-  /// Returns phrases that state the limits of the check. `turn` is the environment in which the
-  /// nodes' steps ran, and records how they used clocks and random draws.
+  /// Returns phrases that state the limits of the check.
+  ///
+  /// @param turn the environment in which the nodes' steps ran. It has recorded how they used
+  ///   clocks and random numbers
   static List<String> describe(Bounds bounds, Subject subject, Turn turn) {
     List<String> phrases = new ArrayList<>();
     phrases.add(count(bounds.nodes(), "node", "nodes"));
@@ -62,8 +64,9 @@ final class Scope {
     if (turn.sampled) {
       phrases.add(bounds.draws() + " values per draw");
     }
-    // A step drew 64 random bits, which the checker treats as a unique name.
-    if (turn.named) {
+    // A step drew 64 random bits. The checker assumes that they serve as a unique id, and so tries
+    // only one value.
+    if (turn.drewUniqueId) {
       phrases.add("1 value per draw of 64 bits");
     }
     phrases.add(time(bounds, turn.timed));
@@ -90,7 +93,7 @@ final class Scope {
     };
   }
 
-  private static String count(int number, String one, String many) {
-    return (number == 0 ? "no" : number) + " " + (number == 1 ? one : many);
+  private static String count(int number, String singular, String plural) {
+    return (number == 0 ? "no" : number) + " " + (number == 1 ? singular : plural);
   }
 }

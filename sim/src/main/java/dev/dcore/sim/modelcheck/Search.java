@@ -66,7 +66,7 @@ public final class Search {
   ///
   /// @param code the class that declares the method
   public static void declare(Class<?> code, Runnable simulate) {
-    Confinement.cover(code);
+    Confinement.instrument(code);
     Confinement.run(simulate);
   }
 
@@ -96,7 +96,7 @@ public final class Search {
   /// does not reveal its service's class, so each service is instantiated once.
   private static Globals globals(Subject subject, Bounds bounds) {
     List<Object> roots = subject.close();
-    roots.forEach(root -> Confinement.cover(root.getClass()));
+    roots.forEach(root -> Confinement.instrument(root.getClass()));
     Globals initialGlobals = new Globals(roots, List.of());
     ModelHost host = new ModelHost(new Turn(bounds, false), 0);
     try {
@@ -106,7 +106,7 @@ public final class Search {
     }
     initialGlobals.restore(0);
     List<Class<?>> services = host.services().stream().<Class<?>>map(Object::getClass).toList();
-    services.forEach(Confinement::cover);
+    services.forEach(Confinement::instrument);
     return new Globals(roots, services);
   }
 
@@ -129,7 +129,7 @@ public final class Search {
     List<String> reached = new ArrayList<>();
     List<String> unreached = new ArrayList<>();
     for (int i = 0; i < subject.situations.size(); i++) {
-      (rules.judge.hasReached(i) ? reached : unreached).add(subject.situations.get(i).words());
+      (rules.judge.hasReached(i) ? reached : unreached).add(subject.situations.get(i).description());
     }
     return new CheckResult(
         verdict,
@@ -144,10 +144,10 @@ public final class Search {
   private CheckResult.Verdict await(
       Future<CheckResult.Verdict> search, Consumer<SearchProgress> progress) {
     while (true) {
-      Duration left = effort.time().minus(elapsed());
+      Duration remaining = effort.time().minus(elapsed());
       try {
         return search.get(
-            (left.compareTo(REPORT_PERIOD) < 0 ? left : REPORT_PERIOD).toNanos(),
+            (remaining.compareTo(REPORT_PERIOD) < 0 ? remaining : REPORT_PERIOD).toNanos(),
             TimeUnit.NANOSECONDS);
       } catch (TimeoutException _) {
         if (elapsed().compareTo(effort.time()) >= 0) {
@@ -186,9 +186,9 @@ public final class Search {
       }
       assumptions = refuted.correct(assumptions);
       // Reuse the cached steps, unless clocks have just become part of the state.
-      Nodes known = exploration.rules().nodes;
-      boolean valid = known.turn.timed == assumptions.timed();
-      exploration = explore(valid ? known : new Nodes(subject, globals, bounds, true));
+      Nodes cachedNodes = exploration.rules().nodes;
+      boolean valid = cachedNodes.turn.timed == assumptions.timed();
+      exploration = explore(valid ? cachedNodes : new Nodes(subject, globals, bounds, true));
     }
   }
 

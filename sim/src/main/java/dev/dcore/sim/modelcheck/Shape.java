@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// @param compared the fields that are compared to tell two states apart
 /// @param references all fields that refer to other objects
 /// @param mutable all fields that are not final
-/// @param changes whether an instance has mutable state that affects its fingerprint, not counting
-///   the state of the objects that it refers to
+/// @param changes whether an instance's own elements or compared fields can change. Changes inside
+///   the objects that it refers to do not count
 record Shape(
     int number, Kind kind, Slot[] compared, Slot[] references, Slot[] mutable, boolean changes) {
   /// Marks the model checker's own objects, which a node may refer to but which are not node state.
@@ -211,6 +211,7 @@ record Shape(
         if (isCompared) {
           compared.add(slot);
         }
+        // A size of 0 marks a reference field.
         if (slot.bytes() == 0) {
           references.add(slot);
         }

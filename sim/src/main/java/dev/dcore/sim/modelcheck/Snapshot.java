@@ -32,6 +32,8 @@ final class Snapshot {
     boolean isCurrent();
   }
 
+  /// The saved fields of an object. A slot whose `bytes()` is 0 is a reference, and is saved in
+  /// `references`. Any other slot is a primitive, and is saved in `bits`.
   private record Fields(Object owner, Slot[] slots, @Nullable Object[] references, long[] bits)
       implements Part {
     static Fields of(Object owner, Slot... slots) {
@@ -67,7 +69,7 @@ final class Snapshot {
       return true;
     }
 
-    @SuppressWarnings("ReferenceEquality") // An equal object is not the same part of the graph.
+    @SuppressWarnings("ReferenceEquality") // A snapshot preserves object identity.
     private boolean isCurrent(int i) {
       return slots[i].bytes() == 0
           ? slots[i].reference(owner) == references[i]
@@ -89,7 +91,7 @@ final class Snapshot {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // An equal object is not the same part of the graph.
+    @SuppressWarnings("ReferenceEquality") // A snapshot preserves object identity.
     public boolean isCurrent() {
       return array instanceof Object[] references
           ? Arrays.equals(references, (Object[]) copy, (a, b) -> a == b ? 0 : 1)
@@ -100,32 +102,32 @@ final class Snapshot {
   private final Part[] parts;
   private final long sizeBytes;
 
-  private Snapshot(Writer written) {
-    this.parts = written.parts.toArray(Part[]::new);
-    this.sizeBytes = written.newBytes + (long) Integer.BYTES * parts.length;
+  private Snapshot(Writer writer) {
+    this.parts = writer.parts.toArray(Part[]::new);
+    this.sizeBytes = writer.newBytes + (long) Integer.BYTES * parts.length;
   }
 
   /// Takes a snapshot of everything that is reachable from the roots and static fields.
   ///
-  /// @param foreign the objects that belong to another snapshot. The traversal does not enter them
+  /// @param excluded the objects that belong to another snapshot. The traversal does not enter them
   /// @param latest the most recently saved [Part] of each object. This method reuses a part if its
   ///   object is unchanged, and otherwise replaces it
   static Snapshot of(
       List<?> roots,
       List<Static> statics,
-      Lookup<Object, Integer> foreign,
+      Lookup<Object, Integer> excluded,
       Lookup<Object, Part> latest) {
-    Writer writer = new Writer(foreign, latest);
+    Writer writer = new Writer(excluded, latest);
     for (Static each : statics) {
       writer.parts.add(Fields.of(each.base, each.slot));
       writer.newBytes += PART_BYTES;
       if (each.slot.bytes() == 0) {
-        writer.reach(each.slot.reference(each.base));
+        writer.enqueue(each.slot.reference(each.base));
       }
     }
-    roots.forEach(writer::reach);
-    while (!writer.waiting.isEmpty()) {
-      writer.write(writer.waiting.remove());
+    roots.forEach(writer::enqueue);
+    while (!writer.queue.isEmpty()) {
+      writer.write(writer.queue.remove());
     }
     return new Snapshot(writer);
   }
@@ -152,24 +154,24 @@ final class Snapshot {
   }
 
   private static final class Writer {
-    final Lookup<Object, Integer> foreign;
+    final Lookup<Object, Integer> excluded;
     final Lookup<Object, Part> latest;
     final Lookup<Object, Boolean> seen = Lookup.identity();
-    final Deque<Object> waiting = new ArrayDeque<>();
+    final Deque<Object> queue = new ArrayDeque<>();
     final List<Part> parts = new ArrayList<>();
     long newBytes;
 
-    Writer(Lookup<Object, Integer> foreign, Lookup<Object, Part> latest) {
-      this.foreign = foreign;
+    Writer(Lookup<Object, Integer> excluded, Lookup<Object, Part> latest) {
+      this.excluded = excluded;
       this.latest = latest;
     }
 
-    void reach(@Nullable Object object) {
+    void enqueue(@Nullable Object object) {
       if (object != null
           && Shape.of(object).hasParts()
-          && foreign.get(object) == null
+          && excluded.get(object) == null
           && seen.put(object, true)) {
-        waiting.add(object);
+        queue.add(object);
       }
     }
 
@@ -187,11 +189,11 @@ final class Snapshot {
         parts.add(part);
       }
       for (Slot slot : shape.references()) {
-        reach(slot.reference(object));
+        enqueue(slot.reference(object));
       }
       if (object instanceof Object[] elements) {
         for (Object element : elements) {
-          reach(element);
+          enqueue(element);
         }
       }
     }

@@ -22,8 +22,10 @@ final class StaleMessages {
   /// The estimated size of a table entry.
   private static final int ENTRY_BYTES = 80;
 
-  /// The claim that a node ignores a message in a given state. `local` is the id of the node's
-  /// state, and `message` the id of the message.
+  /// The claim that a node ignores a message in a given state.
+  ///
+  /// @param local the id of the node's state
+  /// @param message the id of the message
   private record Claim(int local, int message) {
     @Override
     public int hashCode() {
@@ -38,26 +40,26 @@ final class StaleMessages {
 
   private final Nodes nodes;
   private final Symmetry symmetry;
-  private final List<Integer> lasting;
+  private final List<Integer> neverStaleTypes;
   private final Lookup<Claim, Boolean> stale = Lookup.concurrent();
   private final Queue<Claim> unverified = new ConcurrentLinkedQueue<>();
 
-  /// `ignored` maps the id of a node state to the messages that the node must ignore in that state.
-  /// `successors` maps the id to the states that can follow it.
+  /// Maps the id of a node state to the messages that the node must ignore in that state.
   private final Table<Set<Integer>> ignored = new Table<>();
 
+  /// Maps the id of a node state to the states that can follow it.
   private final Table<Set<Integer>> successors = new Table<>();
   private int changesRead;
   private final AtomicLong entries = new AtomicLong();
 
   /// Creates the reduction for one search.
   ///
-  /// @param lasting the message types that must never be dropped, because the assumption has
+  /// @param neverStaleTypes the message types that must never be dropped, because the assumption has
   ///   already proved wrong for them
-  StaleMessages(Nodes nodes, Symmetry symmetry, List<Integer> lasting) {
+  StaleMessages(Nodes nodes, Symmetry symmetry, List<Integer> neverStaleTypes) {
     this.nodes = nodes;
     this.symmetry = symmetry;
-    this.lasting = lasting;
+    this.neverStaleTypes = neverStaleTypes;
   }
 
   long sizeBytes() {
@@ -67,18 +69,18 @@ final class StaleMessages {
   /// Returns whether a message may be dropped while its receiver is in this state. Thread-safe.
   boolean isStale(int local, int message) {
     Claim claim = new Claim(local, message);
-    Boolean known = stale.get(claim);
-    if (known == null) {
-      known =
+    Boolean result = stale.get(claim);
+    if (result == null) {
+      result =
           !nodes.message(message).stream()
-              && !lasting.contains(nodes.message(message).type())
-              && nodes.local(local).offers().up()
+              && !neverStaleTypes.contains(nodes.message(message).type())
+              && nodes.local(local).status().up()
               && ignores(claim, symmetry::moves);
-      if (stale.put(claim, known) && known) {
+      if (stale.put(claim, result) && result) {
         unverified.add(claim);
       }
     }
-    return known;
+    return result;
   }
 
   /// Whether delivering the message has no effect. A delivery that uses the clock does not qualify,
@@ -88,7 +90,8 @@ final class StaleMessages {
     return Stream.of(steps.apply(cause)).allMatch(move -> move.isIdle(cause) && !move.usesTime());
   }
 
-  /// Checks all claims against all steps so far. Call it while no thread is exploring.
+  /// Checks that each dropped message would be ignored in every known later state of its receiver.
+  /// Call it while no thread is exploring.
   ///
   /// @throws Refuted if a dropped message could have had an effect
   void verify() {
@@ -107,13 +110,13 @@ final class StaleMessages {
         continue;
       }
       entries.incrementAndGet();
-      if (nodes.local(claim.local).offers().up() && !ignores(claim, nodes::moves)) {
+      if (nodes.local(claim.local).status().up() && !ignores(claim, nodes::moves)) {
         refuted.add(type);
       }
       row(successors, claim.local).forEach(next -> unverified.add(new Claim(next, message)));
     }
     if (!refuted.isEmpty()) {
-      throw new Refuted(assumed -> assumed.withLasting(refuted));
+      throw new Refuted(assumed -> assumed.withNeverStaleTypes(refuted));
     }
   }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// While a property is being evaluated, it can read the nodes through this class. Nodes are indexed
 /// from 0.
 public final class Subject implements Shape.Stateless {
-  record Property(String words, BooleanSupplier holds) {}
+  record Property(String description, BooleanSupplier holds) {}
 
   record Clients(
       int count,
@@ -45,30 +45,30 @@ public final class Subject implements Shape.Stateless {
   boolean linearizable;
 
   /// The nodes that properties may read. Null except while properties are being evaluated.
-  @Nullable List<ModelHost> visible;
+  @Nullable List<ModelHost> readableHosts;
 
   private boolean started;
   private boolean closed;
 
   public void start(List<Service.Factory> factories) {
-    declare(!started, "simulate starts a second cluster");
+    require(!started, "simulate starts a second cluster");
     started = true;
     services.addAll(factories);
   }
 
-  public void always(String words, BooleanSupplier holds) {
+  public void always(String description, BooleanSupplier holds) {
     declare();
-    invariants.add(new Property(words, holds));
+    invariants.add(new Property(description, holds));
   }
 
-  public void sometimes(String words, BooleanSupplier holds) {
+  public void sometimes(String description, BooleanSupplier holds) {
     declare();
-    situations.add(new Property(words, holds));
+    situations.add(new Property(description, holds));
   }
 
-  public void eventually(String words, BooleanSupplier holds) {
+  public void eventually(String description, BooleanSupplier holds) {
     declare();
-    goals.add(new Property(words, holds));
+    goals.add(new Property(description, holds));
   }
 
   /// Adds faults that may occur. Goals that were declared earlier are dropped, because they need
@@ -83,7 +83,7 @@ public final class Subject implements Shape.Stateless {
       int count,
       Function<Choice, ? extends Question<?>> questions,
       SequentialModel<?, ?, ?> model) {
-    declare(clients == null, "simulate starts a second group of clients");
+    require(clients == null, "simulate starts a second group of clients");
     clients = new Clients(count, questions, model);
   }
 
@@ -97,12 +97,12 @@ public final class Subject implements Shape.Stateless {
   ///
   /// @throws NotCheckable if `simulate` has returned
   public void declare() {
-    declare(!closed, "a property or a service controls the cluster");
+    require(!closed, "a property or a service controls the cluster");
   }
 
-  private static void declare(boolean allowed, String problem) {
+  private static void require(boolean allowed, String problem) {
     if (!allowed) {
-      throw new NotCheckable(problem + ", which the search cannot follow");
+      throw new NotCheckable(problem + ", which the model checker does not support");
     }
   }
 
@@ -152,8 +152,8 @@ public final class Subject implements Shape.Stateless {
   }
 
   private ModelHost host(int node) {
-    List<ModelHost> hosts = visible;
-    declare(hosts != null, "the nodes are read outside always, sometimes and eventually");
+    List<ModelHost> hosts = readableHosts;
+    require(hosts != null, "the nodes are read outside always(), sometimes() and eventually()");
     return Objects.requireNonNull(hosts).get(node);
   }
 }

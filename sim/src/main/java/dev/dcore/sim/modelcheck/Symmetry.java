@@ -18,16 +18,20 @@ import org.jspecify.annotations.Nullable;
 /// only one state per orbit is explored. The user does not declare the symmetry: it is assumed, and
 /// verified during the search.
 ///
-/// Node ids inside a state are never rewritten. Instead, the *image* of a node state under a
-/// permutation is defined as the state that the permuted node reaches on the permuted inputs. So
-/// each new step is also run under every permutation, and three conditions are checked:
+/// The *image* of a state or message is its counterpart under a permutation. The checker never
+/// rewrites node ids inside a state, so it finds images by running the protocol. For example, take
+/// the permutation that swaps n1 and n2. If n1 reaches state S on a message from n2, then the image
+/// of S is the state that n2 reaches on the corresponding message from n1.
+///
+/// Each new step is therefore also run under every permutation, and three conditions are checked:
 ///
 /// - The outcomes enable the same inputs, and send corresponding messages.
 /// - Each state and message always has the same images.
 /// - The properties agree on all images.
 ///
-/// If these hold, every permutation is a bisimulation of the explored states. Otherwise the
-/// offending permutation is [Refuted]. In the code, `g` and `h` are indexes of permutations.
+/// If these hold, each explored state behaves exactly like its images (they are bisimilar).
+/// Otherwise this class throws [Refuted], and the search restarts without the offending
+/// permutation. In the code, `g` and `h` are indexes of permutations.
 final class Symmetry {
   /// Maximum number of permutations, enough for five symmetric nodes. Each new step and property
   /// evaluation is repeated once per permutation.
@@ -48,7 +52,7 @@ final class Symmetry {
 
   private final int[][] inverses;
 
-  /// `products[h][g]` is g followed by h.
+  /// `products[h][g]` is the index of the permutation that applies g and then h.
   private final int[][] products;
 
   /// These three tables map the id of a node state, message or global state to the ids of its
@@ -84,10 +88,11 @@ final class Symmetry {
       }
     }
     for (int node = 0; node < layout.nodes(); node++) {
+      // Before a node starts, the id of its state equals its index.
       int unstarted = node;
-      bind(localImages, orbit(g -> permutations[g][unstarted]));
+      recordImages(localImages, orbit(g -> permutations[g][unstarted]));
     }
-    bind(globalImages, orbit(_ -> 0));
+    recordImages(globalImages, orbit(_ -> 0));
   }
 
   /// Partitions the nodes greedily into groups of symmetric nodes. Returns all permutations that
@@ -123,7 +128,7 @@ final class Symmetry {
     return all;
   }
 
-  /// Returns a number that is the same for interchangeable nodes.
+  /// Returns the number of the node's group. All nodes in a group are interchangeable.
   int group(int node) {
     return groupOf[node];
   }
@@ -175,14 +180,14 @@ final class Symmetry {
       require(image.thrown() == null && image.sent().length == move.sent().length, g);
       Local other = nodes.local(image.local());
       require(
-          other.offers().equals(local.offers()) && other.dead() == imageOfSet(local.dead(), g), g);
+          other.status().equals(local.status()) && other.dead() == imageOfSet(local.dead(), g), g);
       require(image.events().equals(move.events()) && image.usesTime() == move.usesTime(), g);
     }
-    bind(localImages, orbit(g -> images.apply(g).local()));
-    bind(globalImages, orbit(g -> images.apply(g).globals()));
+    recordImages(localImages, orbit(g -> images.apply(g).local()));
+    recordImages(globalImages, orbit(g -> images.apply(g).globals()));
     for (int i = 0; i < move.sent().length; i++) {
       int index = i;
-      bind(messageImages, orbit(g -> counterpart(move.sent(), index, images.apply(g).sent(), g)));
+      recordImages(messageImages, orbit(g -> counterpart(move.sent(), index, images.apply(g).sent(), g)));
     }
   }
 
@@ -215,7 +220,7 @@ final class Symmetry {
         require(image.failure() == null && image.reached().equals(judgement.reached()), g);
         globals[g] = image.globals();
       }
-      bind(globalImages, globals);
+      recordImages(globalImages, globals);
     }
     return judgement;
   }
@@ -261,6 +266,7 @@ final class Symmetry {
       image[layout.fired(permutations[g][node])] = state[layout.fired(node)];
     }
     for (int i = layout.network(); i < state.length; i++) {
+      // A network entry is the message's id, shifted left past a one-bit flag.
       image[i] = messageImages.get(state[i] >> 1)[g] << 1 | (state[i] & 1);
     }
     layout.sort(image, layout.network(), nodes);
@@ -297,7 +303,7 @@ final class Symmetry {
 
   /// Records that permutation g maps `orbit[0]` to `orbit[g]`. Also derives and records the images
   /// of the orbit's other members.
-  private synchronized void bind(Table<int[]> table, int[] orbit) {
+  private synchronized void recordImages(Table<int[]> table, int[] orbit) {
     if (Arrays.equals(table.find(orbit[0]), orbit)) {
       return;
     }
@@ -317,10 +323,10 @@ final class Symmetry {
 
   private void require(boolean symmetric, int g) {
     if (!symmetric) {
-      int[] blamed = permutations[g];
+      int[] permutation = permutations[g];
       int node =
-          IntStream.range(0, blamed.length).filter(i -> blamed[i] != i).findFirst().orElseThrow();
-      throw new Refuted(assumed -> assumed.withApart(node, blamed[node]));
+          IntStream.range(0, permutation.length).filter(i -> permutation[i] != i).findFirst().orElseThrow();
+      throw new Refuted(assumed -> assumed.withAsymmetricPair(node, permutation[node]));
     }
   }
 }

@@ -4,8 +4,9 @@ import dev.dcore.kernel.base.Invariant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A growable array. Reads take no lock, so a reader must have obtained its index from the writer
-/// through some other synchronization.
+/// A growable array with synchronized writes and lock-free reads. To be sure of seeing a row, a
+/// reader must learn its index in a thread-safe way, for example from a concurrent map that the
+/// writer updates after [#set].
 final class Table<T> {
   private volatile @Nullable Object[] rows = new Object[16];
 
@@ -16,7 +17,7 @@ final class Table<T> {
   }
 
   T get(int index) {
-    return Invariant.present(find(index), "a number is used after it is assigned");
+    return Invariant.present(find(index), "the table has no row at this index");
   }
 
   synchronized void set(int index, T row) {

@@ -31,7 +31,7 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
   final List<Answer> answers = new ArrayList<>();
 
   /// The request that a client has made in this step, if any.
-  @Nullable Object asked;
+  @Nullable Object request;
 
   /// Whether this step has read the clock or set a deadline.
   boolean usesTime;
@@ -44,13 +44,13 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
 
   /// Whether any step has asked for 64 random bits. Such a value is assumed to serve as a unique
   /// id.
-  volatile boolean named;
+  volatile boolean drewUniqueId;
 
   /// Whether the `eventually` properties were evaluated in any state.
   volatile boolean goalsJudged;
 
   /// Supplies unique values for the 64-bit draws of the current node.
-  LongSupplier names = () -> 0;
+  LongSupplier uniqueIds = () -> 0;
 
   /// Whether a step is being replayed to describe it in a counterexample.
   boolean narrating;
@@ -59,7 +59,7 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
 
   /// A detail for this step's description in a counterexample, such as the name of the timer that
   /// fired.
-  @Nullable String what;
+  @Nullable String detail;
 
   private final int valuesMax;
 
@@ -67,7 +67,7 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
   private final int[] taken = new int[DRAWS_MAX];
 
   private final int[] options = new int[DRAWS_MAX];
-  private int choices;
+  private int choiceCount;
 
   Turn(Bounds bounds, boolean timed) {
     this.timed = timed;
@@ -82,18 +82,18 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
   void begin(int[] script) {
     Arrays.fill(taken, 0);
     System.arraycopy(script, 0, taken, 0, script.length);
-    choices = 0;
+    choiceCount = 0;
     sent.clear();
     answers.clear();
     notes.clear();
-    asked = null;
+    request = null;
     usesTime = false;
-    what = null;
+    detail = null;
   }
 
   /// Returns the script of the step's next outcome, or null after the last.
   int @Nullable [] nextScript() {
-    for (int last = choices - 1; last >= 0; last--) {
+    for (int last = choiceCount - 1; last >= 0; last--) {
       if (taken[last] + 1 < options[last]) {
         int[] script = Arrays.copyOf(taken, last + 1);
         script[last]++;
@@ -105,11 +105,11 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
 
   /// Makes a nondeterministic choice below `count`. Each value occurs in some outcome of the step.
   int choose(int count) {
-    if (choices == DRAWS_MAX) {
+    if (choiceCount == DRAWS_MAX) {
       throw new NotCheckable("one step makes more than " + DRAWS_MAX + " random draws");
     }
-    options[choices] = count;
-    return taken[choices++];
+    options[choiceCount] = count;
+    return taken[choiceCount++];
   }
 
   void note(Supplier<String> note) {
@@ -123,12 +123,12 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
     return this;
   }
 
-  /// Supplies a 64-bit draw. Such draws usually serve as unique ids, so the search tries a single
-  /// value that differs from all others.
+  /// Supplies a 64-bit draw, ignoring the generator's own value `drawn`. Such draws usually serve
+  /// as unique ids, so the search tries only one value, which no other draw returns.
   @Override
   public long settle(long ordinal, long drawn, long lowest) {
-    named = true;
-    return names.getAsLong();
+    drewUniqueId = true;
+    return uniqueIds.getAsLong();
   }
 
   /// Supplies a random value between `lowest` and `highest`, inclusive. If there are too many
@@ -136,15 +136,15 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
   @Override
   public long settle(long ordinal, long drawn, long lowest, long highest) {
     BigInteger span = BigInteger.valueOf(highest).subtract(BigInteger.valueOf(lowest));
-    int gaps = span.min(BigInteger.valueOf(valuesMax - 1L)).intValue();
-    if (gaps == 0) {
+    int intervals = span.min(BigInteger.valueOf(valuesMax - 1L)).intValue();
+    if (intervals == 0) {
       return lowest;
     }
-    if (span.compareTo(BigInteger.valueOf(gaps)) > 0) {
+    if (span.compareTo(BigInteger.valueOf(intervals)) > 0) {
       sampled = true;
     }
-    BigInteger scaledOffset = span.multiply(BigInteger.valueOf(choose(gaps + 1)));
-    long value = lowest + scaledOffset.divide(BigInteger.valueOf(gaps)).longValue();
+    BigInteger scaledOffset = span.multiply(BigInteger.valueOf(choose(intervals + 1)));
+    long value = lowest + scaledOffset.divide(BigInteger.valueOf(intervals)).longValue();
     note(() -> "draws " + value);
     return value;
   }

@@ -44,7 +44,7 @@ final class Visited {
 
   /// Receives the states of a level.
   interface Reader {
-    /// @return whether to continue
+    /// Processes one state, and returns whether to continue with the next.
     boolean read(long address, int[] state, int group);
   }
 
@@ -88,7 +88,7 @@ final class Visited {
       buffer.add(number);
     }
     if (buffer.length() > STATE_BYTES_MAX) {
-      throw new NotCheckable("the messages in flight multiply endlessly: bound the depth");
+      throw new NotCheckable("the number of messages in flight keeps growing: limit the search depth");
     }
     long hash = buffer.hash();
     long header = (long) buffer.length() << 48 | parent << 8 | (group & 0xFF);
@@ -159,7 +159,7 @@ final class Visited {
       int mask = index.length - 1;
       int slot = hash & mask;
       for (; index[slot] != 0; slot = (slot + 1) & mask) {
-        if ((int) (index[slot] >>> Integer.SIZE) == hash && holds((int) index[slot] - 1, state)) {
+        if ((int) (index[slot] >>> Integer.SIZE) == hash && matches((int) index[slot] - 1, state)) {
           return false;
         }
       }
@@ -172,7 +172,7 @@ final class Visited {
       return true;
     }
 
-    private boolean holds(int offset, Packed state) {
+    private boolean matches(int offset, Packed state) {
       int from = offset + HEADER_BYTES;
       int to = from + length((long) HEADER.get(log, offset));
       return Arrays.equals(log, from, to, state.bytes(), 0, state.length());

@@ -19,8 +19,8 @@ public final class TraceHash implements TraceFields {
   }
 
   /// Adds an event of the simulated environment to the hash.
-  public void fact(long what, long nowNanos) {
-    hash = Mix.combine(hash, what ^ (nowNanos << 16));
+  public void fact(long value, long nowNanos) {
+    hash = Mix.combine(hash, value ^ (nowNanos << 16));
   }
 
   @Override

@@ -31,7 +31,7 @@ public final class DirectFiles {
   }
 
   public Open findOrCreate(String name) {
-    return open(disk.names().findOrMake(name));
+    return open(disk.names().findOrCreate(name));
   }
 
   private Open open(SimFile file) {
@@ -146,7 +146,7 @@ public final class DirectFiles {
     /// Writes, subject to fault injection. A failed write may be partly applied.
     public void writeOrFail(long offset, byte[] bytes) throws IOException {
       boolean fails = fails(DiskFault.WRITE_FAILED);
-      write(offset, fails ? Arrays.copyOf(bytes, disk.injector().partOf("", bytes.length)) : bytes);
+      write(offset, fails ? Arrays.copyOf(bytes, disk.injector().partialWriteBytes("", bytes.length)) : bytes);
       if (fails) {
         throw new IOException("Input/output error");
       }
@@ -156,7 +156,7 @@ public final class DirectFiles {
     /// be durable.
     public void syncOrFail() throws IOException {
       if (disk.injector().syncFails("")) {
-        int dropped = file.failSync(disk.nextOrdinal(), disk.injector().kept());
+        int dropped = file.failSync(disk.nextOrdinal(), disk.injector().survivesFailedSync());
         disk.counts().add(DiskFault.CHANGE_DROPPED, dropped);
         throw new IOException("Input/output error");
       }

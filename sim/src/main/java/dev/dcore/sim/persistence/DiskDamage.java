@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// that the storage reports.
 @Internal
 public final class DiskDamage {
-  /// An injected corruption.
+  /// Describes a corruption that has been injected.
   ///
   /// @param offset the first byte that may differ
   /// @param bytes the number of bytes that may differ
@@ -39,7 +39,7 @@ public final class DiskDamage {
     this.counts = counts;
   }
 
-  /// A byte of a file.
+  /// The position of a byte in a file.
   public record Place(String file, int offset) {}
 
   /// Picks a random byte in a random non-empty file, ignoring the file's trailing zeros.
@@ -60,9 +60,9 @@ public final class DiskDamage {
   /// Flips the bits of `mask` in one byte.
   public Done flip(String name, long offset, int mask) {
     SimFile file = file(name);
-    Invariant.check(offset >= 0 && offset < file.length(), "the byte lies in the file");
-    file.each(bytes -> bytes.flip(offset, mask));
-    return done(DiskFault.BIT_FLIPPED, name, offset, 1);
+    Invariant.check(offset >= 0 && offset < file.length(), "the offset is outside the file");
+    file.corrupt(bytes -> bytes.flip(offset, mask));
+    return recordDamage(DiskFault.BIT_FLIPPED, name, offset, 1);
   }
 
   /// Overwrites a sector with zeros.
@@ -87,7 +87,7 @@ public final class DiskDamage {
     write(name, second, firstContent);
     long low = Math.min(first, second) * sectorBytes;
     long high = (Math.max(first, second) + 1) * sectorBytes;
-    return done(DiskFault.SECTORS_SWAPPED, name, low, (int) (high - low));
+    return recordDamage(DiskFault.SECTORS_SWAPPED, name, low, (int) (high - low));
   }
 
   /// Truncates a file, as a file system repair or an interrupted copy might.
@@ -96,9 +96,9 @@ public final class DiskDamage {
   public Done cut(String name, long length) {
     SimFile file = file(name);
     int lost = Math.toIntExact(file.length() - length);
-    Invariant.check(length >= 0 && lost > 0, "the cut lies in the file");
-    file.each(bytes -> bytes.resize(length));
-    return done(DiskFault.LENGTH_LOST, name, length, lost);
+    Invariant.check(length >= 0 && lost > 0, "the new length must be at least 0 and below the current length");
+    file.corrupt(bytes -> bytes.resize(length));
+    return recordDamage(DiskFault.LENGTH_LOST, name, length, lost);
   }
 
   /// Makes reads of a sector fail until it is overwritten.
@@ -120,7 +120,7 @@ public final class DiskDamage {
     long sector = at / sectorBytes;
     long otherSector = place.below(sectors(name));
     byte[] originalContent = content(name);
-    Done done =
+    Done damage =
         switch (fault) {
           case SECTOR_ZEROED -> zero(name, sector);
           case SECTOR_DUPLICATED -> duplicate(name, otherSector, sector);
@@ -129,11 +129,11 @@ public final class DiskDamage {
               misdirect(otherFile, place.below(sectors(otherFile)), name, sector);
           default -> flip(name, at, 1 << place.below(Byte.SIZE));
         };
-    return Arrays.equals(originalContent, content(name)) ? null : done;
+    return Arrays.equals(originalContent, content(name)) ? null : damage;
   }
 
   private Done put(DiskFault fault, String name, long sector, byte[] bytes) {
-    return done(fault, name, sector * sectorBytes, write(name, sector, bytes));
+    return recordDamage(fault, name, sector * sectorBytes, write(name, sector, bytes));
   }
 
   /// Overwrites a sector without extending the file, and returns the number of bytes written.
@@ -141,8 +141,8 @@ public final class DiskDamage {
     SimFile file = file(name);
     long offset = sector * sectorBytes;
     int count = (int) Math.min(sectorBytes, file.length() - offset);
-    Invariant.check(count > 0, "the sector lies in the file");
-    file.each(content -> content.write(offset, bytes, 0, count));
+    Invariant.check(count > 0, "the sector is beyond the end of the file");
+    file.corrupt(content -> content.write(offset, bytes, 0, count));
     return count;
   }
 
@@ -158,12 +158,12 @@ public final class DiskDamage {
     return file(name).read(0, (int) file(name).length());
   }
 
-  private Done done(DiskFault fault, String name, long offset, int bytes) {
+  private Done recordDamage(DiskFault fault, String name, long offset, int bytes) {
     counts.add(fault);
     return new Done(fault, name, offset, bytes);
   }
 
   private SimFile file(String name) {
-    return Invariant.present(directory.find(name), "there is a file " + name);
+    return Invariant.present(directory.find(name), "no such file: " + name);
   }
 }

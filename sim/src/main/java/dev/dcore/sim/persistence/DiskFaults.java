@@ -31,7 +31,7 @@ public record DiskFaults(
 
   public DiskFaults {
     for (double each : new double[] {readFails, writeFails, syncFails, stalls, misdirected, rots}) {
-      Invariant.check(each >= 0 && each <= 1, "a probability lies between 0 and 1");
+      Invariant.check(each >= 0 && each <= 1, "a probability must be between 0 and 1");
     }
   }
 

@@ -18,7 +18,7 @@ final class FaultInjector {
   private final Choice stall;
   private final Choice failure;
   private final Choice partial;
-  private final Choice kept;
+  private final Choice survivesFailedSync;
   private final Choice rot;
   private final Choice place;
   private final DiskCounts counts;
@@ -34,7 +34,7 @@ final class FaultInjector {
     this.stall = choices.choice("stalls");
     this.failure = choices.choice("operation-fails");
     this.partial = choices.choice("failed-write-done");
-    this.kept = choices.choice("failed-sync-kept");
+    this.survivesFailedSync = choices.choice("failed-sync-kept");
     this.rot = choices.choice("rots");
     this.place = choices.choice("rot-place");
     this.counts = counts;
@@ -91,13 +91,13 @@ final class FaultInjector {
   }
 
   /// Randomly decides how many bytes of a failing write are applied.
-  int partOf(String name, int bytes) {
+  int partialWriteBytes(String name, int bytes) {
     return broken.contains(name) ? 0 : partial.below(bytes + 1);
   }
 
   /// Returns the random stream that decides whether a change survives a failed sync.
-  Choice kept() {
-    return kept;
+  Choice survivesFailedSync() {
+    return survivesFailedSync;
   }
 
   /// Randomly decides whether a sync writes a sector to the wrong place.

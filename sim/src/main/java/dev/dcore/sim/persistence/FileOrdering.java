@@ -21,32 +21,32 @@ final class FileOrdering {
   private static final int NAMES_MAX = 64;
 
   /// The times at which a file's last transfer and last sync end. A barrier counts as both.
-  private record Lane(long transfersEndNanos, long syncsEndNanos) {
-    static final Lane FREE = new Lane(0, 0);
+  private record BusyUntil(long transfersEndNanos, long syncsEndNanos) {
+    static final BusyUntil FREE = new BusyUntil(0, 0);
 
     long endNanos() {
       return Math.max(transfersEndNanos, syncsEndNanos);
     }
   }
 
-  private final Map<String, Lane> lanes = new TreeMap<>();
+  private final Map<String, BusyUntil> busyByFile = new TreeMap<>();
 
   /// Returns the earliest time at which an operation of this kind may start on the named file.
   long beginNanos(Kind kind, String name, long nowNanos) {
-    Lane lane = lanes.getOrDefault(name, Lane.FREE);
-    return Math.max(nowNanos, kind == Kind.TRANSFER ? lane.transfersEndNanos : lane.endNanos());
+    BusyUntil busy = busyByFile.getOrDefault(name, BusyUntil.FREE);
+    return Math.max(nowNanos, kind == Kind.TRANSFER ? busy.transfersEndNanos : busy.endNanos());
   }
 
   /// Records that an operation keeps the named file busy until `untilNanos`.
   void occupy(Kind kind, String name, long untilNanos, long nowNanos) {
-    Lane lane = lanes.getOrDefault(name, Lane.FREE);
-    lanes.put(
+    BusyUntil busy = busyByFile.getOrDefault(name, BusyUntil.FREE);
+    busyByFile.put(
         name,
-        new Lane(
-            kind == Kind.SYNC ? lane.transfersEndNanos : untilNanos,
-            kind == Kind.TRANSFER ? lane.syncsEndNanos : untilNanos));
-    if (lanes.size() > NAMES_MAX) {
-      lanes.values().removeIf(each -> each.endNanos() <= nowNanos);
+        new BusyUntil(
+            kind == Kind.SYNC ? busy.transfersEndNanos : untilNanos,
+            kind == Kind.TRANSFER ? busy.syncsEndNanos : untilNanos));
+    if (busyByFile.size() > NAMES_MAX) {
+      busyByFile.values().removeIf(each -> each.endNanos() <= nowNanos);
     }
   }
 }

@@ -5,9 +5,9 @@ import dev.dcore.kernel.annotations.Internal;
 /// Decides which unsynced changes survive a power loss. [SimDisk] consults it for each change to a
 /// file, in the order in which the changes were made.
 ///
-/// A sector that loses one change also loses all later ones, because the disk can only hold a
-/// version of the sector that once existed. Apart from that, the decisions for sectors, file
-/// lengths and file names are independent.
+/// If one write to a sector is lost, all later writes to that sector are lost too, because the disk
+/// can only hold a version of the sector that once existed. Apart from that, the decisions for
+/// sectors, file lengths and file names are independent.
 @Internal
 public interface PowerLoss {
   /// The part of one write that falls into one sector.
@@ -29,10 +29,10 @@ public interface PowerLoss {
   /// Whether the creation, renaming or deletion of this name survives.
   boolean nameKept(String file);
 
-  /// Decides the fate of an operation in flight.
+  /// Decides how much of an operation takes effect if it is still in flight when the power fails.
   ///
-  /// @param bytes the length of a write; 1 for any other operation
-  /// @return how many of these bytes take effect
+  /// @param bytes the length of a write. Any other operation is atomic, and counts as 1 byte
+  /// @return the number of leading bytes that take effect
   int underWay(int bytes);
 
   /// Returns a power loss that drops all unsynced changes.

@@ -7,9 +7,9 @@ import dev.dcore.kernel.base.Choices;
 /// its own loss probabilities. A fixed probability per sector would almost never produce the
 /// extreme cases, in which a large write is lost entirely or loses just one sector.
 ///
-/// The simulator shrinks a failing run by forcing random values to zero or false ([Choice]). If all
-/// values here are forced, every completed operation survives, and no operation in flight takes
-/// effect.
+/// The simulator minimizes (shrinks) a failing run by forcing random values to zero or false
+/// ([Choice]). These values therefore select the simplest outcome: every completed operation
+/// survives, and no operation in flight takes effect.
 final class RandomPowerLoss implements PowerLoss {
   /// The probabilities of losing a change, from which each power loss picks. 0 comes first, so
   /// nothing is lost when shrinking forces the index to zero.
@@ -51,7 +51,7 @@ final class RandomPowerLoss implements PowerLoss {
     return this;
   }
 
-  /// Returns how many leading bytes survive of an unsynced write to one sector.
+  /// Returns how many leading bytes of an unsynced write to one sector survive.
   @Override
   public int kept(Piece piece) {
     if (!sectorLost.chance(sectorLossProbability)) {

@@ -39,7 +39,7 @@ final class SimBytes {
     }
   }
 
-  /// Whether the range takes no memory, and so is all zeros.
+  /// Returns whether no page in the range is allocated, in which case the range is all zeros.
   boolean isBlank(long offset, int count) {
     for (long index = offset / PAGE_BYTES; index * PAGE_BYTES < offset + count; index++) {
       if (page(index).length > 0) {
@@ -69,15 +69,15 @@ final class SimBytes {
 
   /// Truncates the file, or extends it with zeros.
   void resize(long bytes) {
-    Invariant.check(bytes >= 0, "a file's length is not negative");
+    Invariant.check(bytes >= 0, "a file's length must not be negative");
     zero(bytes, length - bytes);
     length = bytes;
   }
 
   void flip(long offset, int mask) {
-    byte[] one = read(offset, 1);
-    one[0] ^= (byte) mask;
-    write(offset, one, 0, 1);
+    byte[] buffer = read(offset, 1);
+    buffer[0] ^= (byte) mask;
+    write(offset, buffer, 0, 1);
   }
 
   /// Returns the first offset at which the two files differ, or -1. Bytes beyond the end of the
@@ -88,9 +88,9 @@ final class SimBytes {
     for (long at = 0; at < end; at += PAGE_BYTES) {
       if (!Arrays.equals(page(at / PAGE_BYTES), other.page(at / PAGE_BYTES))) {
         int count = (int) Math.min(PAGE_BYTES, end - at);
-        int within = Arrays.mismatch(read(at, count), other.read(at, count));
-        if (within >= 0) {
-          return at + within;
+        int offsetInPage = Arrays.mismatch(read(at, count), other.read(at, count));
+        if (offsetInPage >= 0) {
+          return at + offsetInPage;
         }
       }
     }
@@ -99,11 +99,11 @@ final class SimBytes {
 
   SimBytes copy() {
     SimBytes copy = new SimBytes();
-    copy.become(this);
+    copy.copyFrom(this);
     return copy;
   }
 
-  void become(SimBytes other) {
+  void copyFrom(SimBytes other) {
     pages = other.pages.clone();
     length = other.length;
   }

@@ -22,13 +22,13 @@ final class SimDirectory {
   private record Change(long serial, String directory, Kind kind, String name, SimFile file) {}
 
   private sealed interface Kind {
-    record Made() implements Kind {}
+    record Created() implements Kind {}
 
     record Deleted() implements Kind {}
 
     record Renamed() implements Kind {}
 
-    record DirectoryMade() implements Kind {}
+    record DirectoryCreated() implements Kind {}
   }
 
   private final SortedMap<String, SimFile> visible = new TreeMap<>();
@@ -56,13 +56,13 @@ final class SimDirectory {
     return visible;
   }
 
-  SimFile findOrMake(String name) {
+  SimFile findOrCreate(String name) {
     SimFile file = visible.get(name);
     if (file == null) {
       file = new SimFile();
       visible.put(name, file);
       makeDirectory(directory(name));
-      change(directory(name), new Kind.Made(), name, file);
+      change(directory(name), new Kind.Created(), name, file);
     }
     return file;
   }
@@ -76,7 +76,7 @@ final class SimDirectory {
     durableDirectories.add(directory(name));
   }
 
-  /// @return false when there is no such file
+  /// Renames a file. Returns false if the file does not exist.
   boolean rename(String from, String to) {
     SimFile file = visible.remove(from);
     if (file == null) {
@@ -152,7 +152,7 @@ final class SimDirectory {
 
   void makeDirectory(String directory) {
     if (directories.add(directory)) {
-      change(Disk.ROOT, new Kind.DirectoryMade(), directory, new SimFile());
+      change(Disk.ROOT, new Kind.DirectoryCreated(), directory, new SimFile());
     }
   }
 
@@ -163,7 +163,7 @@ final class SimDirectory {
 
   private void persist(Change change) {
     switch (change.kind()) {
-      case Kind.Made _ -> durable.put(change.name(), change.file());
+      case Kind.Created _ -> durable.put(change.name(), change.file());
       case Kind.Deleted _ -> durable.remove(change.name(), change.file());
       case Kind.Renamed _ -> {
         // Remove the file's previous durable name, whatever it is: an earlier rename may have been
@@ -171,7 +171,7 @@ final class SimDirectory {
         durable.values().removeIf(file -> file == change.file());
         durable.put(change.name(), change.file());
       }
-      case Kind.DirectoryMade _ -> durableDirectories.add(change.name());
+      case Kind.DirectoryCreated _ -> durableDirectories.add(change.name());
     }
   }
 }

@@ -90,8 +90,8 @@ public final class SimDisk {
   /// at random.
   ///
   /// @param index the number of this disk's machine in the model
-  public void charge(Hardware next, int index) {
-    hardware = next;
+  public void charge(Hardware costModel, int index) {
+    hardware = costModel;
     machine = index;
   }
 
@@ -122,7 +122,7 @@ public final class SimDisk {
     injector.breakFile(name);
   }
 
-  /// Holds back all completions until [#answer].
+  /// Makes the disk hang. No operation completes until [#answer] is called.
   public void hang() {
     hanging = true;
     counts.add(DiskFault.STALLED);
@@ -131,13 +131,13 @@ public final class SimDisk {
   /// Ends a hang, and delivers the held completions.
   public void answer() {
     hanging = false;
-    List<Runnable> waited = List.copyOf(heldCompletions);
+    List<Runnable> completions = List.copyOf(heldCompletions);
     heldCompletions.clear();
-    waited.forEach(each -> queue.at(queue.nowNanos(), each));
+    completions.forEach(each -> queue.at(queue.nowNanos(), each));
   }
 
   /// Holds back a completion if the disk hangs, and returns whether it did.
-  boolean holds(Runnable completion) {
+  boolean deferIfHanging(Runnable completion) {
     if (hanging) {
       heldCompletions.add(completion);
     }
@@ -168,14 +168,14 @@ public final class SimDisk {
 
   /// Cuts the power.
   ///
-  /// @param fate the policy that decides which unsynced changes survive
-  public void losePower(PowerLoss fate) {
-    kill(fate);
+  /// @param powerLoss the policy that decides which unsynced changes survive
+  public void losePower(PowerLoss powerLoss) {
+    kill(powerLoss);
     counts.add(DiskFault.POWER_LOST);
-    counts.add(DiskFault.NAME_LOST, directory.losePower(fate));
+    counts.add(DiskFault.NAME_LOST, directory.losePower(powerLoss));
     Change.Written last = lastWrite();
     long lastOrdinal = last == null ? 0 : last.ordinal();
-    CrashOutcome outcome = new CrashOutcome(fate, sectorBytes, lastOrdinal, counts);
+    CrashOutcome outcome = new CrashOutcome(powerLoss, sectorBytes, lastOrdinal, counts);
     directory.visible().forEach(outcome::losePower);
   }
 
@@ -280,10 +280,10 @@ public final class SimDisk {
     return directory.files().stream().mapToLong(SimFile::length).sum();
   }
 
-  private void kill(PowerLoss fate) {
+  private void kill(PowerLoss powerLoss) {
     SimPort oldPort = detach();
     if (oldPort != null) {
-      counts.add(DiskFault.UNDER_WAY_DONE, oldPort.applySomeInFlight(fate));
+      counts.add(DiskFault.UNDER_WAY_DONE, oldPort.applySomeInFlight(powerLoss));
     }
   }
 

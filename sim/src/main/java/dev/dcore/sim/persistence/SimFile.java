@@ -159,12 +159,12 @@ final class SimFile {
   }
 
   /// Discards the cache and the unsynced changes, after a power loss.
-  void settle() {
+  void revertToDurable() {
     if (lossListener != null) {
       reportLoss(lossListener);
     }
     changes.clear();
-    cached.become(durable);
+    cached.copyFrom(durable);
   }
 
   private void reportLoss(Consumer<String> listener) {
@@ -182,7 +182,7 @@ final class SimFile {
   }
 
   /// Corrupts the stored data, by applying the function to both the cached and the durable content.
-  void each(Consumer<SimBytes> change) {
+  void corrupt(Consumer<SimBytes> change) {
     change.accept(cached);
     change.accept(durable);
   }

@@ -32,10 +32,9 @@ final class SimPort implements Disk {
   /// @param names the files that the operation accesses. They determine which other operations it
   ///   must wait for.
   /// @param bytes the length of a write, or 1 for any other operation
-  /// @param carryOut the action that applies the operation, or part of it, if the process crashes
-  ///   before it completes. Its argument is the number of bytes to apply. It is null if an
-  ///   interrupted operation has no effect.
-  private record Pending(List<String> names, int bytes, @Nullable IntConsumer carryOut) {}
+  /// @param applyOnCrash a function that applies the given number of the operation's bytes after a
+  ///   crash, or null if an interrupted operation has no effect
+  private record Pending(List<String> names, int bytes, @Nullable IntConsumer applyOnCrash) {}
 
   private final SimDisk disk;
   private final SimDirectory names;
@@ -61,7 +60,7 @@ final class SimPort implements Disk {
 
   @Override
   public void read(long ticket, String name, int bytesMax) {
-    observe(
+    submitReadOrSync(
         Kind.TRANSFER,
         name,
         _ -> {
@@ -81,7 +80,7 @@ final class SimPort implements Disk {
   @Override
   public void read(long ticket, String name, long offset, ByteBuffer into) {
     ByteBuffer target = into.duplicate();
-    observe(
+    submitReadOrSync(
         Kind.TRANSFER,
         name,
         _ -> {
@@ -112,9 +111,9 @@ final class SimPort implements Disk {
         () -> {
           Invariant.check(
               source.equals(ByteBuffer.wrap(snapshot)),
-              "a buffer belongs to the write until that completes");
+              "a buffer was modified before its write completed");
           if (faults.writeFails(name)) {
-            write(ordinal, name, offset, snapshot, faults.partOf(name, snapshot.length));
+            write(ordinal, name, offset, snapshot, faults.partialWriteBytes(name, snapshot.length));
             return failed(ticket, name, "input/output error");
           }
           long missing = missingBytes(name, offset + snapshot.length);
@@ -127,7 +126,7 @@ final class SimPort implements Disk {
   private void write(long ordinal, String name, long offset, byte[] bytes, int count) {
     if (count > 0 || bytes.length == 0) {
       byte[] part = count == bytes.length ? bytes : Arrays.copyOf(bytes, count);
-      SimFile file = names.findOrMake(name);
+      SimFile file = names.findOrCreate(name);
       file.write(ordinal, offset, part);
       if (count > 0) {
         file.repairSectors(offset / disk.sectorBytes(), (offset + count - 1) / disk.sectorBytes());
@@ -136,15 +135,15 @@ final class SimPort implements Disk {
   }
 
   /// Extends a file without writing data. Only the length changes, and a power loss may undo that
-  /// change. [#allocate] therefore needs no separate implementation.
+  /// change. The inherited [#allocate] calls this method too.
   @Override
   public void reserve(long ticket, String name, long bytes) {
-    change(
+    submitMutation(
         Kind.TRANSFER,
         ticket,
         List.of(name),
         ordinal -> {
-          SimFile file = names.findOrMake(name);
+          SimFile file = names.findOrCreate(name);
           long missing = missingBytes(name, bytes);
           file.resize(ordinal, Math.max(file.length(), bytes - missing));
           return missing > 0 ? full(ticket, name) : new DiskEvent.Done(ticket);
@@ -153,7 +152,7 @@ final class SimPort implements Disk {
 
   @Override
   public void truncate(long ticket, String name, long bytes) {
-    change(
+    submitMutation(
         Kind.BARRIER,
         ticket,
         List.of(name),
@@ -168,7 +167,7 @@ final class SimPort implements Disk {
 
   @Override
   public void rename(long ticket, String from, String to) {
-    change(
+    submitMutation(
         Kind.BARRIER,
         ticket,
         List.of(from, to),
@@ -180,7 +179,7 @@ final class SimPort implements Disk {
 
   @Override
   public void delete(long ticket, String name) {
-    change(
+    submitMutation(
         Kind.BARRIER,
         ticket,
         List.of(name),
@@ -192,9 +191,9 @@ final class SimPort implements Disk {
 
   @Override
   public void list(long ticket, String directory) {
-    observe(
+    submitReadOrSync(
         Kind.BARRIER,
-        lane(directory),
+        orderingKey(directory),
         _ -> {
           if (faults.readFails(directory)) {
             return failed(ticket, directory, "input/output error");
@@ -215,13 +214,13 @@ final class SimPort implements Disk {
 
   @Override
   public void sync(long ticket, String name) {
-    observe(
+    submitReadOrSync(
         Kind.SYNC,
         name,
         ordinal -> {
           SimFile file = names.find(name);
           if (faults.syncFails(name)) {
-            long dropped = file == null ? 0 : file.failSync(ordinal, faults.kept());
+            long dropped = file == null ? 0 : file.failSync(ordinal, faults.survivesFailedSync());
             faults.counts().add(DiskFault.CHANGE_DROPPED, dropped);
             return failed(ticket, name, "input/output error");
           }
@@ -236,9 +235,9 @@ final class SimPort implements Disk {
   @Override
   public void syncDirectory(long ticket, String directory) {
     long upTo = names.serial();
-    observe(
+    submitReadOrSync(
         Kind.SYNC,
-        lane(directory),
+        orderingKey(directory),
         _ -> {
           if (faults.directorySyncFails(directory)) {
             return failed(ticket, directory, "input/output error");
@@ -264,16 +263,16 @@ final class SimPort implements Disk {
   /// torn, no later operation on the same file takes effect.
   ///
   /// @return the number of operations that took effect
-  int applySomeInFlight(PowerLoss fate) {
+  int applySomeInFlight(PowerLoss powerLoss) {
     Set<String> stopped = new TreeSet<>();
     int done = 0;
     for (Pending each : pending.values()) {
-      IntConsumer carryOut = each.carryOut();
-      if (carryOut != null) {
+      IntConsumer applyOnCrash = each.applyOnCrash();
+      if (applyOnCrash != null) {
         boolean possible = each.names().stream().noneMatch(stopped::contains);
-        int bytes = possible ? fate.underWay(each.bytes()) : 0;
+        int bytes = possible ? powerLoss.underWay(each.bytes()) : 0;
         if (bytes > 0) {
-          carryOut.accept(bytes);
+          applyOnCrash.accept(bytes);
           done++;
         }
         if (bytes < each.bytes()) {
@@ -290,13 +289,13 @@ final class SimPort implements Disk {
   }
 
   /// Submits an operation that has no effect if the process crashes before it completes.
-  private void observe(Kind kind, String name, Work work) {
+  private void submitReadOrSync(Kind kind, String name, Work work) {
     long ordinal = disk.nextOrdinal();
     submit(ordinal, kind, new Pending(List.of(name), 1, null), () -> work.run(ordinal));
   }
 
   /// Submits an operation that may take effect even if the process crashes before it completes.
-  private void change(Kind kind, long ticket, List<String> files, Work work) {
+  private void submitMutation(Kind kind, long ticket, List<String> files, Work work) {
     long ordinal = disk.nextOrdinal();
     submit(
         ordinal,
@@ -326,7 +325,7 @@ final class SimPort implements Disk {
 
   private void complete(long ordinal, Supplier<DiskEvent> work) {
     // While the disk hangs, it holds back the completion and runs it later.
-    if (!closed && !disk.holds(() -> complete(ordinal, work))) {
+    if (!closed && !disk.deferIfHanging(() -> complete(ordinal, work))) {
       pending.remove(ordinal);
       DiskEvent event = work.get();
       disk.onCompleted(event);
@@ -356,7 +355,7 @@ final class SimPort implements Disk {
 
   /// Returns the key under which operations on a directory are ordered. It differs from all file
   /// names, so these operations do not wait for those on the directory's files.
-  private static String lane(String directory) {
+  private static String orderingKey(String directory) {
     return directory + "/";
   }
 

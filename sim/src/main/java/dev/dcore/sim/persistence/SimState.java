@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A simulated storage engine for a state machine's data, which stands in for RocksDB. A crash
 /// reverts it to the last flush. It flushes on request, and also at random, as an engine does when
-/// a memtable fills. After [#clear], the old state stays durable until a flush includes the new
-/// *progress record*, the key that holds the last applied log position.
+/// a memtable fills.
+///
+/// [#clear] starts replacing the whole state. The new state is complete once it has a *progress
+/// record*, the key that holds the last applied log position. Until that record is flushed, a crash
+/// restores the old state.
 final class SimState implements OrderedBytes {
   /// The probability that a write triggers a flush.
   private static final double FLUSH_PROBABILITY = 0.1;
@@ -21,7 +24,7 @@ final class SimState implements OrderedBytes {
   private static final int CONGESTED_BATCHES = 30;
 
   /// The random source that decides whether a write fills the memtable, and so triggers a flush.
-  private final Choice full;
+  private final Choice memtableFull;
 
   private MemoryBytes current = new MemoryBytes();
   private MemoryBytes flushed = new MemoryBytes();
@@ -31,8 +34,8 @@ final class SimState implements OrderedBytes {
 
   private int unflushed;
 
-  SimState(Choice full) {
-    this.full = full;
+  SimState(Choice memtableFull) {
+    this.memtableFull = memtableFull;
   }
 
   /// Discards the unflushed writes.
@@ -56,7 +59,7 @@ final class SimState implements OrderedBytes {
   public void write(ByteWrites writes) {
     current.write(writes);
     unflushed++;
-    if (!replacing && full.chance(FLUSH_PROBABILITY)) {
+    if (!replacing && memtableFull.chance(FLUSH_PROBABILITY)) {
       flush();
     }
   }

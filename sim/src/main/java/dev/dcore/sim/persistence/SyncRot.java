@@ -17,7 +17,7 @@ final class SyncRot {
     this.faults = faults;
   }
 
-  /// Makes durable the changes of all operations whose number is below `beforeOrdinal`.
+  /// Syncs the changes of all operations whose sequence number is below `beforeOrdinal`.
   void sync(SimFile file, long beforeOrdinal) {
     if (faults.misdirects() && sectors(file) > 1) {
       misdirect(file, beforeOrdinal);

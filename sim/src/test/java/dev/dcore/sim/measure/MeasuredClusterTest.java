@@ -30,10 +30,10 @@ final class MeasuredClusterTest {
     SimProcess last = cluster.simulation().processes().getLast();
 
     last.losePower();
-    assertFalse(cluster.watch().oneView(), "the others still see it");
+    assertFalse(cluster.watch().hasConverged(), "the others still see it");
     assertTrue(cluster.awaitOneView(MINUTE).isPresent());
     last.start();
-    assertFalse(cluster.watch().oneView(), "it knows nobody yet");
+    assertFalse(cluster.watch().hasConverged(), "it knows nobody yet");
     assertTrue(cluster.awaitOneView(MINUTE).isPresent());
   }
 

@@ -125,7 +125,7 @@ final class VerdictsTest {
               }
             });
 
-    assertMatches(LINE + " has not ended after 100 turns .*Simulated.turnLimit", why);
+    assertMatches(LINE + " has not ended after 100 thread turns: .*Simulated.turnLimit", why);
   }
 
   @Test

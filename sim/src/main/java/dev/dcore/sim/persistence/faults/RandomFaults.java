@@ -66,7 +66,7 @@ public final class RandomFaults {
     }
   }
 
-  /// Ends the failures and the limit on space.
+  /// Stops injecting disk failures, and removes the capacity limit.
   public void heal() {
     machine.disk().failWith(DiskFaults.NONE);
     machine.disk().capacity(Long.MAX_VALUE);
@@ -75,7 +75,7 @@ public final class RandomFaults {
   /// Corrupts a random file whose name has the prefix, runs a check, and restores all files. Does
   /// nothing if all such files are empty.
   ///
-  /// @param beforeDamage runs after [#heal] and before the corruption
+  /// @param beforeDamage an action to run after [#heal] and before the corruption
   public void withDamage(String prefix, Runnable beforeDamage, Consumer<DiskDamage.Done> check) {
     SortedMap<String, byte[]> image = machine.disk().image();
     List<String> files =

@@ -1,6 +1,7 @@
-/// The fault injection that the crash scenarios of the log and of the store share: [RandomFaults].
+/// Contains [RandomFaults], the fault injector that is shared by the crash tests of the log and the
+/// store.
 ///
-/// Invariant: this package never judges a recovery. The scenarios do.
+/// Invariant: this package never checks whether a recovery is correct. It only injects faults.
 @NullMarked
 package dev.dcore.sim.persistence.faults;
 

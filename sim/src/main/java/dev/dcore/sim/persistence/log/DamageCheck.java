@@ -13,36 +13,31 @@ import dev.dcore.sim.persistence.DiskFault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Checks how a write-ahead log reacts when its files have been damaged in one place. The rule is
-/// that a lost record must be reported as corruption if any surviving data proves that it was
-/// synced.
+/// Checks how a write-ahead log reacts when its files have been damaged in one place. The log may
+/// truncate records that were never synced. But if the files still prove that a lost record was
+/// synced, the log must report corruption.
 ///
-/// Records are written in batches. Each batch carries `durableThrough`, the last record known to be
-/// synced, and a *mark* is an empty batch that carries only that. Recovery may copy the log's tail
-/// to a new segment (a *tail rewrite*).
+/// Any of the following is *proof of a sync*:
 ///
-/// These outcomes are accepted:
-///
-/// - The log reports corruption at the damaged place, and there is proof of a sync. The proof may
-///   be a later `durableThrough`, a segment header, an earlier prefix truncation or a completed
-///   tail rewrite.
-/// - The log reports corruption because a segment is missing. This may happen if the damage
-///   destroyed the record of the truncation that deleted that segment, or the header of the only
-///   segment.
-/// - The log reports a truncation at the damaged place, and no proof of a sync survives.
-/// - The log reports nothing, and no record is missing.
-/// - The log reports nothing, because the missing records and all evidence of them were in a sector
-///   that was wholly destroyed. The files then look as if the records had never been written, so
-///   only another replica could detect the loss. A flipped bit, in contrast, always leaves
-///   evidence.
+/// - A later batch of records. Each batch stores `durableThrough`, the last record that was known
+///   to be synced when the batch was written. A *mark* is an empty batch that stores only that.
+/// - The header of a segment that begins after the record.
 ///
 /// The checker works out which proofs survive from the log's history, and from an inspection of the
-/// files before the damage. It considers:
+/// files before the damage. It accepts these outcomes:
 ///
-/// - the headers of the segments that begin after the missing record;
-/// - batches that were written when the missing record was already known to be synced, unless they
-///   may lie in the damaged range;
-/// - the final mark.
+/// - The log reports corruption at the damaged place, and has reason to believe that the data was
+///   synced. Besides the proofs above, it suffices that a segment header is damaged, that the log's
+///   prefix was truncated, or that an earlier recovery copied the record to a new segment.
+/// - The log reports a missing segment. This happens if the damage destroys the header of the only
+///   segment. It also happens if the damage destroys a truncation record, so that the log expects a
+///   segment that was deleted on purpose.
+/// - The log reports a truncation at the damaged place, and no proof of a sync survives.
+/// - The log reports nothing, and no record is missing.
+/// - The log reports nothing, because a whole sector was destroyed that held the missing records
+///   and all evidence of them. The files then look as if the records had never been written, so
+///   only another replica could detect the loss. A flipped bit, in contrast, always leaves
+///   evidence.
 ///
 /// @param history what was appended to the log and acknowledged. This check does not modify it
 /// @param before the result of inspecting the files before the damage
@@ -56,36 +51,37 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
     this(history, damage, history.inspected());
   }
 
-  /// Checks the result of reopening the damaged log, and returns a short description of it.
+  /// Checks the result of reopening the damaged log, and returns the label under which the report
+  /// counts this outcome.
   String outcome(LogProcess process, LogEffect effect) {
     return switch (effect) {
       case LogEffect.Corrupt(String file, long offset, long sequence, String reason) ->
-          corrupt(file, offset, sequence, reason);
-      case LogEffect.Opened(Recovered found) -> opened(process, found);
-      default -> throw new AssertionError("neither opened nor corrupt: " + effect);
+          checkCorrupt(file, offset, sequence, reason);
+      case LogEffect.Opened(Recovered found) -> checkOpened(process, found);
+      default -> throw new AssertionError("the log neither opened nor reported corruption: " + effect);
     };
   }
 
-  private String corrupt(String file, long offset, long sequence, String reason) {
+  private String checkCorrupt(String file, long offset, long sequence, String reason) {
     require(
         sequence >= 1 && sequence <= history.last() + 1,
-        "reported record " + sequence + " as damaged, of " + history.last());
+        "reported record " + sequence + " as damaged, but the last record is " + history.last());
     require(
         sequence <= before.durableThrough()
             || offset == 0
             || before.firstSequence() > 1
             || rewritten(sequence),
-        "nothing says that record " + sequence + " was synced, and it is reported as corrupt");
+        "record " + sequence + " is reported as corrupt without proof that it was synced");
     boolean exists =
         before.others().contains(file)
             || before.segments().stream().anyMatch(segment -> segment.file().equals(file));
     if (exists) {
-      require(RotCheck.at(damage, file, offset), misplaced("corrupt", file, offset, reason));
+      require(RotCheck.matchesDamage(damage, file, offset), wrongLocationMessage("corrupt", file, offset, reason));
       return "reported as corrupt";
     }
     require(
         before.firstSequence() > 1 || before.segments().size() == 1,
-        "no segment was dropped, and " + file + " is missing");
+        file + " is reported as missing, although no segment was ever deleted");
     return "reported as a missing segment";
   }
 
@@ -94,17 +90,17 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
     return before.segments().getLast().rewrittenThrough() >= sequence;
   }
 
-  private String opened(LogProcess process, Recovered found) {
+  private String checkOpened(LogProcess process, Recovered found) {
     long last = found.lastSequence();
     require(last <= history.last(), "record " + last + " was never appended");
     List<LogRecord> read = process.read(found.firstSequence());
-    history.onRead(found.firstSequence(), last, Invariant.present(read, "nothing fails"));
+    history.onRead(found.firstSequence(), last, Invariant.present(read, "the recovered log cannot be read"));
     Recovered.@Nullable Truncated atDamage = null;
-    for (Recovered.Truncated each : found.truncated()) {
-      if (RotCheck.at(damage, each.file(), each.offset()) || reaches(each)) {
-        atDamage = each;
+    for (Recovered.Truncated truncation : found.truncated()) {
+      if (RotCheck.matchesDamage(damage, truncation.file(), truncation.offset()) || containsDamage(truncation)) {
+        atDamage = truncation;
       } else {
-        require(wasTorn(each), misplaced("truncated", each.file(), each.offset(), each.reason()));
+        require(wasTorn(truncation), wrongLocationMessage("truncated", truncation.file(), truncation.offset(), truncation.reason()));
       }
     }
     if (last >= history.acknowledged()) {
@@ -114,36 +110,38 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
         last + 1, atDamage == null || atDamage.sequence() != last + 1 ? 0 : atDamage.offset());
     require(
         damage.fault() != DiskFault.BIT_FLIPPED || process.log().doubtful(),
-        "record " + (last + 1) + " was synced and damaged, and counts as a write that was cut off");
+        "record " + (last + 1) + " was corrupted after its sync, but the log treats it as a torn write");
     if (atDamage != null) {
       return "reported as truncated, with records that were not known to be synced";
     }
-    requireHit(last + 1);
+    requireDamageCovers(last + 1);
+    // The log could not detect the loss, because no trace of the records remains.
     return "as if never written: nothing after the damaged sector shows it";
   }
 
   /// Returns whether the truncated tail was left by an earlier crash, and not by the damage.
-  private boolean wasTorn(Recovered.Truncated each) {
+  private boolean wasTorn(Recovered.Truncated truncation) {
     boolean tornBefore =
         before.truncated().stream()
-            .anyMatch(other -> other.file().equals(each.file()) && other.offset() == each.offset());
+            .anyMatch(other -> other.file().equals(truncation.file()) && other.offset() == truncation.offset());
     boolean wasIntact =
         before.segments().stream()
             .anyMatch(
                 segment ->
-                    segment.file().equals(each.file())
-                        && segment.lastSequence() >= each.sequence());
-    return tornBefore || (!each.file().equals(damage.file()) && !wasIntact);
+                    segment.file().equals(truncation.file())
+                        && segment.lastSequence() >= truncation.sequence());
+    return tornBefore || (!truncation.file().equals(damage.file()) && !wasIntact);
   }
 
-  /// Returns whether the damage lies in the unwritten space after the end of the log.
-  private boolean reaches(Recovered.Truncated each) {
-    return each.file().equals(damage.file())
-        && each.offset() <= damage.offset()
-        && damage.offset() < each.offset() + each.bytes();
+  /// Returns whether the damage begins inside the truncated range. That range may extend into the
+  /// unwritten space after the end of the log.
+  private boolean containsDamage(Recovered.Truncated truncation) {
+    return truncation.file().equals(damage.file())
+        && truncation.offset() <= damage.offset()
+        && damage.offset() < truncation.offset() + truncation.bytes();
   }
 
-  private String misplaced(String what, String file, long offset, String reason) {
+  private String wrongLocationMessage(String what, String file, long offset, String reason) {
     return "reported "
         + what
         + " at "
@@ -162,7 +160,7 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
   private void requireNoProofOfSync(long missing, long from) {
     long damageEnd = damage.offset() + damage.bytes();
     String knownSynced =
-        "record " + missing + " was known to be synced, and is not reported as corrupt: ";
+        "record " + missing + " was known to be synced, but is not reported as corrupt: ";
     for (SegmentFacts segment : before.segments()) {
       require(
           segment.firstSequence() <= missing || segment.file().equals(damage.file()),
@@ -174,17 +172,17 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
             || lastSegment.lastSequence() > before.durableThrough()
             || (lastSegment.file().equals(damage.file())
                 && damageEnd > lastSegment.usedBytes() - MARK_BYTES),
-        knownSynced + "the mark at the end of " + lastSegment.file());
+        knownSynced + "the mark at the end of " + lastSegment.file() + " proves the sync");
     for (long sequence = missing; sequence <= before.lastSequence(); sequence++) {
       require(
           !history.provesSynced(sequence, missing, from, damageEnd),
-          knownSynced + "record " + sequence + " was appended after that");
+          knownSynced + "record " + sequence + " was appended after the sync");
     }
   }
 
   /// Requires that the damage covers whole sectors that may have held the missing record.
-  private void requireHit(long missing) {
-    String gone = "record " + missing + " is gone, and nothing is reported";
+  private void requireDamageCovers(long missing) {
+    String gone = "record " + missing + " is missing, but the log reported nothing";
     require(damage.bytes() >= SECTOR_BYTES_MIN, gone);
     for (SegmentFacts segment : before.segments()) {
       if (segment.firstSequence() <= missing && missing <= segment.lastSequence()) {

@@ -38,10 +38,10 @@ public final class LogCrashScenario {
   private final RandomFaults faults;
   private final CrashMachine machine;
   private final LogSteps steps;
-  private final Choice lives;
-  private final Choice ending;
-  private final Choice damages;
-  private final Choice losses;
+  private final Choice lifeCountChoice;
+  private final Choice endingChoice;
+  private final Choice damageChoice;
+  private final Choice lossChoice;
   private final long seed;
 
   /// Whether the log has detected corruption that a faulty sync caused. Such corruption is never
@@ -55,10 +55,10 @@ public final class LogCrashScenario {
     this.faults = new RandomFaults(choices);
     this.machine = faults.machine();
     this.steps = new LogSteps(choices.of("steps"), config, history, machine);
-    this.lives = choices.choice("lives");
-    this.ending = choices.choice("ending");
-    this.damages = choices.choice("damaged");
-    this.losses = choices.choice("lost-segment");
+    this.lifeCountChoice = choices.choice("lives");
+    this.endingChoice = choices.choice("ending");
+    this.damageChoice = choices.choice("damaged");
+    this.lossChoice = choices.choice("lost-segment");
   }
 
   private static LogConfig config(Choice choice) {
@@ -87,10 +87,10 @@ public final class LogCrashScenario {
   private CrashReport run() {
     report.add("runs", 1);
     try {
-      int count = 2 + lives.below(LIVES_MAX);
+      int count = 2 + lifeCountChoice.below(LIVES_MAX);
       for (int i = 0; i < count && !corruptionReported; i++) {
         runLife();
-        if (!syncsCorrupted() && damages.chance(0.3)) {
+        if (!hasLastingCorruption() && damageChoice.chance(0.3)) {
           faults.withDamage("", this::inspect, this::checkDamage);
         }
         loseSegment();
@@ -112,7 +112,7 @@ public final class LogCrashScenario {
     faults.scheduleCrash(0.6, 300);
     LogProcess process = new LogProcess(machine, config, history);
     try {
-      if (opens(process)) {
+      if (tryOpen(process)) {
         int count = steps.count(STEPS_MAX);
         for (int i = 0; i < count && process.appendable(); i++) {
           steps.step(process);
@@ -128,13 +128,13 @@ public final class LogCrashScenario {
   /// Opens and checks the log.
   ///
   /// @return whether the log is open
-  private boolean opens(LogProcess process) {
-    long failed = failed();
+  private boolean tryOpen(LogProcess process) {
+    long failuresBefore = failedOperations();
     LogEffect openResult = process.open();
     switch (openResult) {
       case LogEffect.Opened opened -> {
-        if (syncsCorrupted()) {
-          new RotCheck(history, machine.disk().rots()).opened(opened.found());
+        if (hasLastingCorruption()) {
+          new RotCheck(history, machine.disk().rots()).checkOpened(opened.found());
         }
         process.check(opened);
         report.add(
@@ -144,22 +144,22 @@ public final class LogCrashScenario {
       }
       case LogEffect.Corrupt corrupt -> {
         LogHistory.require(
-            syncsCorrupted(), "nothing was corrupted, but the log reported " + corrupt);
-        new RotCheck(history, machine.disk().rots()).corrupt(corrupt);
+            hasLastingCorruption(), "nothing was corrupted, but the log reported " + corrupt);
+        new RotCheck(history, machine.disk().rots()).checkCorrupt(corrupt);
         report.add("rot reported as corrupt", 1);
         corruptionReported = true;
       }
       case LogEffect.Refused refused -> {
         LogHistory.require(
-            failed() > failed, "no operation failed, but the log reported " + refused);
+            failedOperations() > failuresBefore, "no operation failed, but the log reported " + refused);
         report.add("refused after a failed operation", 1);
       }
-      default -> throw new AssertionError("not opened: " + openResult);
+      default -> throw new AssertionError("unexpected result of opening the log: " + openResult);
     }
     return false;
   }
 
-  private long failed() {
+  private long failedOperations() {
     long failed = 0;
     for (DiskFault fault :
         List.of(
@@ -172,24 +172,25 @@ public final class LogCrashScenario {
     return failed;
   }
 
-  private boolean syncsCorrupted() {
+  private boolean hasLastingCorruption() {
     // Only faulty syncs leave lasting corruption. The damage injected between lives is undone after
     // each check.
     return !machine.disk().rots().isEmpty();
   }
 
   private void end(LogProcess process) {
+    // A "poisoned" log has stopped accepting appends because of an I/O error.
     if (process.ended() != null) {
       report.add(
           process.ended() instanceof LogEffect.Full ? "ended by a full disk" : "poisoned", 1);
-    } else if (ending.chance(0.3)) {
+    } else if (endingChoice.chance(0.3)) {
       process.close();
       report.add("closed", 1);
     }
   }
 
   private void crashMachine() {
-    if (ending.chance(0.4)) {
+    if (endingChoice.chance(0.4)) {
       machine.kill();
     } else {
       machine.losePower();
@@ -210,16 +211,16 @@ public final class LogCrashScenario {
 
   /// Removes all or part of a segment, checks the log's reaction, and restores the files.
   private void loseSegment() {
-    if (syncsCorrupted() || !losses.chance(0.3)) {
+    if (hasLastingCorruption() || !lossChoice.chance(0.3)) {
       return;
     }
     faults.heal();
     LossCheck check = LossCheck.begin(machine, config, history);
     int count = check.segments();
     if (count > 0) {
-      int segment = losses.chance(0.5) ? count - 1 : losses.below(count);
+      int segment = lossChoice.chance(0.5) ? count - 1 : lossChoice.below(count);
       List<LossCheck.Loss> kinds = List.of(LossCheck.Loss.values());
-      report.add("lost segment: " + check.lose(segment, kinds.get(losses.below(kinds.size()))), 1);
+      report.add("lost segment: " + check.lose(segment, kinds.get(lossChoice.below(kinds.size()))), 1);
     }
   }
 
@@ -227,7 +228,7 @@ public final class LogCrashScenario {
   private void finish() {
     faults.heal();
     LogProcess process = new LogProcess(machine, config, history);
-    if (!opens(process)) {
+    if (!tryOpen(process)) {
       return;
     }
     LogHistory.require(
@@ -235,7 +236,7 @@ public final class LogCrashScenario {
     LogHistory.require(process.awaitAll(), "the log was poisoned without a fault");
     process.close();
     machine.losePower();
-    if (opens(new LogProcess(machine, config, history))) {
+    if (tryOpen(new LogProcess(machine, config, history))) {
       report.add("worked at the end", 1);
     }
   }

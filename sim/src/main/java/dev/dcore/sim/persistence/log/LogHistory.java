@@ -87,12 +87,12 @@ public final class LogHistory {
     return bytes;
   }
 
-  /// Returns whether the file certainly holds proof, at or after the offset `minProofOffset`, that
-  /// the record `earlier` was synced. The candidate proof is the batch that contains the record
-  /// `sequence`, because every batch stores how far the log was synced when the batch was written.
+  /// Returns whether the batch that contains record `sequence` proves that record `earlier` was
+  /// synced, and certainly lies at or after `minProofOffset` in the file. A batch can prove this
+  /// because it stores how far the log was synced when the batch was written.
   ///
-  /// The model does not know the batch's exact offset. But all records that were synced by then
-  /// come before the batch, so their sizes give a lower bound.
+  /// The model does not know the batch's exact offset. It computes a lower bound by adding up the
+  /// sizes of the synced records, which all come before the batch.
   ///
   /// @param offset a lower bound for the file offset of the record `earlier`
   boolean provesSynced(long sequence, long earlier, long offset, long minProofOffset) {
@@ -110,13 +110,13 @@ public final class LogHistory {
   void onAcknowledged(long through) {
     require(
         through > acknowledged && through <= requests.size(),
-        "acknowledged " + through + " after " + acknowledged + " of " + requests.size());
+        "record " + through + " was acknowledged, but the pending records are " + (acknowledged + 1) + " to " + requests.size());
     acknowledged = through;
   }
 
-  /// The log reported that it wrote nothing after this sequence.
+  /// Discards the requests after sequence `through`, which the log has reported as not written.
   void onNotWritten(long through) {
-    require(through >= acknowledged, "acknowledged " + acknowledged + ", wrote " + through);
+    require(through >= acknowledged, "the log acknowledged record " + acknowledged + ", but wrote only up to " + through);
     discardAfter(through);
   }
 
@@ -156,7 +156,7 @@ public final class LogHistory {
   }
 
   Inspection inspected() {
-    return Invariant.present(inspected, "the log was inspected before the damage");
+    return Invariant.present(inspected, "the log was not inspected before the damage");
   }
 
   /// Checks a read-only recovery, which may omit the records that it cannot make durable.
@@ -167,34 +167,34 @@ public final class LogHistory {
 
   private void requireLiveRecordsRetained(Recovered found) {
     Map<Integer, IndexRange> streams = streams(found.lastSequence());
-    for (Request each : requests.subList(0, (int) found.lastSequence())) {
-      IndexRange range = streams.getOrDefault(each.stream(), new IndexRange(1, 0));
+    for (Request request : requests.subList(0, (int) found.lastSequence())) {
+      IndexRange range = streams.getOrDefault(request.stream(), new IndexRange(1, 0));
       boolean needed =
-          each.kind() == Kind.DATA && each.index() >= range.first() && each.index() <= range.last();
+          request.kind() == Kind.DATA && request.index() >= range.first() && request.index() <= range.last();
       require(
-          !needed || each.sequence() >= found.firstSequence(),
-          "record " + each.sequence() + " is needed and is gone" + truncationNote(found));
+          !needed || request.sequence() >= found.firstSequence(),
+          "record " + request.sequence() + " is missing, although it was never truncated" + truncationNote(found));
     }
   }
 
   /// Returns the expected range of each stream if the log ends at this sequence.
   Map<Integer, IndexRange> streams(long last) {
     Map<Integer, IndexRange> streams = new TreeMap<>();
-    for (Request each : requests.subList(0, (int) last)) {
-      streams.compute(each.stream(), (_, range) -> rangeAfter(each, range));
+    for (Request request : requests.subList(0, (int) last)) {
+      streams.compute(request.stream(), (_, range) -> rangeAfter(request, range));
     }
     return streams;
   }
 
-  private static IndexRange rangeAfter(Request each, @Nullable IndexRange previous) {
-    IndexRange range = previous == null ? new IndexRange(each.index(), each.index() - 1) : previous;
-    return switch (each.kind()) {
-      case DATA -> new IndexRange(range.first(), each.index());
+  private static IndexRange rangeAfter(Request request, @Nullable IndexRange previous) {
+    IndexRange range = previous == null ? new IndexRange(request.index(), request.index() - 1) : previous;
+    return switch (request.kind()) {
+      case DATA -> new IndexRange(range.first(), request.index());
       case SUFFIX_TRUNCATED ->
-          new IndexRange(range.first(), Math.min(range.last(), each.index() - 1));
+          new IndexRange(range.first(), Math.min(range.last(), request.index() - 1));
       case PREFIX_TRUNCATED ->
           new IndexRange(
-              Math.max(range.first(), Math.min(each.index(), range.last()) + 1), range.last());
+              Math.max(range.first(), Math.min(request.index(), range.last()) + 1), range.last());
     };
   }
 
@@ -205,18 +205,18 @@ public final class LogHistory {
   void onRead(long from, long last, List<LogRecord> read) {
     Map<Integer, IndexRange> streams = streams(last);
     List<LogRecord> unmatched = new ArrayList<>(read);
-    for (Request each : requests.subList((int) Math.min(from - 1, last), (int) last)) {
+    for (Request request : requests.subList((int) Math.min(from - 1, last), (int) last)) {
       boolean dropped =
-          each.kind() == Kind.PREFIX_TRUNCATED
-              || (each.kind() == Kind.DATA
-                  && each.index()
-                      < streams.getOrDefault(each.stream(), new IndexRange(1, 0)).first());
+          request.kind() == Kind.PREFIX_TRUNCATED
+              || (request.kind() == Kind.DATA
+                  && request.index()
+                      < streams.getOrDefault(request.stream(), new IndexRange(1, 0)).first());
       if (!dropped) {
-        require(!unmatched.isEmpty(), "record " + each.sequence() + " cannot be read");
-        requireSame(each, unmatched.removeFirst());
+        require(!unmatched.isEmpty(), "record " + request.sequence() + " cannot be read");
+        requireSame(request, unmatched.removeFirst());
       }
     }
-    require(unmatched.isEmpty(), () -> "record " + unmatched.getFirst().sequence() + " came back");
+    require(unmatched.isEmpty(), () -> "record " + unmatched.getFirst().sequence() + " was read, but should no longer exist");
   }
 
   /// Checks the records that a reader returned during appends: all must be acknowledged and
@@ -226,25 +226,25 @@ public final class LogHistory {
     for (LogRecord record : read) {
       require(
           record.sequence() > previous && record.sequence() <= acknowledged,
-          () -> "record " + record.sequence() + " was read, and " + acknowledged + " acknowledged");
+          () -> "record " + record.sequence() + " was read out of order or beyond the last acknowledged record, " + acknowledged);
       previous = record.sequence();
       requireSame(at(record.sequence()), record);
     }
   }
 
-  private static void requireSame(Request each, LogRecord record) {
+  private static void requireSame(Request request, LogRecord record) {
     boolean same =
-        record.sequence() == each.sequence()
-            && record.stream() == each.stream()
-            && record.index() == each.index()
-            && record.truncation() == (each.kind() == Kind.SUFFIX_TRUNCATED)
-            && Arrays.equals(record.bytes(), each.bytes());
+        record.sequence() == request.sequence()
+            && record.stream() == request.stream()
+            && record.index() == request.index()
+            && record.truncation() == (request.kind() == Kind.SUFFIX_TRUNCATED)
+            && Arrays.equals(record.bytes(), request.bytes());
     require(
         same,
         () ->
             "record "
-                + each.sequence()
-                + " is not what was appended: "
+                + request.sequence()
+                + " is not what was appended: read record "
                 + record.sequence()
                 + " of stream "
                 + record.stream()

@@ -31,14 +31,15 @@ public final class LogProcess {
   /// The log's identity in all runs.
   public static final LogIdentity IDENTITY = new LogIdentity(0x1234, 0x5678, "crash");
 
-  private static final int LOG = 1;
+  private static final int LOG_OWNER_ID = 1;
+  /// The top byte of a disk operation's id identifies its owner: 1 is the log, and 2 the reader.
   private static final long READER_OPERATION_ID = 2L << 56;
 
   private final CrashMachine machine;
   private final LogHistory history;
   private final LogFiles files;
   private final Disk disk;
-  private @Nullable LogEffect opened;
+  private @Nullable LogEffect openResult;
   private @Nullable Inspection inspected;
   private @Nullable LogEffect ended;
   private @Nullable Reading reading;
@@ -72,7 +73,7 @@ public final class LogProcess {
             observer.accept(operation);
           }
         };
-    this.files = new LogFiles(disk, LOG, config, results);
+    this.files = new LogFiles(disk, LOG_OWNER_ID, config, results);
   }
 
   /// Opens the log.
@@ -80,36 +81,36 @@ public final class LogProcess {
   /// @return [LogEffect.Opened], [LogEffect.Corrupt] or [LogEffect.Refused]
   public LogEffect open() {
     step(new LogInput.Open(IDENTITY, false));
-    machine.await(() -> opened != null);
-    return Invariant.present(opened, "it was opened");
+    machine.await(() -> openResult != null);
+    return Invariant.present(openResult, "opening the log gave no result");
   }
 
   /// Inspects the log's files without changing them.
   Inspection inspect() {
     step(new LogInput.Inspect());
     machine.await(() -> inspected != null);
-    return Invariant.present(inspected, "it was inspected");
+    return Invariant.present(inspected, "inspecting the log gave no result");
   }
 
   /// Opens the log, and checks the recovery and all records against the history.
   public LogEffect.Opened openAndCheck() {
-    if (!(open() instanceof LogEffect.Opened found)) {
-      throw new AssertionError("the log does not open: " + opened);
+    if (!(open() instanceof LogEffect.Opened opened)) {
+      throw new AssertionError("the log does not open: " + openResult);
     }
-    check(found);
-    return found;
+    check(opened);
+    return opened;
   }
 
   /// Checks a recovery and all records against the history.
-  void check(LogEffect.Opened found) {
-    long first = found.found().firstSequence();
-    long last = found.found().lastSequence();
-    boolean writable = found.found().readOnly().isEmpty();
+  void check(LogEffect.Opened opened) {
+    long first = opened.found().firstSequence();
+    long last = opened.found().lastSequence();
+    boolean writable = opened.found().readOnly().isEmpty();
     if (writable) {
-      history.onOpened(found.found());
+      history.onOpened(opened.found());
       requireStreams(last);
     } else {
-      history.onOpenedReadOnly(found.found());
+      history.onOpenedReadOnly(opened.found());
     }
     List<LogRecord> read = read(first);
     if (read != null && writable) {
@@ -243,7 +244,7 @@ public final class LogProcess {
 
   private void onEffect(LogEffect effect) {
     switch (effect) {
-      case LogEffect.Opened _, LogEffect.Corrupt _, LogEffect.Refused _ -> opened = effect;
+      case LogEffect.Opened _, LogEffect.Corrupt _, LogEffect.Refused _ -> openResult = effect;
       case LogEffect.Acknowledged(long through) -> history.onAcknowledged(through);
       case LogEffect.WakeAt(long nanos) -> wakeAt(nanos);
       case LogEffect.Full(long through, String _) -> {
@@ -252,7 +253,7 @@ public final class LogProcess {
       }
       case LogEffect.Poisoned _, LogEffect.Closed _ -> ended = effect;
       case LogEffect.Inspected(Inspection found) -> inspected = found;
-      case LogEffect.Operation _ -> Invariant.check(false, "operations are executed");
+      case LogEffect.Operation _ -> Invariant.check(false, "LogFiles should have executed this disk operation");
     }
   }
 

@@ -14,13 +14,13 @@ import java.util.TreeMap;
 /// file. The accepted outcomes are:
 ///
 /// - The log reports corruption. If the newest of several segments was lost, the report must name
-///   that segment. It may instead name the file into which an interrupted recovery was copying that
-///   segment's tail.
+///   either that segment or a file left behind by an interrupted recovery.
 /// - The log opens normally, and has all records that are known to be synced.
 /// - The log opens normally with any content. This is accepted only if its sole segment lost its
 ///   header, because then there may be no evidence that the log ever existed.
 ///
 /// @param history the record of what was written. The checks do not modify it
+/// @param before the result of inspecting the files before the loss
 /// @param image the contents of all files before the loss. They are restored after each check
 record LossCheck(
     CrashMachine machine,
@@ -83,18 +83,16 @@ record LossCheck(
             before.segments().stream()
                 .map(Inspection.SegmentFacts::file)
                 .anyMatch(each -> each.equals(corrupt.file()) && !each.equals(file));
-        require(
-            !newest
-                || (!blamesOtherSegment && (cut || corrupt.offset() == 0))
-                || interrupted(corrupt),
-            failureMessage);
+        boolean blamesLostSegment = !blamesOtherSegment && (cut || corrupt.offset() == 0);
+        require(!newest || blamesLostSegment || blamesLeftoverFile(corrupt), failureMessage);
         yield "reported as corrupt";
       }
       case LogEffect.Opened opened -> {
-        boolean traceless = segments() == 1 && !cut;
+        boolean wholeLogLost = segments() == 1 && !cut;
         require(
-            traceless || opened.found().lastSequence() >= history.knownSynced(), failureMessage);
-        yield traceless ? "it was all there was" : "nothing missing";
+            wholeLogLost || opened.found().lastSequence() >= history.knownSynced(), failureMessage);
+        // The first label means that the lost segment was the log's only one.
+        yield wholeLogLost ? "it was all there was" : "nothing missing";
       }
       default -> throw new AssertionError(failureMessage);
     };
@@ -102,7 +100,7 @@ record LossCheck(
 
   /// Returns whether the report names a file that is not part of the log, such as one left by an
   /// interrupted recovery.
-  private boolean interrupted(LogEffect.Corrupt corrupt) {
+  private boolean blamesLeftoverFile(LogEffect.Corrupt corrupt) {
     return before.others().contains(corrupt.file());
   }
 }

@@ -14,8 +14,8 @@ import java.util.List;
 /// - It reports corruption at one of the damaged places.
 /// - It opens normally, with all acknowledged records.
 /// - It truncates itself at a damaged place, and loses acknowledged records. This is acceptable
-///   only if the log could not know that they had been synced. Each batch records how far the log
-///   was synced, so no later intact batch may show that the first lost record was synced.
+///   only if the log could not know that they had been synced. It could know from a later intact
+///   batch, because each batch records how far the log was synced.
 ///
 /// @param rots the injected corruptions. Each has the name that its file had at the time
 record RotCheck(LogHistory history, List<DiskDamage.Done> rots) {
@@ -24,19 +24,19 @@ record RotCheck(LogHistory history, List<DiskDamage.Done> rots) {
   static final int REACH_BYTES = 8 << 10;
 
   /// Returns whether the file and offset that the log reported match the injected damage.
-  static boolean at(DiskDamage.Done damage, String file, long offset) {
+  static boolean matchesDamage(DiskDamage.Done damage, String file, long offset) {
     return file.equals(damage.file())
         && offset < damage.offset() + damage.bytes()
         && damage.offset() - offset < REACH_BYTES;
   }
 
-  void corrupt(LogEffect.Corrupt corrupt) {
+  void checkCorrupt(LogEffect.Corrupt corrupt) {
     require(
-        rots.stream().anyMatch(rot -> at(rot, corrupt.file(), corrupt.offset())),
+        rots.stream().anyMatch(rot -> matchesDamage(rot, corrupt.file(), corrupt.offset())),
         "syncs corrupted " + rots + ", but the log reported " + corrupt);
   }
 
-  void opened(Recovered found) {
+  void checkOpened(Recovered found) {
     // Nothing to check if no acknowledged record is missing, or if the log opened read-only. A
     // read-only log may omit the records that it cannot make durable.
     if (found.lastSequence() >= history.acknowledged() || !found.readOnly().isEmpty()) {
@@ -45,7 +45,7 @@ record RotCheck(LogHistory history, List<DiskDamage.Done> rots) {
     long missing = found.lastSequence() + 1;
     for (Recovered.Truncated each : found.truncated()) {
       if (each.sequence() == missing
-          && rots.stream().anyMatch(rot -> at(rot, each.file(), each.offset()))) {
+          && rots.stream().anyMatch(rot -> matchesDamage(rot, each.file(), each.offset()))) {
         requireNoProofOfSync(each);
         history.onTailCorrupted(found);
         return;

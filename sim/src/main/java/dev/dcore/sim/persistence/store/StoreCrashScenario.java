@@ -44,9 +44,9 @@ public final class StoreCrashScenario {
   private final StoreHistory history = new StoreHistory();
   private final RandomFaults faults;
   private final CrashMachine machine;
-  private final Choice lives;
-  private final Choice ending;
-  private final Choice damages;
+  private final Choice lifeCountChoice;
+  private final Choice endingChoice;
+  private final Choice damageChoice;
   private final Choice kind;
   private final Choice key;
   private final Choice length;
@@ -59,9 +59,9 @@ public final class StoreCrashScenario {
     this.seed = seed;
     this.faults = new RandomFaults(choices);
     this.machine = faults.machine();
-    this.lives = choices.choice("lives");
-    this.ending = choices.choice("ending");
-    this.damages = choices.choice("damaged");
+    this.lifeCountChoice = choices.choice("lives");
+    this.endingChoice = choices.choice("ending");
+    this.damageChoice = choices.choice("damaged");
     this.kind = choices.choice("kind");
     this.key = choices.choice("key");
     this.length = choices.choice("length");
@@ -72,7 +72,7 @@ public final class StoreCrashScenario {
   ///
   /// @return the report, which has no failures if the run passed
   public static CrashReport run(long seed) {
-    return run(StoreProcess::ofOwnStore, seed);
+    return run(StoreProcess::standalone, seed);
   }
 
   /// Runs one seed with the only replica of a Raft group.
@@ -83,7 +83,7 @@ public final class StoreCrashScenario {
   /// Runs one seed with the state in a simulated RocksDB instead of memory. Even seeds test the
   /// only replica of a Raft group, and odd seeds test a standalone store.
   public static CrashReport runKeptState(long seed) {
-    return run(seed % 2 == 0 ? StoreProcess::ofKeptState : StoreProcess::ofOwnKeptState, seed);
+    return run(seed % 2 == 0 ? StoreProcess::ofGroupOnDisk : StoreProcess::standaloneOnDisk, seed);
   }
 
   private static CrashReport run(StoreProcess.Kind store, long seed) {
@@ -95,10 +95,10 @@ public final class StoreCrashScenario {
   private CrashReport run() {
     report.add("runs of a store", 1);
     try {
-      int count = 2 + lives.below(LIVES_MAX);
+      int count = 2 + lifeCountChoice.below(LIVES_MAX);
       for (int i = 0; i < count; i++) {
         runLife();
-        if (damages.chance(0.4)) {
+        if (damageChoice.chance(0.4)) {
           faults.withDamage("checkpoint/", () -> {}, this::checkDamage);
         }
       }
@@ -117,7 +117,7 @@ public final class StoreCrashScenario {
     faults.scheduleCrash(0.7, 600);
     StoreProcess process = store.open(machine, history);
     try {
-      if (opens(process)) {
+      if (tryOpen(process)) {
         int count = length.below(STEPS_MAX + 1);
         for (int i = 0; i < count; i++) {
           step(process);
@@ -126,7 +126,7 @@ public final class StoreCrashScenario {
     } catch (Crashed crashed) {
       report.add("a store crashed at an operation", 1);
     }
-    if (ending.chance(0.3)) {
+    if (endingChoice.chance(0.3)) {
       machine.kill();
     } else {
       machine.losePower();
@@ -136,7 +136,7 @@ public final class StoreCrashScenario {
   /// Waits for recovery and checks it.
   ///
   /// @return whether the store is writable
-  private boolean opens(StoreProcess process) {
+  private boolean tryOpen(StoreProcess process) {
     StoreProcess.Status status = process.status();
     if (status == null) {
       require(machine.disk().failing(), "the store stopped without a fault: " + process.stopped());
@@ -203,17 +203,17 @@ public final class StoreCrashScenario {
     return texts;
   }
 
-  /// Checks that the store loses nothing with a corrupted checkpoint.
+  /// Checks that the store recovers all its data although a checkpoint is corrupted.
   private void checkDamage(DiskDamage.Done damage) {
     // This process's changes are undone afterwards, so it gets a separate history.
     StoreProcess process = store.open(machine, new StoreHistory());
     StoreProcess.Status status = process.status();
     if (status == null) {
-      throw new AssertionError(damage + ", and the store stopped: " + process.stopped());
+      throw new AssertionError("the store stopped after " + damage + ": " + process.stopped());
     }
     require(
         history.hasAllAcknowledged(process.content()),
-        damage + ", and acknowledged writes are missing");
+        "acknowledged writes are missing after " + damage);
     report.add(
         status.notes().isEmpty()
             ? "a damaged checkpoint that was not needed"
@@ -225,15 +225,15 @@ public final class StoreCrashScenario {
   private void finish() {
     faults.heal();
     StoreProcess process = store.open(machine, history);
-    require(opens(process), "the store does not open without faults: " + process.stopped());
+    require(tryOpen(process), "the store does not open without faults: " + process.stopped());
     process.put("last", "one");
     process.awaitAll();
     process.checkRead();
     machine.pass(EXPIRY_WAIT);
     history.onAllExpired(process.content());
-    require(process.compact(), "no checkpoint is complete");
+    require(process.compact(), "the checkpoints did not complete");
     machine.losePower();
-    require(opens(store.open(machine, history)), "the store does not reopen");
+    require(tryOpen(store.open(machine, history)), "the store does not reopen");
     report.add("a store worked at the end", 1);
   }
 }

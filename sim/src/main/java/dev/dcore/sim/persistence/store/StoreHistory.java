@@ -105,9 +105,9 @@ public final class StoreHistory {
     if (expiring != null && known != null) {
       requiredTtlKeys.put(expiring, known);
     }
-    int indexOf = indexOf(ticket);
-    if (indexOf >= 0) {
-      acknowledged = indexOf + 1;
+    int index = indexOf(ticket);
+    if (index >= 0) {
+      acknowledged = index + 1;
     }
   }
 
@@ -117,9 +117,9 @@ public final class StoreHistory {
     if (expiring != null) {
       possibleTtlKeys.remove(expiring);
     }
-    int indexOf = indexOf(ticket);
-    if (indexOf >= 0) {
-      writes.remove(indexOf);
+    int index = indexOf(ticket);
+    if (index >= 0) {
+      writes.remove(index);
     }
   }
 
@@ -138,8 +138,8 @@ public final class StoreHistory {
   }
 
   /// Records that the storage engine recovered a state that includes the log up to this index.
-  /// [#onApplied] may not have seen the last of those entries, if they were applied from a
-  /// read-only log on a full disk.
+  /// [#onApplied] then accepts the next index even if it has not seen this one. Such a gap is
+  /// possible because entries that are applied while the disk is full may go unreported.
   void onStateRecovered(long index) {
     recoveredIndex = index;
   }
@@ -173,7 +173,7 @@ public final class StoreHistory {
     require(
         prefix >= 0,
         "the content matches no prefix of the writes; it differs from the acknowledged state in "
-            + difference(after(acknowledged), withoutTtlKeys(found)));
+            + difference(contentAfter(acknowledged), withoutTtlKeys(found)));
     writes.subList(prefix, writes.size()).clear();
     acknowledged = prefix;
     ttlKeysByTicket.clear();
@@ -195,7 +195,7 @@ public final class StoreHistory {
   /// is the smallest such number that is at least `minLength`, or -1 if there is none.
   private int prefix(List<Entry> found, int minLength) {
     SortedMap<String, Version> content = withoutTtlKeys(found);
-    SortedMap<String, Version> expected = after(minLength);
+    SortedMap<String, Version> expected = contentAfter(minLength);
     int prefix = minLength;
     while (!expected.equals(content) && prefix < writes.size()) {
       apply(expected, writes.get(prefix));
@@ -207,7 +207,7 @@ public final class StoreHistory {
   /// Checks a read of the whole store while no write is in flight.
   void onRead(List<Entry> found) {
     SortedMap<String, Version> content = withoutTtlKeys(found);
-    SortedMap<String, Version> expected = after(acknowledged);
+    SortedMap<String, Version> expected = contentAfter(acknowledged);
     require(
         expected.equals(content),
         "a read differs from the acknowledged state in " + difference(expected, content));
@@ -248,14 +248,14 @@ public final class StoreHistory {
           require(
               !key.startsWith(TTL_PREFIX)
                   || (expiring != null && expiring.value().equals(stored.value())),
-              key + " is back, or has another value");
+              key + " should not exist, or has the wrong value");
           if (expiring != null) {
             requiredTtlKeys.put(key, expiring);
           }
         });
   }
 
-  private SortedMap<String, Version> after(int count) {
+  private SortedMap<String, Version> contentAfter(int count) {
     SortedMap<String, Version> content = new TreeMap<>();
     writes.subList(0, count).forEach(each -> apply(content, each));
     return content;
@@ -277,13 +277,13 @@ public final class StoreHistory {
     expected.forEach(
         (key, stored) -> {
           if (!stored.equals(found.get(key))) {
-            different.put(key, stored + ", not " + found.get(key));
+            different.put(key, "expected " + stored + ", found " + found.get(key));
           }
         });
     found.forEach(
         (key, stored) -> {
           if (!expected.containsKey(key)) {
-            different.put(key, "nothing, not " + stored);
+            different.put(key, "expected nothing, found " + stored);
           }
         });
     return different.toString();

@@ -89,22 +89,22 @@ final class StoreProcess implements GroupReplica.Outputs {
   private final StoreHistory history;
 
   /// The tickets of the unanswered requests.
-  private final NavigableSet<Long> open = new TreeSet<>();
+  private final NavigableSet<Long> pendingTickets = new TreeSet<>();
 
   /// When the store's uptime was last added to the history. It is `Long.MAX_VALUE` until the
   /// replica becomes the leader, because uptime counts only from then.
-  private long openedNanos = Long.MAX_VALUE;
+  private long uptimeCountedNanos = Long.MAX_VALUE;
 
   private long wakeAtNanos = Long.MAX_VALUE;
   private final GroupReplica replica;
   private final boolean hasDurableState;
-  private boolean leads;
+  private boolean isLeader;
 
   /// Why the replica stopped, or null if it has not.
-  private @Nullable String stopped;
+  private @Nullable String stopReason;
 
   /// The revision of the last snapshot.
-  private long snapshot;
+  private long snapshotRevision;
 
   private StoreProcess(
       CrashMachine machine, StoreHistory history, GroupConfig config, OrderedBytes bytes) {
@@ -131,17 +131,17 @@ final class StoreProcess implements GroupReplica.Outputs {
   }
 
   /// A node's local store, which has no configured voters. Its state is in memory.
-  static StoreProcess ofOwnStore(CrashMachine machine, StoreHistory history) {
+  static StoreProcess standalone(CrashMachine machine, StoreHistory history) {
     return new StoreProcess(machine, history, CONFIG.withVoters(List.of()), new MemoryBytes());
   }
 
   /// Like [#ofGroup], but with the state in a simulated on-disk storage engine.
-  static StoreProcess ofKeptState(CrashMachine machine, StoreHistory history) {
+  static StoreProcess ofGroupOnDisk(CrashMachine machine, StoreHistory history) {
     return new StoreProcess(machine, history, CONFIG, machine.disk().state());
   }
 
-  /// Like [#ofOwnStore], but with the state in a simulated on-disk storage engine.
-  static StoreProcess ofOwnKeptState(CrashMachine machine, StoreHistory history) {
+  /// Like [#standalone], but with the state in a simulated on-disk storage engine.
+  static StoreProcess standaloneOnDisk(CrashMachine machine, StoreHistory history) {
     return new StoreProcess(machine, history, CONFIG.withVoters(List.of()), machine.disk().state());
   }
 
@@ -149,13 +149,13 @@ final class StoreProcess implements GroupReplica.Outputs {
   ///
   /// @return null if the store stopped for any reason other than a full disk
   @Nullable Status status() {
-    machine.await(() -> leads || stopped != null);
+    machine.await(() -> isLeader || stopReason != null);
     // Issue a linearizable read to wait until the whole log is applied. The state is then complete
     // even if the replica stops later.
     ClientReply _ = call(new ClientCall.Query(scanQuery(0), true));
     GroupAnswer.Status status = (GroupAnswer.Status) call(new GroupRequest.AskStatus());
-    boolean full = stopped != null && isDiskFull();
-    return stopped == null || full
+    boolean full = stopReason != null && isDiskFull();
+    return stopReason == null || full
         ? new Status(status.state(), status.checkpoint(), full, status.notes())
         : null;
   }
@@ -167,7 +167,7 @@ final class StoreProcess implements GroupReplica.Outputs {
 
   /// Returns why the replica stopped, or null if it has not.
   @Nullable String stopped() {
-    return stopped;
+    return stopReason;
   }
 
   /// Reads all entries. A stopped replica returns the state that it had applied.
@@ -245,7 +245,7 @@ final class StoreProcess implements GroupReplica.Outputs {
     byte[] command = KvMessages.MUTATIONS.encode(mutation);
     Operation operation =
         ttlNanos == 0 && !history.session().equals(SessionId.NONE)
-            ? new Operation.Execute(history.session(), ticket, firstOpen(), command)
+            ? new Operation.Execute(history.session(), ticket, oldestPendingTicket(), command)
             : Operation.Execute.once(command);
     request(
         new GroupRequest.Call(new ClientCall.Write(operation)),
@@ -277,8 +277,8 @@ final class StoreProcess implements GroupReplica.Outputs {
   ///
   /// @return whether they completed
   boolean compact() {
-    GroupRequest enough = new GroupRequest.Checkpoint(CheckpointConfig.KEPT_MIN);
-    return call(enough) instanceof GroupAnswer.Checkpointed;
+    GroupRequest request = new GroupRequest.Checkpoint(CheckpointConfig.KEPT_MIN);
+    return call(request) instanceof GroupAnswer.Checkpointed;
   }
 
   /// Remembers the current revision for [#readSnapshot].
@@ -286,13 +286,13 @@ final class StoreProcess implements GroupReplica.Outputs {
   /// @return the entries at that revision
   List<Entry> snapshot() {
     KvAnswer.Found found = scan(0);
-    snapshot = found.revision();
+    snapshotRevision = found.revision();
     return entries(found);
   }
 
   /// Reads the entries at the revision of the last snapshot.
   List<Entry> readSnapshot() {
-    return entries(scan(snapshot));
+    return entries(scan(snapshotRevision));
   }
 
   private ClientReply call(ClientCall call) {
@@ -335,7 +335,7 @@ final class StoreProcess implements GroupReplica.Outputs {
   @Override
   public void trace(TraceEvent event) {
     if (event instanceof GroupTrace.Stopped(String reason)) {
-      stopped = reason;
+      stopReason = reason;
     } else if (event instanceof GroupTrace.Opened opened && hasDurableState) {
       history.onStateRecovered(opened.state());
     } else if (event instanceof GroupTrace.Carried(var entry)) {
@@ -345,15 +345,15 @@ final class StoreProcess implements GroupReplica.Outputs {
 
   @Override
   public void roleChanged(RaftEffect.RoleChanged role) {
-    leads = role.role() == Role.LEADER;
-    if (leads) {
+    isLeader = role.role() == Role.LEADER;
+    if (isLeader) {
       onServing();
     }
   }
 
   @Override
   public void failed(String reason) {
-    stopped = reason;
+    stopReason = reason;
   }
 
   void put(String key, String value) {
@@ -384,32 +384,32 @@ final class StoreProcess implements GroupReplica.Outputs {
 
   /// Registers a request that [#awaitAll] waits for.
   private void track(long ticket) {
-    open.add(ticket);
+    pendingTickets.add(ticket);
   }
 
   /// Returns the ticket of the oldest unanswered request.
-  final long firstOpen() {
-    return open.first();
+  final long oldestPendingTicket() {
+    return pendingTickets.first();
   }
 
   private void onWriteAcknowledged(long ticket) {
-    open.remove(ticket);
+    pendingTickets.remove(ticket);
     history.onWritten(ticket);
   }
 
   private void onWriteRejected(long ticket) {
-    open.remove(ticket);
+    pendingTickets.remove(ticket);
     history.onRefused(ticket);
   }
 
   /// Ends a checkpoint request, or a write whose outcome is unknown.
   private void untrack(long ticket) {
-    open.remove(ticket);
+    pendingTickets.remove(ticket);
   }
 
   /// Waits until all writes and checkpoints are answered.
   void awaitAll() {
-    machine.await(open::isEmpty);
+    machine.await(pendingTickets::isEmpty);
   }
 
   /// Checks a read of the whole store. All writes must have been answered.
@@ -419,15 +419,15 @@ final class StoreProcess implements GroupReplica.Outputs {
 
   /// Starts counting the store's uptime.
   private void onServing() {
-    openedNanos = machine.nowNanos();
+    uptimeCountedNanos = machine.nowNanos();
   }
 
   /// Adds the time since the previous step to the store's uptime in the history. The time between a
   /// process's last step and its crash is not counted, because the store has no record of it.
   private void accountOpenTime() {
     long now = machine.nowNanos();
-    history.onOpenFor(Math.max(0, now - openedNanos));
-    openedNanos = openedNanos == Long.MAX_VALUE ? openedNanos : now;
+    history.onOpenFor(Math.max(0, now - uptimeCountedNanos));
+    uptimeCountedNanos = uptimeCountedNanos == Long.MAX_VALUE ? uptimeCountedNanos : now;
   }
 
   /// Runs an input, and schedules the replica's next timer.

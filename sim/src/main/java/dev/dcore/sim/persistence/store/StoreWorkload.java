@@ -24,7 +24,7 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
 
   /// Creates the workload for a node's private store, which is not replicated.
   public StoreWorkload() {
-    this(StoreProcess::ofOwnStore);
+    this(StoreProcess::standalone);
   }
 
   /// Returns the workload for the only replica of a Raft group.
@@ -34,7 +34,7 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
 
   /// Like [#ofReplica], but with the state in a simulated RocksDB instead of memory.
   public static StoreWorkload ofKeptState() {
-    return new StoreWorkload(StoreProcess::ofKeptState);
+    return new StoreWorkload(StoreProcess::ofGroupOnDisk);
   }
 
   @Override
@@ -44,7 +44,7 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
 
   @Override
   public void work(CrashMachine machine, StoreHistory history) {
-    StoreProcess first = opened(machine, history);
+    StoreProcess first = openAndCheck(machine, history);
     write(first, 0, 12);
     first.putWithTtl(Duration.ofMillis(500).toNanos());
     first.compact();
@@ -56,7 +56,7 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
     machine.pass(Duration.ofSeconds(1));
     first.compact();
     machine.kill();
-    StoreProcess second = opened(machine, history);
+    StoreProcess second = openAndCheck(machine, history);
     write(second, 2, 3);
     second.awaitAll();
     second.checkRead();
@@ -68,7 +68,7 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
     }
   }
 
-  private StoreProcess opened(CrashMachine machine, StoreHistory history) {
+  private StoreProcess openAndCheck(CrashMachine machine, StoreHistory history) {
     StoreProcess process = kind.open(machine, history);
     require(process.status() != null, "the store stopped without a fault: " + process.stopped());
     process.begin();
@@ -78,14 +78,14 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
   /// Checks that the store opens, has lost nothing, and accepts new writes.
   @Override
   public void check(CrashMachine machine, StoreHistory history) {
-    StoreProcess process = opened(machine, history);
+    StoreProcess process = openAndCheck(machine, history);
     process.put("after", "crash");
     process.awaitAll();
     process.checkRead();
   }
 
-  /// Checks that, after a file was corrupted, the store either loses nothing or names that file.
-  /// Returns a short description of the outcome.
+  /// Checks the recovery after a file was corrupted. The store must either lose nothing, or name
+  /// that file in an error or warning. Returns the label under which the report counts the outcome.
   @Override
   public String checkDamaged(CrashMachine machine, StoreHistory history, DiskDamage.Done damage) {
     StoreProcess process = kind.open(machine, new StoreHistory());
@@ -95,16 +95,19 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
       require(
           error != null && error.contains(damage.file()),
           "the error does not name the file: " + error);
+      // In these labels, "said where" means that the store named the damaged file.
       return "stopped, and said where";
     }
     List<Entry> found = process.content();
     process.put("after", "damage");
     process.awaitAll();
     if (history.hasAllAcknowledged(found)) {
+      // The status's notes are the store's warnings about its files.
       return status.notes().isEmpty() ? "nothing missing" : "nothing missing, and noted";
     }
     require(history.matchesAnyPrefix(found), "the content matches no prefix of the writes");
-    require(status.notes().contains(damage.file()), "entries are missing: " + status.notes());
+    require(status.notes().contains(damage.file()), "entries are missing, but no warning names the damaged file: " + status.notes());
+    // The store lost its most recent writes, and warned about the damaged file.
     return "the end missing, and said where";
   }
 }
