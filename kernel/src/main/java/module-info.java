@@ -1,12 +1,13 @@
 import org.jspecify.annotations.NullMarked;
 
-/// Protocols, the runtime that composes them, and the ports they reach the world through. All of it
-/// is deterministic: no thread, no clock, no file, no socket.
+/// The distributed protocols, the runtime that composes them, and the interfaces through which they
+/// perform I/O. All code in this module is deterministic: it starts no threads, reads no clocks,
+/// and opens no files or sockets.
 @NullMarked
-@SuppressWarnings("module") // The modules of its qualified exports are compiled after it.
+@SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.dcore.kernel {
   requires static transitive org.jspecify;
-  requires com.google.protobuf; // Unused here, but released programs may rely on its resolution.
+  requires com.google.protobuf; // Unused here, but existing applications may rely on it.
 
   exports dev.dcore.kernel.annotations;
   exports dev.dcore.kernel.applications;

@@ -24,17 +24,19 @@ import org.jspecify.annotations.Nullable;
 /// The current TLS settings for a node's streams to and from its peers.
 ///
 /// @param tls the current certificates and revocations
+/// @param protection the stage that the rollout of encryption has reached. At `PREPARED`, the node
+///   accepts TLS streams but does not open any. At `COMPLETE`, it rejects unencrypted streams
 /// @param enrolments the handler for [dev.dcore.io.identity.Enrolment] requests, in which new nodes
 ///   ask for their first certificate
 public record Encryption(
     Tls tls, Protection protection, Function<byte[], CompletableFuture<byte[]>> enrolments) {
   /// The reason for rejecting an unencrypted stream.
-  static final String NONE = "the stream is not encrypted";
+  static final String NOT_ENCRYPTED = "the stream is not encrypted";
 
-  private static final String DISTRUSTED =
+  private static final String CERTIFICATE_REJECTED =
       "the peer does not trust the certificate of this node; its own log or status says why";
 
-  private static final String PLAIN_PEER =
+  private static final String PEER_WITHOUT_TLS =
       "the connection ended during the handshake, so the peer may be a node without encryption";
 
   /// Whether this node encrypts the streams that it opens.
@@ -86,13 +88,13 @@ public record Encryption(
   void check(Channel channel) throws IOException {
     SslHandler handler = channel.pipeline().get(SslHandler.class);
     if (handler != null) {
-      String distrust = tls.distrust(handler.engine().getSession());
-      if (!distrust.isEmpty()) {
-        throw new Mismatch(Mismatch.Kind.PEER_CERTIFICATE, distrust, null);
+      String rejectionReason = tls.distrust(handler.engine().getSession());
+      if (!rejectionReason.isEmpty()) {
+        throw new Mismatch(Mismatch.Kind.PEER_CERTIFICATE, rejectionReason, null);
       }
     } else if (protection == Protection.COMPLETE
         && channel.pipeline().get(FirstByte.class) == null) {
-      throw new IOException(NONE);
+      throw new IOException(NOT_ENCRYPTED);
     }
   }
 
@@ -110,21 +112,21 @@ public record Encryption(
             : failure;
     return switch (cause) {
       case ClosedChannelException _, NotSslRecordException _ ->
-          new Mismatch(Mismatch.Kind.PROTOCOL, PLAIN_PEER, failure);
+          new Mismatch(Mismatch.Kind.PROTOCOL, PEER_WITHOUT_TLS, failure);
       case SslHandshakeTimeoutException _ ->
           new IOException("the handshake took too long", failure);
-      case SSLException refused when isCertificateAlert(refused) ->
-          new Mismatch(Mismatch.Kind.OWN_CERTIFICATE, DISTRUSTED, failure);
-      case SSLException refused ->
-          new IOException("the two nodes disagree on encryption: " + refused.getMessage(), failure);
+      case SSLException tlsError when isCertificateAlert(tlsError) ->
+          new Mismatch(Mismatch.Kind.OWN_CERTIFICATE, CERTIFICATE_REJECTED, failure);
+      case SSLException tlsError ->
+          new IOException("the two nodes disagree on encryption: " + tlsError.getMessage(), failure);
       default -> new IOException(NettyTransport.describe(cause), failure);
     };
   }
 
   /// Whether the peer sent a TLS alert about a certificate. This matches the exception's message,
   /// the only place where the JDK reports the alert's name (RFC 8446).
-  private static boolean isCertificateAlert(SSLException refused) {
-    String alert = String.valueOf(refused.getMessage());
+  private static boolean isCertificateAlert(SSLException tlsError) {
+    String alert = String.valueOf(tlsError.getMessage());
     return alert.contains("certificate") || alert.contains("unknown_ca");
   }
 }

@@ -38,19 +38,19 @@ final class Enroller extends LengthFieldBasedFrameDecoder {
       request.release();
       if (!requestReceived) {
         requestReceived = true;
-        var _ = enrolments.apply(bytes).whenComplete((answer, failure) -> answer(ctx, answer));
+        var _ = enrolments.apply(bytes).whenComplete((reply, failure) -> sendReply(ctx, reply));
       }
     }
     return null;
   }
 
-  private static void answer(ChannelHandlerContext ctx, byte @Nullable [] answer) {
-    if (answer == null || answer.length > Enrolment.BYTES_MAX) {
+  private static void sendReply(ChannelHandlerContext ctx, byte @Nullable [] reply) {
+    if (reply == null || reply.length > Enrolment.BYTES_MAX) {
       var _ = ctx.close();
       return;
     }
-    ByteBuf frame = ctx.alloc().buffer(Integer.BYTES + answer.length);
-    frame.writeInt(Integer.BYTES + answer.length).writeBytes(answer);
+    ByteBuf frame = ctx.alloc().buffer(Integer.BYTES + reply.length);
+    frame.writeInt(Integer.BYTES + reply.length).writeBytes(reply);
     var _ = ctx.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE);
   }
 

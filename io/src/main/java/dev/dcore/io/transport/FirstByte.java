@@ -45,7 +45,7 @@ final class FirstByte extends ChannelInboundHandlerAdapter {
     } else if (!transport.acceptsPlain()) {
       bytes.release();
       var _ = ctx.writeAndFlush(Unpooled.wrappedBuffer(REFUSAL));
-      stream.refuse(Encryption.NONE);
+      stream.refuse(Encryption.NOT_ENCRYPTED);
       return;
     }
     ctx.fireChannelRead(message);

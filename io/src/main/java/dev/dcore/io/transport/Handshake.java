@@ -5,36 +5,39 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 
-/// Reports the outcome of an outbound stream's TLS handshake to a promise.
+/// Completes a promise with the outcome of an outbound stream's TLS handshake.
 final class Handshake extends ChannelInboundHandlerAdapter {
   private final ChannelPromise ready;
-  private final boolean last;
+  private final boolean isFinalHandshake;
 
-  /// @param ready the promise to notify. It fails if the handshake fails
-  /// @param last whether TLS is the stream's last handshake, so that its success completes `ready`.
-  ///   This is false if a WebSocket handshake follows
-  Handshake(ChannelPromise ready, boolean last) {
+  /// Creates the handler for one connection.
+  ///
+  /// @param ready the promise that succeeds when the stream is ready for use, or fails if the
+  ///   handshake fails
+  /// @param isFinalHandshake true if the stream is ready once TLS is established, or false if a
+  ///   WebSocket handshake follows
+  Handshake(ChannelPromise ready, boolean isFinalHandshake) {
     this.ready = ready;
-    this.last = last;
+    this.isFinalHandshake = isFinalHandshake;
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event instanceof SslHandshakeCompletionEvent done) {
+    if (event instanceof SslHandshakeCompletionEvent completion) {
       boolean _ =
-          !done.isSuccess()
-              ? ready.tryFailure(Encryption.translate(done.cause()))
-              : last && ready.trySuccess();
+          !completion.isSuccess()
+              ? ready.tryFailure(Encryption.translate(completion.cause()))
+              : isFinalHandshake && ready.trySuccess();
     }
     ctx.fireUserEventTriggered(event);
   }
 
-  /// Forwards an error if a later handler can deal with it: the stream's handler once `ready` has
-  /// succeeded, or the WebSocket handler while `ready` is pending. Otherwise closes the connection,
-  /// which fails the handshake.
+  /// Forwards the error if a later handler is responsible for it. Once the stream is ready, that is
+  /// the stream's own handler. Before then, it is the WebSocket handler, if there is one. In all
+  /// other cases, this method closes the connection, which fails the handshake.
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (ready.isSuccess() || (!last && !ready.isDone())) {
+    if (ready.isSuccess() || (!isFinalHandshake && !ready.isDone())) {
       ctx.fireExceptionCaught(cause);
     } else {
       LoopThread.escalate(cause);

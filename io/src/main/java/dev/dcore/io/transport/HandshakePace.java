@@ -53,21 +53,22 @@ final class HandshakePace {
     if (pausing) {
       lastStepStartedHandshake =
           inProgress.isEmpty() || (!lastStepStartedHandshake && !notStarted.isEmpty());
-      long began = nanos.getAsLong();
+      long startNanos = nanos.getAsLong();
       try {
-        (lastStepStartedHandshake ? notStarted.removeLast() : inProgress.removeFirst()).pass();
+        (lastStepStartedHandshake ? notStarted.removeLast() : inProgress.removeFirst()).deliverInput();
       } finally {
-        long took = nanos.getAsLong() - began;
-        timer.accept(Duration.ofNanos(Math.min(took, PAUSE_NANOS_MAX)), this::step);
+        long elapsedNanos = nanos.getAsLong() - startNanos;
+        timer.accept(Duration.ofNanos(Math.min(elapsedNanos, PAUSE_NANOS_MAX)), this::step);
       }
     }
   }
 
+  /// Buffers one connection's input until its handshake may take the next step.
   private final class Gate extends ChannelInboundHandlerAdapter {
     private final Future<?> handshake;
-    private final Queue<Object> held = new ArrayDeque<>();
+    private final Queue<Object> buffered = new ArrayDeque<>();
     private @Nullable ChannelHandlerContext context;
-    private boolean begun;
+    private boolean started;
 
     Gate(Future<?> handshake) {
       this.handshake = handshake;
@@ -76,9 +77,9 @@ final class HandshakePace {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       context = ctx;
-      held.add(message);
+      buffered.add(message);
       ctx.channel().config().setAutoRead(false);
-      (begun ? inProgress : notStarted).add(this);
+      (started ? inProgress : notStarted).add(this);
       if (!pausing) {
         step();
       }
@@ -89,14 +90,14 @@ final class HandshakePace {
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {}
 
-    void pass() {
-      ChannelHandlerContext ctx = Invariant.present(context, "a gate waits after a read");
-      begun = true;
+    void deliverInput() {
+      ChannelHandlerContext ctx = Invariant.present(context, "a queued gate must have received input");
+      started = true;
       // Resume reading before delivering the input. The input may fill a flow-control window and so
       // pause reading again, and that pause must not be undone.
       ctx.channel().config().setAutoRead(true);
-      while (!held.isEmpty()) {
-        ctx.fireChannelRead(held.remove());
+      while (!buffered.isEmpty()) {
+        ctx.fireChannelRead(buffered.remove());
       }
       ctx.fireChannelReadComplete();
       if (handshake.isDone() && !ctx.isRemoved()) {
@@ -110,10 +111,10 @@ final class HandshakePace {
     public void channelInactive(ChannelHandlerContext ctx) {
       notStarted.remove(this);
       if (inProgress.remove(this)) {
-        pass();
+        deliverInput();
       }
-      while (!held.isEmpty()) {
-        ReferenceCountUtil.release(held.remove());
+      while (!buffered.isEmpty()) {
+        ReferenceCountUtil.release(buffered.remove());
       }
       ctx.fireChannelInactive();
     }

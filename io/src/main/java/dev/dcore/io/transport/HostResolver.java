@@ -29,13 +29,13 @@ final class HostResolver {
     private final List<Consumer<@Nullable InetAddress>> waiting = new ArrayList<>();
     private @Nullable InetAddress address;
     private boolean literal;
-    private boolean answered;
-    private long answeredNanos;
+    private boolean lookedUp;
+    private long lastLookupNanos;
     private boolean lookingUp;
 
-    private boolean fresh() {
-      Duration fresh = address == null ? NEGATIVE_TTL : TTL;
-      return literal || (answered && System.nanoTime() - answeredNanos < fresh.toNanos());
+    private boolean isFresh() {
+      Duration ttl = address == null ? NEGATIVE_TTL : TTL;
+      return literal || (lookedUp && System.nanoTime() - lastLookupNanos < ttl.toNanos());
     }
   }
 
@@ -73,9 +73,9 @@ final class HostResolver {
       entry.address = literal(host);
       entry.literal = entry.address != null;
       hosts.put(host, entry);
-      forgetEldest();
+      evictIfFull();
     }
-    if (!entry.fresh() && !entry.lookingUp) {
+    if (!entry.isFresh() && !entry.lookingUp) {
       lookUp(host, entry);
     }
     return entry;
@@ -107,7 +107,7 @@ final class HostResolver {
   private void runBlockingLookup(String host, Host entry) {
     InetAddress found = find(host);
     // Hand the result back to the event loop.
-    thread.later(() -> onFound(entry, found));
+    thread.later(() -> onLookupDone(entry, found));
   }
 
   private static @Nullable InetAddress find(String host) {
@@ -118,20 +118,20 @@ final class HostResolver {
     }
   }
 
-  private void onFound(Host entry, @Nullable InetAddress found) {
+  private void onLookupDone(Host entry, @Nullable InetAddress found) {
     lookups--;
     entry.lookingUp = false;
     if (found != null) {
       entry.address = found;
     }
-    entry.answered = true;
-    entry.answeredNanos = System.nanoTime();
+    entry.lookedUp = true;
+    entry.lastLookupNanos = System.nanoTime();
     List<Consumer<@Nullable InetAddress>> waiting = List.copyOf(entry.waiting);
     entry.waiting.clear();
     waiting.forEach(callback -> callback.accept(entry.address));
   }
 
-  private void forgetEldest() {
+  private void evictIfFull() {
     if (hosts.size() > HOSTS_MAX) {
       hosts.pollFirstEntry();
     }

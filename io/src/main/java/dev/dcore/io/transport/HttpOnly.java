@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 /// distinguishes the two cases: an HTTP request starts with a letter, and a `tcp` frame with a
 /// binary length.
 final class HttpOnly extends ChannelInboundHandlerAdapter {
-  private static final String ANSWER =
+  private static final String UPGRADE_REQUIRED_RESPONSE =
       """
       HTTP/1.1 426 Upgrade Required\r
       upgrade: websocket\r
@@ -30,7 +30,7 @@ final class HttpOnly extends ChannelInboundHandlerAdapter {
     } else {
       bytes.release();
       var _ =
-          ctx.writeAndFlush(Unpooled.copiedBuffer(ANSWER, StandardCharsets.US_ASCII))
+          ctx.writeAndFlush(Unpooled.copiedBuffer(UPGRADE_REQUIRED_RESPONSE, StandardCharsets.US_ASCII))
               .addListener(ChannelFutureListener.CLOSE);
     }
   }

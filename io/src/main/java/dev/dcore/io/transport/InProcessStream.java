@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each end changes only its own fields, on its own event loop, and notifies the other with a task.
 final class InProcessStream {
-  /// The receiver sends an acknowledgement once it has consumed this many bytes. The threshold is
-  /// smaller than the window, so the bytes below it cannot fill the window and block the sender.
-  private static final int CONSUMED_STEP_BYTES = Transport.WINDOW_BYTES / 4;
+  /// The receiver sends an acknowledgement each time it has consumed this many bytes. This must be
+  /// less than the flow-control window, or the sender could wait forever for an acknowledgement.
+  private static final int ACK_THRESHOLD_BYTES = Transport.WINDOW_BYTES / 4;
 
   /// The error when the receiver has stopped.
-  static final String GONE = "the peer closed the stream";
+  static final String CLOSED_BY_PEER = "the peer closed the stream";
 
   private static final AtomicLong LAST_ID = new AtomicLong();
 
@@ -30,17 +30,19 @@ final class InProcessStream {
   /// Identifies the stream: the peer, and whether it carries application data.
   private final Way way;
 
-  // The frames waiting to be sent. This field and the next four belong to the sender.
+  // The frames waiting to be sent. Only the sender's loop accesses this field and the next four.
   private final Deque<byte[]> outbox = new ArrayDeque<>();
   private long queuedBytes;
   private long unconsumedBytes;
   private boolean full;
   private boolean closed;
 
-  // The number of bytes consumed but not yet acknowledged. This field belongs to the receiver.
+  // The number of bytes consumed but not yet acknowledged. Only the receiver's loop accesses it.
   private int consumedBytes;
 
-  /// @param receiver null if no node listens at the address
+  /// Creates a stream.
+  ///
+  /// @param receiver the destination node, or null if no node listens at the address
   InProcessStream(InProcessTransport sender, Way way, @Nullable InProcessTransport receiver) {
     this.sender = sender;
     this.receiver = receiver;
@@ -73,11 +75,11 @@ final class InProcessStream {
     }
     queuedBytes += frame.length;
     outbox.add(frame);
-    pump();
+    drainOutbox();
   }
 
   /// Passes queued frames to the receiver while the flow-control window has room.
-  private void pump() {
+  private void drainOutbox() {
     if (receiver == null) {
       return;
     }
@@ -88,7 +90,7 @@ final class InProcessStream {
       // `later` submits a task to the receiver's event loop, and returns false if the receiver has
       // stopped.
       if (!receiver.later(() -> receiver.onFrame(this, frame))) {
-        fail(GONE);
+        fail(CLOSED_BY_PEER);
         return;
       }
     }
@@ -130,14 +132,14 @@ final class InProcessStream {
   /// they are acknowledged, which lets the sender send more.
   void consumed(int bytes) {
     consumedBytes += bytes;
-    if (consumedBytes >= CONSUMED_STEP_BYTES) {
+    if (consumedBytes >= ACK_THRESHOLD_BYTES) {
       int acknowledgedBytes = consumedBytes;
       consumedBytes = 0;
       boolean _ =
           sender.later(
               () -> {
                 unconsumedBytes -= acknowledgedBytes;
-                pump();
+                drainOutbox();
               });
     }
   }

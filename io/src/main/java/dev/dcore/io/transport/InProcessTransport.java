@@ -31,10 +31,11 @@ public final class InProcessTransport implements NodeTransport {
 
   private final LoopThread thread;
   private final Address local;
-  private final AtomicInteger datagrams = new AtomicInteger();
-  private volatile boolean receives;
+  private final AtomicInteger queuedDatagrams = new AtomicInteger();
+  private volatile boolean receiving;
 
-  // The open outgoing streams. These maps are accessed only on this node's event loop.
+  // The open outgoing streams, by peer and kind of traffic. This map and `inbound` are accessed
+  // only on this node's event loop.
   private final Map<Way, InProcessStream> outbound = new HashMap<>();
   private final Map<Long, InProcessStream> inbound = new HashMap<>();
   private Address advertised;
@@ -47,16 +48,16 @@ public final class InProcessTransport implements NodeTransport {
     this.advertised = local;
   }
 
-  /// Creates a transport on the port of `where`, or on any free port if that is 0. Implements
+  /// Creates a transport on the port of `bindAddress`, or on any free port if that is 0. Implements
   /// [NodeTransport.Binder#bind].
-  public static NodeTransport bind(LoopThread thread, InetSocketAddress where) throws IOException {
+  public static NodeTransport bind(LoopThread thread, InetSocketAddress bindAddress) throws IOException {
     for (int tries = 0; tries < PORT_MAX; tries++) {
-      boolean anyPort = where.getPort() == 0;
+      boolean anyPort = bindAddress.getPort() == 0;
       int port =
-          anyPort ? Math.floorMod(LAST_PORT.getAndIncrement(), PORT_MAX) + 1 : where.getPort();
+          anyPort ? Math.floorMod(LAST_PORT.getAndIncrement(), PORT_MAX) + 1 : bindAddress.getPort();
       InProcessTransport node =
           new InProcessTransport(
-              thread, NettyTransport.address(new InetSocketAddress(where.getAddress(), port)));
+              thread, NettyTransport.address(new InetSocketAddress(bindAddress.getAddress(), port)));
       if (NODES.putIfAbsent(port, node) == null) {
         return node;
       }
@@ -77,7 +78,7 @@ public final class InProcessTransport implements NodeTransport {
   public void open(Address address, Consumer<TransportEvent> events, Refusals refusals) {
     advertised = address;
     sink = events;
-    receives = true;
+    receiving = true;
   }
 
   /// Does nothing, because frames never leave the process.
@@ -87,40 +88,40 @@ public final class InProcessTransport implements NodeTransport {
   @Override
   public void close() {
     closed = true;
-    receives = false;
+    receiving = false;
     NODES.remove(local.port(), this);
     outbound.values().forEach(InProcessStream::end);
-    List.copyOf(inbound.values()).forEach(stream -> stream.refuse(InProcessStream.GONE));
+    List.copyOf(inbound.values()).forEach(stream -> stream.refuse(InProcessStream.CLOSED_BY_PEER));
     outbound.clear();
     inbound.clear();
   }
 
   @Override
   public void sendDatagram(Address to, byte[] frame) {
-    Invariant.check(frame.length <= DATAGRAM_BYTES_MAX, "a datagram fits its bound");
-    InProcessTransport peer = at(to);
-    if (closed || peer == null || peer.datagrams.get() >= DATAGRAMS_MAX) {
+    Invariant.check(frame.length <= DATAGRAM_BYTES_MAX, "a datagram exceeds the size limit");
+    InProcessTransport peer = nodeAt(to);
+    if (closed || peer == null || peer.queuedDatagrams.get() >= DATAGRAMS_MAX) {
       return;
     }
-    peer.datagrams.incrementAndGet();
+    peer.queuedDatagrams.incrementAndGet();
     TransportEvent received = new TransportEvent.DatagramReceived(advertised, frame);
     boolean _ =
         peer.later(
             () -> {
-              peer.datagrams.decrementAndGet();
+              peer.queuedDatagrams.decrementAndGet();
               peer.deliver(received);
             });
   }
 
   @Override
   public void send(Way way, long ticket, byte[] frame) {
-    Invariant.check(frame.length <= STREAM_FRAME_BYTES_MAX, "a stream frame fits its bound");
+    Invariant.check(frame.length <= STREAM_FRAME_BYTES_MAX, "a frame exceeds the size limit");
     if (closed) {
       return;
     }
     InProcessStream stream = outbound.get(way);
     if (stream == null) {
-      InProcessTransport peer = at(way.to());
+      InProcessTransport peer = nodeAt(way.to());
       stream = new InProcessStream(this, way, peer);
       outbound.put(way, stream);
       if (peer == null) {
@@ -138,9 +139,9 @@ public final class InProcessTransport implements NodeTransport {
     }
   }
 
-  private static @Nullable InProcessTransport at(Address to) {
+  private static @Nullable InProcessTransport nodeAt(Address to) {
     InProcessTransport node = NODES.get(to.port());
-    return node == null || !node.receives ? null : node;
+    return node == null || !node.receiving ? null : node;
   }
 
   /// Queues a task for this node's loop.
@@ -161,7 +162,7 @@ public final class InProcessTransport implements NodeTransport {
   /// Handles a frame from another node.
   void onFrame(InProcessStream stream, byte[] frame) {
     if (closed) {
-      stream.refuse(InProcessStream.GONE);
+      stream.refuse(InProcessStream.CLOSED_BY_PEER);
     } else {
       inbound.put(stream.id(), stream);
       deliver(new TransportEvent.StreamReceived(stream.id(), stream.from(), frame));

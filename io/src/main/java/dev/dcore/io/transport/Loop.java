@@ -12,7 +12,9 @@ public interface Loop {
   /// @return false if the loop has stopped, so that the task will not run
   boolean later(Runnable task, boolean wakes);
 
-  /// @throws java.util.concurrent.RejectedExecutionException when the loop has ended
+  /// Runs a task on the loop after a delay, and returns a future that can cancel the task.
+  ///
+  /// @throws java.util.concurrent.RejectedExecutionException if the loop has stopped
   Future<?> schedule(long delayNanos, Runnable task);
 
   /// Returns the current time on the clock that the loop's timers use.
@@ -33,16 +35,16 @@ public interface Loop {
   /// without a call to [#stop]. May be called on any thread.
   default void onFailure(Consumer<Throwable> listener) {}
 
-  /// Runs a task on the loop.
+  /// Queues a task, and wakes the loop to run it.
   ///
-  /// @return false when the loop has ended
+  /// @return false if the loop has stopped, so that the task will not run
   default boolean later(Runnable task) {
     return later(task, true);
   }
 
   /// Runs a task on the loop after a delay.
   ///
-  /// @throws java.util.concurrent.RejectedExecutionException when the loop has ended
+  /// @throws java.util.concurrent.RejectedExecutionException if the loop has stopped
   default void after(Duration time, Runnable task) {
     var _ = schedule(time.toNanos(), task);
   }

@@ -57,7 +57,7 @@ public final class LoopThread implements Loop {
     ThreadFactory threads = new DefaultThreadFactory("dcore-loop-" + name, true);
     ThreadFactory threadFactory =
         task -> {
-          Thread thread = threads.newThread(() -> runToEnd(task));
+          Thread thread = threads.newThread(() -> runLoop(task));
           thread.setUncaughtExceptionHandler(this::onUncaught);
           return thread;
         };
@@ -104,8 +104,8 @@ public final class LoopThread implements Loop {
   }
 
   /// Runs the loop, and throws if it exits unexpectedly, which Netty would only log.
-  private void runToEnd(Runnable events) {
-    events.run();
+  private void runLoop(Runnable loopBody) {
+    loopBody.run();
     if (!stopping) {
       throw new IllegalStateException("an event loop has died");
     }
@@ -183,9 +183,9 @@ public final class LoopThread implements Loop {
 
   /// Returns a bootstrap for a UDP socket on this loop. It reads nothing until auto-read is
   /// enabled.
-  public Bootstrap datagrams(InetAddress at, ByteBufAllocator allocator) {
+  public Bootstrap datagrams(InetAddress localAddress, ByteBufAllocator allocator) {
     SocketProtocolFamily family =
-        at instanceof Inet6Address ? SocketProtocolFamily.INET6 : SocketProtocolFamily.INET;
+        localAddress instanceof Inet6Address ? SocketProtocolFamily.INET6 : SocketProtocolFamily.INET;
     ChannelFactory<Channel> sockets =
         () -> epoll ? new EpollDatagramChannel(family) : new NioDatagramChannel(family);
     return new Bootstrap()

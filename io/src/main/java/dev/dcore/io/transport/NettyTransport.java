@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// All events are delivered on the loop. If a call from the node causes an event, the event is
 /// delivered in a later task, so the node is never reentered.
 public final class NettyTransport implements NodeTransport {
-  /// Long enough for several round trips around the world and one lost packet.
+  /// The timeout for opening a stream. It allows for several round trips around the world and one
+  /// lost packet.
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /// A stream that has written nothing for this long is closed: silently if it was idle, and with
@@ -54,8 +55,8 @@ public final class NettyTransport implements NodeTransport {
   /// than this, so they reuse open streams.
   static final Duration OUTBOUND_IDLE = Duration.ofSeconds(60);
 
-  /// A live peer closes its stream after [#OUTBOUND_IDLE], so a longer silence means that it is
-  /// gone.
+  /// An inbound stream is closed after this much silence. A live peer would have closed the stream
+  /// after [#OUTBOUND_IDLE], so the peer must be gone.
   static final Duration INBOUND_IDLE = OUTBOUND_IDLE.multipliedBy(2);
 
   /// Maximum number of inbound streams, so that outsiders cannot exhaust the file descriptors. At
@@ -229,7 +230,7 @@ public final class NettyTransport implements NodeTransport {
   }
 
   private Encryption security() {
-    return Invariant.present(encryption, "only nodes with encryption ask for it");
+    return Invariant.present(encryption, "encryption must be configured");
   }
 
   /// Checks a stream against the current encryption settings.
@@ -264,7 +265,7 @@ public final class NettyTransport implements NodeTransport {
 
   @Override
   public void sendDatagram(Address to, byte[] frame) {
-    Invariant.check(frame.length <= DATAGRAM_BYTES_MAX, "a datagram fits its bound");
+    Invariant.check(frame.length <= DATAGRAM_BYTES_MAX, "a datagram exceeds the size limit");
     if (closed) {
       return;
     }
@@ -286,13 +287,13 @@ public final class NettyTransport implements NodeTransport {
 
   @Override
   public void send(Way way, long ticket, byte[] frame) {
-    Invariant.check(frame.length <= STREAM_FRAME_BYTES_MAX, "a stream frame fits its bound");
+    Invariant.check(frame.length <= STREAM_FRAME_BYTES_MAX, "a frame exceeds the size limit");
     if (!closed) {
       stream(way).send(ticket, frame);
     }
   }
 
-  /// Returns the stream, and opens it if necessary.
+  /// Returns the outbound stream that `way` identifies, and opens it if necessary.
   private OutboundStream stream(Way way) {
     OutboundStream stream = outbound.get(way);
     if (stream == null) {
@@ -375,7 +376,7 @@ public final class NettyTransport implements NodeTransport {
     outbound.remove(stream.way(), stream);
   }
 
-  /// A peer has opened a stream.
+  /// Sets up a connection that a peer has opened.
   private void onAccepted(Channel channel) {
     // A connection that was closed again before it was accepted has no address.
     if (closed || !(channel.remoteAddress() instanceof InetSocketAddress from)) {

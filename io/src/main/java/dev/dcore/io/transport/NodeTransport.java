@@ -54,8 +54,8 @@ public interface NodeTransport extends Transport {
     /// Called when this node has refused a stream that a peer opened.
     void refused(Address peer, String reason);
 
-    /// An outbound stream has failed with a [Mismatch]. Called before the node receives the event
-    /// that the stream has closed.
+    /// Called when an outbound stream has failed because the two nodes disagree about encryption,
+    /// trust or transport. The node receives the `StreamClosed` event afterwards.
     default void mismatched(Address peer, Mismatch.Kind kind, String reason) {}
   }
 

@@ -61,10 +61,12 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
   private final Deque<byte[]> outbox = new ArrayDeque<>();
   private State state = State.OPENING;
   private @Nullable Channel channel;
+  /// How many bytes of the first frame in the outbox have already been written.
   private int headOffset;
   private long unsentBytes;
   private boolean full;
   private boolean tcpCheckScheduled;
+  /// Whether the stream should close as soon as its outbox is empty.
   private boolean retired;
 
   /// The datagrams that wait for the connection. Only the WebSocket transport has any.
@@ -209,11 +211,11 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    boolean http = WebSockets.isHttpAnswer(message);
+    boolean http = WebSockets.isHttpResponse(message);
     boolean encrypted = FirstByte.isRefusal(message);
     ReferenceCountUtil.release(message);
     if (http || encrypted) {
-      String reason = http ? WebSockets.ONLY_THERE : FirstByte.ONLY_ENCRYPTED;
+      String reason = http ? WebSockets.PEER_REQUIRES_WEBSOCKETS : FirstByte.ONLY_ENCRYPTED;
       close(reason, new Mismatch(Mismatch.Kind.PROTOCOL, reason, null));
     } else {
       fail("the peer sent data on a one-way stream");
@@ -241,7 +243,7 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
   /// Schedules a write, so that the frames from one iteration of the loop share a system call.
   private void scheduleWrite() {
     if (channel != null && !outbox.isEmpty()) {
-      transport.turns().ask(writeTask);
+      transport.turns().schedule(writeTask);
     }
   }
 

@@ -44,43 +44,45 @@ public record Sockets(Channel streams, @Nullable Channel datagrams) {
 
   private static final int UNPRIVILEGED_PORT_MIN = 1_024;
 
-  /// @param receiver the handler for datagrams, or null for no UDP socket
-  /// @throws IOException with a message for the user
+  /// Binds the sockets that a node uses to communicate with its peers.
+  ///
+  /// @param receiver the handler for datagrams, or null to bind no UDP socket
+  /// @throws IOException if binding fails; its message is meant for the user
   static Sockets bind(
       LoopThread thread,
-      InetSocketAddress where,
+      InetSocketAddress address,
       @Nullable ChannelHandler receiver,
       Consumer<Channel> acceptor)
       throws IOException {
     return bind(
-        where,
+        address,
         thread.server(ALLOCATOR, acceptor),
-        receiver == null ? null : datagrams(thread, where, receiver));
+        receiver == null ? null : datagrams(thread, address, receiver));
   }
 
   /// Binds both sockets to the same port. Port 0 picks a port that is free for both. This method
   /// blocks, so it must not be called on the sockets' event loop.
   ///
   /// @throws IOException if binding fails; its message is meant for the user
-  public static Sockets bind(InetSocketAddress where, ServerBootstrap tcp, @Nullable Bootstrap udp)
+  public static Sockets bind(InetSocketAddress address, ServerBootstrap tcp, @Nullable Bootstrap udp)
       throws IOException {
     for (int attempt = 1; ; attempt++) {
-      ChannelFuture streams = tcp.bind(where).awaitUninterruptibly();
+      ChannelFuture streams = tcp.bind(address).awaitUninterruptibly();
       if (!streams.isSuccess()) {
-        throw bindFailure(where, "TCP", streams.cause());
+        throw bindFailure(address, "TCP", streams.cause());
       }
       if (udp == null) {
         return new Sockets(streams.channel(), null);
       }
       int port = ((InetSocketAddress) streams.channel().localAddress()).getPort();
       ChannelFuture datagrams =
-          udp.bind(new InetSocketAddress(where.getAddress(), port)).awaitUninterruptibly();
+          udp.bind(new InetSocketAddress(address.getAddress(), port)).awaitUninterruptibly();
       if (datagrams.isSuccess()) {
         return new Sockets(streams.channel(), datagrams.channel());
       }
       streams.channel().close().awaitUninterruptibly();
-      if (where.getPort() != 0 || attempt == ATTEMPTS_MAX) {
-        throw bindFailure(where, "UDP", datagrams.cause());
+      if (address.getPort() != 0 || attempt == ATTEMPTS_MAX) {
+        throw bindFailure(address, "UDP", datagrams.cause());
       }
     }
   }
@@ -105,42 +107,42 @@ public record Sockets(Channel streams, @Nullable Channel datagrams) {
   }
 
   private static Bootstrap datagrams(
-      LoopThread thread, InetSocketAddress where, ChannelHandler receiver) {
+      LoopThread thread, InetSocketAddress address, ChannelHandler receiver) {
     return thread
-        .datagrams(where.getAddress(), ALLOCATOR)
+        .datagrams(address.getAddress(), ALLOCATOR)
         .option(ChannelOption.SO_RCVBUF, DATAGRAM_SOCKET_BYTES)
         .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_READ_BYTES))
         .handler(receiver);
   }
 
-  private static IOException bindFailure(InetSocketAddress where, String kind, Throwable cause) {
+  private static IOException bindFailure(InetSocketAddress address, String protocol, Throwable cause) {
     String reason = NettyTransport.describe(cause);
-    String at = where.getAddress().getHostAddress() + ":" + where.getPort();
-    if (!isInUse(where, cause)) {
+    String hostAndPort = address.getAddress().getHostAddress() + ":" + address.getPort();
+    if (!isInUse(address, cause)) {
       return new IOException(
-          "cannot listen on " + kind + " port " + at + " (" + reason + ")", cause);
+          "cannot listen on " + protocol + " port " + hostAndPort + " (" + reason + ")", cause);
     }
     String remedy = "stop the program that listens there, or choose another port";
-    IOException inUse = new BindException(kind + " port " + at + " is in use: " + remedy);
+    IOException inUse = new BindException(protocol + " port " + hostAndPort + " is in use: " + remedy);
     inUse.initCause(cause);
     return inUse;
   }
 
   /// Whether binding failed because the port is in use. It checks the errno or the exception's
   /// type, because the OS's message is localised.
-  private static boolean isInUse(InetSocketAddress where, Throwable cause) {
-    return cause instanceof Errors.NativeIoException of
-        ? of.expectedErr() == EADDRINUSE
-        : cause instanceof BindException && mayBind(where);
+  private static boolean isInUse(InetSocketAddress address, Throwable cause) {
+    return cause instanceof Errors.NativeIoException nativeError
+        ? nativeError.expectedErr() == EADDRINUSE
+        : cause instanceof BindException && mayBind(address);
   }
 
   /// Whether this process may bind the address at all. This extra check is needed because the JDK
   /// throws the same exception in three cases: the port is in use, the port is privileged, or the
   /// address is not local (such as 127.0.0.2 on macOS).
-  private static boolean mayBind(InetSocketAddress where) {
+  private static boolean mayBind(InetSocketAddress address) {
     try (Socket probe = new Socket()) {
-      probe.bind(new InetSocketAddress(where.getAddress(), 0));
-      return where.getPort() >= UNPRIVILEGED_PORT_MIN;
+      probe.bind(new InetSocketAddress(address.getAddress(), 0));
+      return address.getPort() >= UNPRIVILEGED_PORT_MIN;
     } catch (IOException _) {
       return false;
     }

@@ -20,17 +20,17 @@ final class Turns {
   }
 
   /// Schedules a turn, unless the same callback is already waiting.
-  void ask(Runnable turn) {
+  void schedule(Runnable turn) {
     waiting.add(turn);
     if (!taskQueued) {
       taskQueued = true;
-      loop.execute(this::serve);
+      loop.execute(this::runWaitingTurns);
     }
   }
 
   /// Runs each waiting turn once. Turns requested meanwhile run in a new task, so that the event
   /// loop can do its other work first.
-  private void serve() {
+  private void runWaitingTurns() {
     try {
       for (int left = waiting.size(); left > 0; left--) {
         waiting.removeFirst().run();
@@ -38,7 +38,7 @@ final class Turns {
     } finally {
       taskQueued = !waiting.isEmpty();
       if (taskQueued) {
-        loop.execute(this::serve);
+        loop.execute(this::runWaitingTurns);
       }
     }
   }

@@ -12,15 +12,15 @@ public record Way(Address to, boolean data) {
   private static final long DATA_BYTES_MAX =
       Math.max(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
-  /// Additional queue capacity for frames whose senders apply their own flow control. These frames
-  /// should still fit when requests have filled the queue.
+  /// Additional queue capacity that only flow-controlled senders may use, so that their frames
+  /// still fit when requests have filled the queue.
   private static final long EXTRA_BYTES_MAX = 32L << 20;
 
-  /// Returns how many bytes the stream's queue may hold when a frame is added to it.
+  /// Returns the queue size limit, in bytes, that applies to a new frame.
   ///
-  /// @param ticket an id that the sender chose for the frame. If the queue is full, the transport
-  ///   uses the id to tell the sender which frame was dropped. A sender with its own flow control
-  ///   passes 0, and gets a higher limit
+  /// @param ticket the sender's id for the frame, which the transport reports back if it drops the
+  ///   frame. The special value 0 marks a sender that does its own flow control. Such a sender gets
+  ///   a higher limit
   public long bytesMax(long ticket) {
     if (!data) {
       return Transport.OUTBOX_BYTES_MAX;

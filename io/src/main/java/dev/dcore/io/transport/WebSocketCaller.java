@@ -15,7 +15,7 @@ import javax.net.ssl.SSLException;
 /// messages, sends pings, and reports the outcome of the handshake.
 final class WebSocketCaller extends ChannelDuplexHandler {
   /// The status that Netty gives a response that it cannot parse.
-  private static final int NO_HTTP = 999;
+  private static final int UNPARSABLE_STATUS = 999;
 
   private final ChannelPromise ready;
 
@@ -57,10 +57,12 @@ final class WebSocketCaller extends ChannelDuplexHandler {
   /// from a proxy that cannot reach the node.
   private static Throwable translate(Throwable cause) {
     if (cause instanceof WebSocketClientHandshakeException refused && refused.response() != null) {
-      boolean http = refused.response().status().code() != NO_HTTP;
-      String answer = "an HTTP server there answers " + refused.response().status();
+      // If the response is not HTTP at all, assume that it is a TLS alert from a peer that requires
+      // encryption.
+      boolean http = refused.response().status().code() != UNPARSABLE_STATUS;
+      String message = "the HTTP server at that address responded with " + refused.response().status();
       return http
-          ? new IOException(answer, cause)
+          ? new IOException(message, cause)
           : new Mismatch(Mismatch.Kind.PROTOCOL, FirstByte.ONLY_ENCRYPTED, cause);
     }
     return cause.getCause() instanceof SSLException ? Encryption.translate(cause) : cause;
@@ -68,7 +70,7 @@ final class WebSocketCaller extends ChannelDuplexHandler {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    boolean _ = ready.tryFailure(new IOException(WebSockets.NONE_THERE));
+    boolean _ = ready.tryFailure(new IOException(WebSockets.PEER_REJECTS_WEBSOCKETS));
     ctx.fireChannelInactive();
   }
 }

@@ -39,12 +39,12 @@ final class WebSockets {
   static final String ADDRESS = "dcore-address";
 
   /// The error when the peer does not use WebSockets.
-  static final String NONE_THERE =
+  static final String PEER_REJECTS_WEBSOCKETS =
       "the peer does not accept WebSockets: start all members with the same transport";
 
   /// The error when the peer uses only WebSockets.
-  static final String ONLY_THERE =
-      "the peer speaks HTTP, as a node with the transport websocket does: start all members with"
+  static final String PEER_REQUIRES_WEBSOCKETS =
+      "the peer speaks HTTP, so it probably uses the websocket transport: start all members with"
           + " the same transport";
 
   private static final String PATH = "/dcore/node";
@@ -123,7 +123,7 @@ final class WebSockets {
   }
 
   /// Whether these are the first bytes of an HTTP response.
-  static boolean isHttpAnswer(Object message) {
+  static boolean isHttpResponse(Object message) {
     return message instanceof ByteBuf bytes
         && bytes.readableBytes() >= HTTP.length()
         && HTTP.contentEquals(

@@ -17,7 +17,7 @@ final class HandshakeTest {
 
   @BeforeEach
   void begin() {
-    channel.pipeline().addLast(new Handshake(channel.newPromise(), /* last= */ true));
+    channel.pipeline().addLast(new Handshake(channel.newPromise(), /* isFinalHandshake= */ true));
   }
 
   @Test

@@ -31,11 +31,11 @@ final class TurnsTest {
     Deque<Runnable> loop = new ArrayDeque<>();
     Turns turns = new Turns(loop::add);
     int[] served = new int[1];
-    turns.ask(
+    turns.schedule(
         () -> {
           throw new IllegalStateException("a broken stream");
         });
-    turns.ask(() -> served[0]++);
+    turns.schedule(() -> served[0]++);
 
     assertThrows(IllegalStateException.class, loop.remove()::run);
     loop.remove().run();
@@ -89,7 +89,7 @@ final class TurnsTest {
           return;
         }
         owed[choice] = true;
-        turns.ask(streams[choice]);
+        turns.schedule(streams[choice]);
       }
     }
   }

@@ -106,10 +106,11 @@ public final class AccessMachine implements StateMachine {
     return COMMANDS.encode(new Advance(subject, atLeast));
   }
 
-  /// Returns the command that sets a subject's floor: the restored store then refuses all versions
-  /// below `version`. Unlike with [#advance], `version` itself stays valid even if several members
-  /// send the command. Send the command only if a [#guard] shows that the floor is too low. Release
-  /// 0.4 stores floors but does not enforce them.
+  /// Returns the command that raises a subject's floor to `version`, so that the store refuses all
+  /// lower versions. Several members may send the same command, and `version` itself stays valid.
+  ///
+  /// First check with [#floorBelow] that the floor is too low, and send the command only if it is.
+  /// Release 0.4 stores floors but does not enforce them.
   public static byte[] raiseFloor(String subject, long version) {
     return advance(FLOOR_PREFIX + subject, encodeFloor(version));
   }
@@ -144,7 +145,7 @@ public final class AccessMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
-    return switch (COMMANDS.decodeOrThrow(command, "a change of access", UnknownCommand::new)) {
+    return switch (COMMANDS.decodeOrThrow(command, "an access control command", UnknownCommand::new)) {
       case Advance(String subject, long atLeast) -> advance(state, subject, atLeast);
       case Replace(long expected, Accounts accounts) -> {
         if (expected != version(state, ACCOUNTS)) {
@@ -165,7 +166,7 @@ public final class AccessMachine implements StateMachine {
 
   @Override
   public byte[] query(byte[] query, StateHistory state) throws UnknownQuery {
-    return switch (QUERIES.decodeOrThrow(query, "a question about access", UnknownQuery::new)) {
+    return switch (QUERIES.decodeOrThrow(query, "an access control query", UnknownQuery::new)) {
       case Outdated(List<Premise> premises) -> {
         for (Premise each : premises) {
           long floor = version(state, FLOOR_PREFIX + each.subject()) >> FLOOR_SHIFT;
@@ -207,7 +208,7 @@ public final class AccessMachine implements StateMachine {
       var _ = COMMANDS.decode(command);
       return Refusal.NONE;
     } catch (MalformedFrame e) {
-      return new Refusal(ErrorCode.UNSUPPORTED, "a change of access cannot be read: " + e.reason());
+      return new Refusal(ErrorCode.UNSUPPORTED, "an access control command cannot be read: " + e.reason());
     }
   }
 

@@ -58,7 +58,7 @@ public interface AccountChange {
   static AccountChange deleteUser(String name) {
     return old -> {
       require(!old.enabled() || !name.equals(ROOT), EtcdError.INVALID_AUTH_MANAGEMENT);
-      return next(old, without(old.users(), user(old, name).name(), User::name), old.roles());
+      return nextRevision(old, without(old.users(), user(old, name).name(), User::name), old.roles());
     };
   }
 
@@ -101,8 +101,7 @@ public interface AccountChange {
   static AccountChange deleteRole(String name) {
     return old -> {
       require(!old.enabled() || !name.equals(ROOT), EtcdError.INVALID_AUTH_MANAGEMENT);
-      return next(
-          old,
+      return nextRevision(old,
           old.users().stream().map(each -> withoutRole(each, name)).toList(),
           without(old.roles(), role(old, name).name(), Role::name));
     };
@@ -115,22 +114,22 @@ public interface AccountChange {
       KeyRange keys = EtcdKeys.range(granted.key(), granted.rangeEnd());
       boolean valid = granted.key().length > 0 && !Arrays.equals(keys.from(), keys.to());
       require(valid, EtcdError.INVALID_AUTH_MANAGEMENT);
-      List<Permission> all = new ArrayList<>(role(old, name).permissions());
-      all.replaceAll(each -> hasRange(each, granted.key(), granted.rangeEnd()) ? granted : each);
-      if (!all.contains(granted)) {
-        all.add(granted);
-        all.sort(Comparator.comparing(Permission::key, Arrays::compareUnsigned));
+      List<Permission> permissions = new ArrayList<>(role(old, name).permissions());
+      permissions.replaceAll(each -> hasRange(each, granted.key(), granted.rangeEnd()) ? granted : each);
+      if (!permissions.contains(granted)) {
+        permissions.add(granted);
+        permissions.sort(Comparator.comparing(Permission::key, Arrays::compareUnsigned));
       }
-      return with(old, new Role(name, all));
+      return with(old, new Role(name, permissions));
     };
   }
 
   static AccountChange revokePermission(String name, byte[] key, byte[] rangeEnd) {
     return old -> {
-      List<Permission> all = new ArrayList<>(role(old, name).permissions());
+      List<Permission> permissions = new ArrayList<>(role(old, name).permissions());
       require(
-          all.removeIf(each -> hasRange(each, key, rangeEnd)), EtcdError.PERMISSION_NOT_GRANTED);
-      return with(old, new Role(name, all));
+          permissions.removeIf(each -> hasRange(each, key, rangeEnd)), EtcdError.PERMISSION_NOT_GRANTED);
+      return with(old, new Role(name, permissions));
     };
   }
 
@@ -153,24 +152,26 @@ public interface AccountChange {
   }
 
   private static Accounts with(Accounts old, User user) {
-    return next(old, put(old.users(), user, User::name), old.roles());
+    return nextRevision(old, put(old.users(), user, User::name), old.roles());
   }
 
   private static Accounts with(Accounts old, Role role) {
-    return next(old, old.users(), put(old.roles(), role, Role::name));
+    return nextRevision(old, old.users(), put(old.roles(), role, Role::name));
   }
 
-  private static Accounts next(Accounts old, List<User> users, List<Role> roles) {
+  private static Accounts nextRevision(Accounts old, List<User> users, List<Role> roles) {
     return new Accounts(old.revision() + 1, old.enabled(), users, roles, old.disabledAt());
   }
 
-  private static <T> List<T> put(List<T> all, T one, Function<T, String> name) {
-    return Stream.concat(without(all, name.apply(one), name).stream(), Stream.of(one))
+  /// Returns a copy of the list, sorted by name, in which `item` replaces any item of the same
+  /// name.
+  private static <T> List<T> put(List<T> items, T item, Function<T, String> name) {
+    return Stream.concat(without(items, name.apply(item), name).stream(), Stream.of(item))
         .sorted(Comparator.comparing(name.andThen(Bytes::utf8), Arrays::compareUnsigned))
         .toList();
   }
 
-  private static <T> List<T> without(List<T> all, String unwanted, Function<T, String> name) {
-    return all.stream().filter(each -> !name.apply(each).equals(unwanted)).toList();
+  private static <T> List<T> without(List<T> items, String unwanted, Function<T, String> name) {
+    return items.stream().filter(each -> !name.apply(each).equals(unwanted)).toList();
   }
 }

@@ -24,20 +24,20 @@ public final class AccountMerge {
   private AccountMerge() {}
 
   /// Returns the items that differ, or that only one side has.
-  public static SortedSet<String> differences(Accounts one, Accounts other) {
-    SortedMap<String, byte[]> these = items(one);
-    SortedMap<String, byte[]> those = items(other);
-    SortedSet<String> names = new TreeSet<>(these.keySet());
-    names.addAll(those.keySet());
-    names.removeIf(name -> Arrays.equals(these.get(name), those.get(name)));
+  public static SortedSet<String> differences(Accounts base, Accounts other) {
+    SortedMap<String, byte[]> baseItems = items(base);
+    SortedMap<String, byte[]> otherItems = items(other);
+    SortedSet<String> names = new TreeSet<>(baseItems.keySet());
+    names.addAll(otherItems.keySet());
+    names.removeIf(name -> Arrays.equals(baseItems.get(name), otherItems.get(name)));
     return names;
   }
 
-  /// Applies later changes to `beforeRestore`, the accounts from before a restore. The items named
-  /// in `changed` are taken from `current`, and all others from `beforeRestore`.
+  /// Returns the accounts from before a restore, updated with the changes made since. The items
+  /// named in `changed` are taken from `current`, and all others from `beforeRestore`.
   public static Accounts withChanges(
       Accounts beforeRestore, Accounts current, Set<String> changed) {
-    return changed.isEmpty() ? beforeRestore : mix(beforeRestore, current, changed::contains);
+    return changed.isEmpty() ? beforeRestore : combine(beforeRestore, current, changed::contains);
   }
 
   /// Merges the accounts from another installation's backup into the local accounts. Users and
@@ -51,14 +51,14 @@ public final class AccountMerge {
     SortedSet<String> different = differences(local, backup);
     // Drop a backup user's role if this installation defines a different role of the same name.
     // Otherwise the user would gain rights that nobody granted.
-    Predicate<String> keepsMeaning =
+    Predicate<String> hasNoConflict =
         role ->
             role.equals(Accounts.ROOT)
                 || !(localItems.containsKey(roleItem(role)) && different.contains(roleItem(role)));
     List<User> users =
-        backup.users().stream().map(user -> withRolesMatching(user, keepsMeaning)).toList();
+        backup.users().stream().map(user -> withRolesMatching(user, hasNoConflict)).toList();
     boolean enables = backup.enabled() && !local.enabled();
-    return mix(
+    return combine(
         local,
         new Accounts(
             backup.revision(), backup.enabled(), users, backup.roles(), backup.disabledAt()),
@@ -79,26 +79,27 @@ public final class AccountMerge {
   ///
   /// @param fromOther selects the items to take from `other`. A selected item that `other` lacks is
   ///   omitted
-  private static Accounts mix(Accounts one, Accounts other, Predicate<String> fromOther) {
-    List<Role> roles = pick(one.roles(), other.roles(), role -> roleItem(role.name()), fromOther);
+  private static Accounts combine(Accounts base, Accounts other, Predicate<String> fromOther) {
+    List<Role> roles = pick(base.roles(), other.roles(), role -> roleItem(role.name()), fromOther);
     Set<String> defined = new TreeSet<>(List.of(Accounts.ROOT));
     roles.forEach(role -> defined.add(role.name()));
     List<User> users =
-        pick(one.users(), other.users(), AccountMerge::userItem, fromOther).stream()
+        pick(base.users(), other.users(), AccountMerge::userItem, fromOther).stream()
             .map(user -> withRolesMatching(user, defined::contains))
             .toList();
-    long revision = one.revision() + other.revision();
-    boolean enabled = fromOther.test(AUTH_ITEM) ? other.enabled() : one.enabled();
-    // Disabling authentication invalidates earlier logins. The two sides' revisions are not
-    // comparable, so if only `other` has recorded that event, invalidate all logins.
-    boolean endsLogins = other.disabledAt() > 0 && other.disabledAt() != one.disabledAt();
-    return new Accounts(revision, enabled, users, roles, endsLogins ? revision : one.disabledAt());
+    long revision = base.revision() + other.revision();
+    boolean enabled = fromOther.test(AUTH_ITEM) ? other.enabled() : base.enabled();
+    // Disabling authentication invalidates all logins from before the revision `disabledAt`. That
+    // revision cannot be copied from `other`, because the two sides count revisions independently.
+    // So if `other` has a different one, invalidate all existing logins.
+    boolean invalidatesLogins = other.disabledAt() > 0 && other.disabledAt() != base.disabledAt();
+    return new Accounts(revision, enabled, users, roles, invalidatesLogins ? revision : base.disabledAt());
   }
 
   private static <T> List<T> pick(
-      List<T> one, List<T> other, Function<T, String> item, Predicate<String> fromOther) {
+      List<T> base, List<T> other, Function<T, String> item, Predicate<String> fromOther) {
     return Stream.concat(
-            one.stream().filter(each -> !fromOther.test(item.apply(each))),
+            base.stream().filter(each -> !fromOther.test(item.apply(each))),
             other.stream().filter(each -> fromOther.test(item.apply(each))))
         .sorted(Comparator.comparing(item.andThen(Bytes::utf8), Arrays::compareUnsigned))
         .toList();
@@ -109,11 +110,11 @@ public final class AccountMerge {
   }
 
   /// Returns each item in a form that can be compared.
-  private static SortedMap<String, byte[]> items(Accounts all) {
+  private static SortedMap<String, byte[]> items(Accounts accounts) {
     SortedMap<String, byte[]> items = new TreeMap<>();
-    items.put(AUTH_ITEM, Bytes.utf8(all.enabled() + " " + all.disabledAt()));
-    all.users().forEach(user -> items.put(userItem(user), encode(List.of(user), List.of())));
-    all.roles().forEach(role -> items.put(roleItem(role.name()), encode(List.of(), List.of(role))));
+    items.put(AUTH_ITEM, Bytes.utf8(accounts.enabled() + " " + accounts.disabledAt()));
+    accounts.users().forEach(user -> items.put(userItem(user), encode(List.of(user), List.of())));
+    accounts.roles().forEach(role -> items.put(roleItem(role.name()), encode(List.of(), List.of(role))));
     return items;
   }
 

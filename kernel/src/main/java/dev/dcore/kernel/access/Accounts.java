@@ -30,7 +30,10 @@ public record Accounts(
   public static final RecordCodec<Accounts> CODEC =
       RecordCodec.plain("accounts", Accounts.class, RecordCodec.plain("user", User.class, NAME));
 
-  /// @param passwordHash a slow hash; empty for a user without a password
+  /// A user and the names of the user's roles.
+  ///
+  /// @param passwordHash the password's hash, which is deliberately slow to compute. It is empty if
+  ///   the user has no password
   public record User(String name, byte[] passwordHash, List<String> roles) {
     public User {
       roles = List.copyOf(roles);

@@ -46,22 +46,23 @@ public final class KeyNames {
 
   /// Describes a key range, for example as `all keys with the prefix "a/"`.
   ///
-  /// @param quantity the first word: `all` or `any`
-  public static String of(String quantity, KeyRange keys) {
+  /// @param quantifier the first word: `all` or `any`
+  public static String of(String quantifier, KeyRange keys) {
     if (KvOp.isOnly(keys)) {
       return of(keys.from());
     }
     String from = text(keys.from());
     byte[] to = keys.to();
-    Optional<String> describeObject = describeObject(from);
+    Optional<String> objectDescription = describeObject(from);
     if (Arrays.equals(to, KeyRange.ofPrefix(keys.from()).to())) {
       String prefixText = from.isEmpty() ? "" : " with the prefix " + quoted(from);
-      return describeObject.orElse(quantity + " keys" + prefixText);
+      return objectDescription.orElse(quantifier + " keys" + prefixText);
     }
+    // A range without an upper bound is described as `all keys from "a" on`.
     String end = to == null ? " on" : " to " + quoted(text(to));
-    return describeObject
-        .filter(_ -> to != null && describeObject.equals(describeObject(text(to))))
-        .orElse(quantity + " keys from " + quoted(from) + end);
+    return objectDescription
+        .filter(_ -> to != null && objectDescription.equals(describeObject(text(to))))
+        .orElse(quantifier + " keys from " + quoted(from) + end);
   }
 
   private static Optional<String> describeObject(String key) {

@@ -15,9 +15,9 @@ public enum Kind {
   VALUES,
   SERVICES,
   RESOURCES,
-  /// Users' state machines.
+  /// State machines that users have defined.
   MACHINES,
-  /// Requests and messages to members, by the message's name.
+  /// Requests and messages sent to cluster members. A right applies to the message's name.
   REQUESTS,
   AGGREGATES;
 

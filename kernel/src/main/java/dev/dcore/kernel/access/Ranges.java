@@ -26,9 +26,9 @@ final class Ranges {
     }
   }
 
-  boolean contains(byte[] name) {
-    KeyRange floor = floor(name);
-    return floor != null && isBefore(name, floor.to());
+  boolean contains(byte[] key) {
+    KeyRange floor = floor(key);
+    return floor != null && isBefore(key, floor.to());
   }
 
   /// Whether this set contains the whole range. An empty range counts as contained only if it lies
@@ -53,13 +53,13 @@ final class Ranges {
     return parts;
   }
 
-  /// The last range that begins at or before the name.
-  private @Nullable KeyRange floor(byte[] name) {
+  /// Returns the last range that begins at or before the key, or null if there is none.
+  private @Nullable KeyRange floor(byte[] key) {
     int low = 0;
     int high = sorted.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (isBefore(name, sorted.get(middle).from())) {
+      if (isBefore(key, sorted.get(middle).from())) {
         high = middle;
       } else {
         low = middle + 1;
@@ -68,8 +68,8 @@ final class Ranges {
     return low == 0 ? null : sorted.get(low - 1);
   }
 
-  private static boolean isBefore(byte[] name, byte @Nullable [] end) {
-    return end == null || Arrays.compareUnsigned(name, end) < 0;
+  private static boolean isBefore(byte[] key, byte @Nullable [] end) {
+    return end == null || Arrays.compareUnsigned(key, end) < 0;
   }
 
   /// Returns whether `end` is at or after `other`. A null bound means infinity.

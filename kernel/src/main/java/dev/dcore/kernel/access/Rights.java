@@ -83,9 +83,9 @@ public final class Rights {
   /// Like [#allows(Action, KeyRange)], but ignores the keys below `dcore/`, because etcd's API
   /// hides them. An empty range is allowed only if its start key is allowed.
   public boolean allowsThroughEtcd(Action action, KeyRange keys) {
-    KeyRange asked = Arrays.equals(keys.from(), keys.to()) ? KvOp.only(keys.from()) : keys;
+    KeyRange requested = Arrays.equals(keys.from(), keys.to()) ? KvOp.only(keys.from()) : keys;
     return allowsAll(action)
-        || EtcdKeys.visible(asked).stream().allMatch(part -> allows(action, part));
+        || EtcdKeys.visible(requested).stream().allMatch(part -> allows(action, part));
   }
 
   /// Returns the parts of a range of keys or names that may be read, in order.
@@ -160,7 +160,7 @@ public final class Rights {
           storagePrefixes(action, kind, prefix).forEach(each -> allowReservedPrefix(action, each));
         }
       }
-      if (scope.kind() == null) { // Vert.x keys span several kinds, so they need all kinds.
+      if (scope.kind() == null) { // Only a scope for all kinds covers the keys of Vert.x.
         FrameworkKeys.ofVertx(scope.prefix()).forEach(each -> allowReservedPrefix(action, each));
       }
       // Every client may read the following keys, because it needs them to detect a restore from a
@@ -188,8 +188,8 @@ public final class Rights {
       ranges.get(index(action, Kind.KEYS)).add(KeyRange.ofPrefix(key));
     }
 
-    /// Returns the key prefixes, below `dcore/`, under which things with these names are stored.
-    /// The keys of resources are read-only, because only members write them.
+    /// Returns the key prefixes, below `dcore/`, that store the objects whose names start with
+    /// `prefix`. The keys of resources are read-only, because only members write them.
     private static List<String> storagePrefixes(Action action, Kind kind, String prefix) {
       String escaped = NamedRules.escaped(prefix);
       return switch (kind) {

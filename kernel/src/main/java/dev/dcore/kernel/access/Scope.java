@@ -32,7 +32,7 @@ public record Scope(@Nullable Kind kind, String prefix) {
     if (text.chars().anyMatch(Character::isISOControl)) {
       throw new IllegalArgumentException("a prefix must not have control characters");
     }
-    Kind named = kindIn(text);
+    Kind named = parseKind(text);
     boolean qualified = named != null || text.startsWith(ALL);
     return new Scope(named, qualified ? text.substring(text.indexOf(':') + 1) : text);
   }
@@ -41,13 +41,13 @@ public record Scope(@Nullable Kind kind, String prefix) {
   /// such as a list of prefixes. Such text cannot be rejected, because names may contain colons,
   /// commas and spaces.
   public static Optional<String> warning(String text) {
-    String literal = "\"" + text + "\" is taken as one prefix of names: ";
+    String intro = "\"" + text + "\" is treated as a single name prefix: ";
     if (text.contains(",") || text.contains("/ ") || text.contains("/;")) {
-      return Optional.of(literal + "give several prefixes one by one");
+      return Optional.of(intro + "specify each prefix separately");
     }
     String prefix = parse(text).prefix;
     if (!prefix.equals(prefix.strip())) {
-      return Optional.of(literal + "remove the space unless the names have it");
+      return Optional.of(intro + "remove the space unless it is part of the names");
     }
     int colon = text.indexOf(':');
     if (colon < 0 || !prefix.equals(text) || text.lastIndexOf('/', colon) >= 0) {
@@ -55,11 +55,11 @@ public record Scope(@Nullable Kind kind, String prefix) {
     }
     String kinds = Stream.of(Kind.values()).map(Kind::toString).collect(Collectors.joining(", "));
     return Optional.of(
-        "%s\"%s\" is not one of the kinds %s; to mean names that begin like this, write %s%s"
-            .formatted(literal, text.substring(0, colon), kinds, ALL, text));
+        "%s\"%s\" is not one of the kinds %s; if the colon is part of the prefix, write %s%s"
+            .formatted(intro, text.substring(0, colon), kinds, ALL, text));
   }
 
-  private static @Nullable Kind kindIn(String text) {
+  private static @Nullable Kind parseKind(String text) {
     for (Kind each : Kind.values()) {
       if (text.startsWith(each + ":")) {
         return each;
@@ -78,7 +78,7 @@ public record Scope(@Nullable Kind kind, String prefix) {
     if (kind != null) {
       return kind + ":" + prefix;
     }
-    boolean ambiguous = prefix.isBlank() || prefix.startsWith(ALL) || kindIn(prefix) != null;
+    boolean ambiguous = prefix.isBlank() || prefix.startsWith(ALL) || parseKind(prefix) != null;
     return ambiguous ? ALL + prefix : prefix;
   }
 }

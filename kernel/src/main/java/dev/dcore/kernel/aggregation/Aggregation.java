@@ -60,9 +60,9 @@ public final class Aggregation implements Service {
   /// The time between two rounds.
   public static final Duration ROUND = Duration.ofSeconds(1);
 
-  /// Number of rounds that a member keeps running after it last knew of a published value. A
-  /// request carries the caller's remaining rounds, and keeps the contact awake for that long. The
-  /// count may drop at each hop, so it must exceed the depth of the trie.
+  /// The number of rounds that a member stays awake after the last published value has disappeared.
+  /// A request carries the caller's remaining rounds, and keeps the contact awake for that long.
+  /// The count may drop at each hop, so it must exceed the depth of the trie.
   static final int AWAKE_ROUNDS = 32;
 
   /// Number of rounds for which a [Load] wakes an idle member: long enough for the member's
@@ -86,8 +86,8 @@ public final class Aggregation implements Service {
 
   /// Replaces the values that this member publishes under `name`. [Summary#NONE] withdraws them.
   ///
-  /// The cluster keeps a limited number of names, and drops those that sort last. The answer is
-  /// false if `name` falls among the names that were dropped in the last round.
+  /// If the cluster has too many names, it ignores those that sort last. The answer is false if
+  /// `name` sorts at or after the first name that was ignored in the last round.
   public record Publish(String name, Summary values) implements Question<Boolean> {}
 
   /// Asks for the table of the whole cluster, with times relative to the moment of the answer.
@@ -176,7 +176,7 @@ public final class Aggregation implements Service {
 
   private void stayAwake(int rounds) {
     if (roundsLeft == 0 && rounds > 0) {
-      host.members().forEach(member -> place(member.id()));
+      host.members().forEach(member -> updateBranchOf(member.id()));
       round.set(true, 0);
     }
     roundsLeft = Math.max(roundsLeft, rounds);
@@ -209,10 +209,10 @@ public final class Aggregation implements Service {
 
   private void onSlot(int level) {
     Branch branch = branches.get(level);
-    if (branch == null || branch.isAsking()) {
+    if (branch == null || branch.hasRequestInFlight()) {
       return;
     }
-    long askedNanos = host.nowNanos();
+    long requestNanos = host.nowNanos();
     byte[] body = Wire.request(roundsLeft);
     NodeId contact = branch.beginRequest();
     host.call(
@@ -220,7 +220,7 @@ public final class Aggregation implements Service {
         SUBJECT,
         body,
         TIMEOUT_NANOS,
-        reply -> onReply(branch, contact, askedNanos, reply));
+        reply -> onReply(branch, contact, requestNanos, reply));
   }
 
   private void onRequest(NodeId caller, byte[] body, Consumer<Outcome> answer) {
@@ -255,7 +255,7 @@ public final class Aggregation implements Service {
       Request request = each.next();
       if (branches.tailMap(request.level, false).values().stream().allMatch(Branch::wasTried)) {
         each.remove();
-        Table table = below(request.level).shifted(-host.nowNanos());
+        Table table = subtreeTotal(request.level).shifted(-host.nowNanos());
         request.answer.accept(new Outcome.Ok(Wire.reply(table, namesMax(request.level))));
       }
     }
@@ -264,10 +264,10 @@ public final class Aggregation implements Service {
   /// Stores a contact's reply. The clocks of two members are not comparable, so the reply carries
   /// the age of each value instead of a timestamp. Ages are counted back from the time of the
   /// request, so a value may appear older than it is, but never newer.
-  private void onReply(Branch branch, NodeId contact, long askedNanos, Outcome reply) {
+  private void onReply(Branch branch, NodeId contact, long requestNanos, Outcome reply) {
     try {
       if (reply instanceof Outcome.Ok(byte[] body)) {
-        branch.onAnswered(contact, Wire.read(body), askedNanos);
+        branch.onAnswered(contact, Wire.read(body), requestNanos);
       } else {
         branch.onFailed();
       }
@@ -281,14 +281,14 @@ public final class Aggregation implements Service {
   @Override
   public void onMember(MemberEvent event) {
     if (roundsLeft > 0) {
-      place(event.member().id());
+      updateBranchOf(event.member().id());
       total = null;
     }
   }
 
   /// Adds a live member to its branch, or removes a dead one. A branch is deleted when it becomes
   /// empty.
-  private void place(NodeId id) {
+  private void updateBranchOf(NodeId id) {
     if (id.equals(self)) {
       return;
     }
@@ -300,8 +300,9 @@ public final class Aggregation implements Service {
     }
   }
 
-  /// Returns the lowest limit on the number of names among this member and its branches that are
-  /// deeper than `level`. Level -1 covers the whole cluster.
+  /// Returns how many names a table may hold. The limit differs between releases, so this is the
+  /// minimum over this member and its branches deeper than `level`. Level -1 covers the whole
+  /// cluster.
   private int namesMax(int level) {
     return branches.tailMap(level, false).values().stream()
         .mapToInt(Branch::namesMax)
@@ -310,20 +311,20 @@ public final class Aggregation implements Service {
 
   private Table total() {
     if (total == null) {
-      total = below(-1);
+      total = subtreeTotal(-1);
     }
     return total;
   }
 
   /// Returns the sum of this member's values and the tables of its branches deeper than `level`.
   /// Level -1 covers the whole cluster.
-  private Table below(int level) {
+  private Table subtreeTotal(int level) {
     Member member = host.member(self);
     Metadata tags = member == null ? Metadata.EMPTY : member.metadata();
-    NavigableMap<String, Series> own = new TreeMap<>();
+    NavigableMap<String, Series> localSeries = new TreeMap<>();
     published.forEach(
-        (name, sample) -> own.put(name, Series.of(sample.values, sample.nanos, tags)));
-    Table table = new Table(own);
+        (name, sample) -> localSeries.put(name, Series.of(sample.values, sample.nanos, tags)));
+    Table table = new Table(localSeries);
     for (Branch branch : branches.tailMap(level, false).descendingMap().values()) {
       table = table.plus(branch.table());
     }

@@ -19,10 +19,11 @@ final class Branch {
   private final NavigableSet<NodeId> members;
 
   private NodeId contact;
-  private boolean asking;
+  private boolean requestInFlight;
   private boolean tried;
   private boolean failing;
   private Table table = Table.EMPTY;
+  /// The maximum number of published names that the branch's members support.
   private int namesMax = Table.NAMES_MAX;
   private NodeId answeredBy = NodeId.NONE;
   private long answeredNanos;
@@ -54,7 +55,7 @@ final class Branch {
   /// Marks a request as in flight, and returns the member to send it to. If the last request
   /// failed, this moves on to the next contact.
   NodeId beginRequest() {
-    asking = true;
+    requestInFlight = true;
     if (failing) {
       nextContact();
     }
@@ -95,8 +96,8 @@ final class Branch {
     }
   }
 
-  boolean isAsking() {
-    return asking;
+  boolean hasRequestInFlight() {
+    return requestInFlight;
   }
 
   /// Whether any request has ended, with or without an answer.
@@ -113,7 +114,7 @@ final class Branch {
   }
 
   private void endRequest(boolean failed) {
-    asking = false;
+    requestInFlight = false;
     tried = true;
     failing = failed;
   }

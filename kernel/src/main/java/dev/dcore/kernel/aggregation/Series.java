@@ -68,8 +68,8 @@ public record Series(Summary all, long sampledNanos, NavigableMap<String, Groups
 
   /// Returns a copy without the per-tag summaries, for a reply that would be too large.
   Series withoutGroups() {
-    NavigableMap<String, Groups> none = new TreeMap<>(byTag);
-    none.replaceAll((_, _) -> Groups.TOO_MANY);
-    return new Series(all, sampledNanos, none);
+    NavigableMap<String, Groups> emptied = new TreeMap<>(byTag);
+    emptied.replaceAll((_, _) -> Groups.TOO_MANY);
+    return new Series(all, sampledNanos, emptied);
   }
 }

@@ -36,15 +36,16 @@ public record Table(NavigableMap<String, Series> series) {
   }
 
   static <V> NavigableMap<String, V> union(
-      NavigableMap<String, V> one, NavigableMap<String, V> other, BinaryOperator<V> plus) {
+      NavigableMap<String, V> one, NavigableMap<String, V> other, BinaryOperator<V> merger) {
     NavigableMap<String, V> union = new TreeMap<>(one);
-    other.forEach((key, value) -> union.merge(key, value, plus));
+    other.forEach((key, value) -> union.merge(key, value, merger));
     return union;
   }
 
-  /// Returns the `count` entries with the lowest keys. It is safe to truncate partial results in
-  /// this way. A key that is among the lowest in the whole cluster is also among the lowest in
-  /// every partial result that contains it, so none of its values is lost.
+  /// Returns the `count` entries with the lowest keys.
+  ///
+  /// Truncating a partial result in this way does not affect the cluster's totals. If a key is
+  /// dropped here, at least `count` lower keys exist, so the final table would drop it too.
   static <V> NavigableMap<String, V> first(int count, NavigableMap<String, V> map) {
     NavigableMap<String, V> first = new TreeMap<>(map);
     while (first.size() > count) {

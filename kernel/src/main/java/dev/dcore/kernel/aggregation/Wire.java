@@ -19,7 +19,7 @@ import java.util.TreeMap;
 ///
 /// ```text
 /// request   1 number of rounds until the caller goes idle
-/// reply     1 (name, series)*   2 the covered members' lowest limit on the number of names
+/// reply     1 (name, series)*   2 maximum number of names
 /// series    1 summary   2 age in nanoseconds   3 (tag, groups)*
 /// groups    1 (value, summary)*
 /// summary   1 members   2 sum   3 min   4 max   5 shift   6 buckets
@@ -91,7 +91,8 @@ final class Wire {
   /// Encodes a reply.
   ///
   /// @param table the aggregates to send. Their timestamps must be relative to the current time
-  /// @param namesMax the number of names that every member covered by the table can handle
+  /// @param namesMax the maximum number of names. It differs between releases, so this is the
+  ///   lowest limit among the members that contributed to the table
   static byte[] reply(Table table, int namesMax) {
     byte[] whole = REPLY.encode(new Reply(table, namesMax));
     return whole.length <= REPLY_BYTES_MAX
@@ -120,9 +121,9 @@ final class Wire {
     // This buffer is filled from its end, so everything is written in reverse order.
     Backwards out = new Backwards();
     for (int i = summary.keys.length - 1; i >= 0; i--) {
-      long step = summary.keys[i] - (i == 0 ? 0 : summary.keys[i - 1]);
+      long delta = summary.keys[i] - (i == 0 ? 0 : summary.keys[i - 1]);
       out.varint(summary.counts[i]);
-      out.varint((step << 1) ^ (step >> (Long.SIZE - 1)));
+      out.varint((delta << 1) ^ (delta >> (Long.SIZE - 1)));
     }
     return out.toSlice(0, 0).bytes();
   }

@@ -1,7 +1,7 @@
-/// The annotations that say whom an exported type is for. Each has one of [Api], [ExtensionPoint]
-/// and [Internal].
+/// Annotations that state the intended audience of a type. Every exported type is marked [Api],
+/// [ExtensionPoint] or [Internal].
 ///
-/// Invariant: this package never depends on another, so every package can use it.
+/// Invariant: this package never depends on another package, so every package can use it.
 @NullMarked
 package dev.dcore.kernel.annotations;
 

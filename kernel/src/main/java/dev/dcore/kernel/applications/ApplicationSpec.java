@@ -48,8 +48,8 @@ public record ApplicationSpec(String name, String version, int shares, List<Stri
   /// Returns a copy with this version.
   ///
   /// @throws IllegalArgumentException if the version is longer than 100 characters
-  public ApplicationSpec withVersion(String newer) {
-    return new ApplicationSpec(name, newer, shares, needs);
+  public ApplicationSpec withVersion(String newVersion) {
+    return new ApplicationSpec(name, newVersion, shares, needs);
   }
 
   /// Returns a copy that runs on one node of the cluster, and fails over to another if that node

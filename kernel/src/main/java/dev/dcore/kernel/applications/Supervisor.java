@@ -114,7 +114,7 @@ public final class Supervisor {
 
   /// The names of the placed applications that count as available. An application is added once
   /// each of its shares has had an owner.
-  private final Set<String> served = new TreeSet<>();
+  private final Set<String> availablePlaced = new TreeSet<>();
 
   private boolean closing;
 
@@ -146,7 +146,7 @@ public final class Supervisor {
       for (int share = 0; share < each.shares(); share++) {
         if (!resources.add(each.resource(share))) {
           throw new IllegalArgumentException(
-              "two applications have a share " + each.resource(share) + ": rename one");
+              "two applications have a share named " + each.resource(share) + ": rename one");
         }
       }
     }
@@ -186,18 +186,18 @@ public final class Supervisor {
       }
     }
     entry.wanted = wanted;
-    return settle(nowNanos);
+    return reconcile(nowNanos);
   }
 
   /// Records that every share of these placed applications has an owner.
   public List<Effect> onServed(Collection<String> names, long nowNanos) {
-    served.addAll(names);
-    return settle(nowNanos);
+    availablePlaced.addAll(names);
+    return reconcile(nowNanos);
   }
 
   public List<Effect> onBegun(Run run, long nowNanos) {
     entry(run, State.STARTING).enter(State.RUNNING, nowNanos);
-    return settle(nowNanos);
+    return reconcile(nowNanos);
   }
 
   /// Handles a run that failed to start, or failed while running.
@@ -221,7 +221,7 @@ public final class Supervisor {
     } else if (wasRunning) {
       entry.broken = true;
     }
-    List<Effect> effects = settle(nowNanos);
+    List<Effect> effects = reconcile(nowNanos);
     if (spec(run.application()).isPlaced() && entry.failures % FAILURES_HERE_MAX == 0) {
       effects.add(new Effect.GiveUp(run, why));
     }
@@ -232,12 +232,12 @@ public final class Supervisor {
     Entry entry = entry(run, State.STOPPING);
     entry.enter(State.WAITING, nowNanos);
     entry.broken = false;
-    return settle(nowNanos);
+    return reconcile(nowNanos);
   }
 
   /// Restarts the runs whose backoff has elapsed. Call this at [#nextNanos].
   public List<Effect> onDue(long nowNanos) {
-    return settle(nowNanos);
+    return reconcile(nowNanos);
   }
 
   /// Begins the node's shutdown. Applications that run on every node stop after their dependents.
@@ -245,7 +245,7 @@ public final class Supervisor {
   public List<Effect> onClose(long nowNanos) {
     closing = true;
     runs.forEach((run, entry) -> entry.wanted = entry.wanted && spec(run.application()).isPlaced());
-    return settle(nowNanos);
+    return reconcile(nowNanos);
   }
 
   private Entry entry(Run run, State expected) {
@@ -258,17 +258,17 @@ public final class Supervisor {
 
   // ------------------------------------------------------------------------------------- decisions
 
-  private List<Effect> settle(long nowNanos) {
+  private List<Effect> reconcile(long nowNanos) {
     List<Effect> effects = new ArrayList<>();
     runs.forEach(
         (run, entry) -> {
           if (entry.state == State.WAITING
-              && shallRun(run, entry)
+              && shouldRun(run, entry)
               && !isBackingOff(entry, nowNanos)) {
             entry.enter(State.STARTING, nowNanos);
             effects.add(new Effect.Begin(run));
           } else if (entry.state == State.RUNNING
-              && !shallRun(run, entry)
+              && !shouldRun(run, entry)
               && !hasActiveDependent(run.application())) {
             entry.enter(State.STOPPING, nowNanos);
             effects.add(new Effect.End(run));
@@ -281,14 +281,14 @@ public final class Supervisor {
     return entry.notBeforeNanos != Long.MIN_VALUE && nowNanos - entry.notBeforeNanos < 0;
   }
 
-  private boolean shallRun(Run run, Entry entry) {
+  private boolean shouldRun(Run run, Entry entry) {
     return entry.wanted
         && !entry.broken
-        && (closing ? entry.state != State.WAITING : awaited(spec(run.application())).isEmpty());
+        && (closing ? entry.state != State.WAITING : missingDependency(spec(run.application())).isEmpty());
   }
 
   /// Returns the first dependency that is not available, or an empty string.
-  private String awaited(ApplicationSpec application) {
+  private String missingDependency(ApplicationSpec application) {
     return application.needs().stream().filter(need -> !isAvailable(need)).findFirst().orElse("");
   }
 
@@ -297,8 +297,8 @@ public final class Supervisor {
     Run run = new Run(application, 0);
     Entry entry = runs.get(run);
     return spec(application).isPlaced()
-        ? served.contains(application)
-        : entry != null && entry.state == State.RUNNING && shallRun(run, entry);
+        ? availablePlaced.contains(application)
+        : entry != null && entry.state == State.RUNNING && shouldRun(run, entry);
   }
 
   /// Whether a dependent on this node has yet to stop.
@@ -318,7 +318,7 @@ public final class Supervisor {
     return runs.entrySet().stream()
         .filter(each -> each.getValue().state == State.WAITING)
         .filter(each -> each.getValue().notBeforeNanos != Long.MIN_VALUE)
-        .filter(each -> shallRun(each.getKey(), each.getValue()))
+        .filter(each -> shouldRun(each.getKey(), each.getValue()))
         .mapToLong(each -> each.getValue().notBeforeNanos)
         .min()
         .orElse(Long.MAX_VALUE);
@@ -330,7 +330,7 @@ public final class Supervisor {
     runs.forEach(
         (run, entry) -> {
           if (entry.wanted || entry.state != State.WAITING) {
-            String awaited = entry.state == State.WAITING ? awaited(spec(run.application())) : "";
+            String awaited = entry.state == State.WAITING ? missingDependency(spec(run.application())) : "";
             all.put(
                 run,
                 new Status(
@@ -349,6 +349,6 @@ public final class Supervisor {
   public boolean awaitsPlaced() {
     return applications.values().stream()
         .flatMap(each -> each.needs().stream())
-        .anyMatch(need -> spec(need).isPlaced() && !served.contains(need));
+        .anyMatch(need -> spec(need).isPlaced() && !availablePlaced.contains(need));
   }
 }

@@ -1,6 +1,6 @@
-/// The description and supervision of applications that nodes run. Start with [Supervisor].
+/// Describes and supervises the applications that nodes run. Start with [Supervisor].
 ///
-/// Invariant: this package never lets an application run without its dependencies.
+/// Invariant: this package never starts an application before its dependencies are available.
 @NullMarked
 package dev.dcore.kernel.applications;
 

@@ -18,23 +18,23 @@ public record Abilities(int version, long heldBytesMax, List<String> features) {
 
   /// Returns the needed features that this replica does not support.
   public List<String> lacking(List<String> needed) {
-    return needed.stream().filter(each -> !has(each)).toList();
+    return needed.stream().filter(each -> !supports(each)).toList();
   }
 
   /// Returns the features that both lists support.
-  public static List<String> common(List<String> some, List<String> others) {
-    if (some.equals(others)) {
-      return some;
+  public static List<String> common(List<String> first, List<String> second) {
+    if (first.equals(second)) {
+      return first;
     }
-    Abilities one = new Abilities(0, 0, some);
-    Abilities other = new Abilities(0, 0, others);
-    return Stream.concat(some.stream(), others.stream())
+    Abilities one = new Abilities(0, 0, first);
+    Abilities other = new Abilities(0, 0, second);
+    return Stream.concat(first.stream(), second.stream())
         .distinct()
-        .filter(each -> one.has(each) && other.has(each))
+        .filter(each -> one.supports(each) && other.supports(each))
         .toList();
   }
 
-  private boolean has(String feature) {
+  private boolean supports(String feature) {
     String name = feature.substring(0, feature.lastIndexOf('/') + 1);
     return features.stream()
         .anyMatch(
@@ -42,8 +42,8 @@ public record Abilities(int version, long heldBytesMax, List<String> features) {
                 supported.startsWith(name) && isVersionAtLeast(supported, feature, name.length()));
   }
 
-  /// Returns whether the version in `supported` is at least that in `other`. Both are decimal
-  /// numbers that start at index `from`.
+  /// Returns whether the version in `supported` is at least the version in `other`. Both versions
+  /// are decimal numbers that start at index `from`, so the longer string has the higher version.
   private static boolean isVersionAtLeast(String supported, String other, int from) {
     return supported.length() == other.length()
         ? supported.substring(from).compareTo(other.substring(from)) >= 0

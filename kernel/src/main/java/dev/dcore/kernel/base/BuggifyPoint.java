@@ -13,7 +13,7 @@ public final class BuggifyPoint {
   /// Never fires.
   public static final BuggifyPoint OFF = new BuggifyPoint(null, 0);
 
-  /// The fraction of all points that a run enables.
+  /// The fraction of all injection points that are enabled in one simulation run.
   static final double ARMED_SHARE = 0.25;
 
   private final @Nullable Choice choice;

@@ -15,8 +15,8 @@ public final class Choice {
   /// Records this stream's draws, and may replace their values.
   private final ChoiceLog.Track track;
 
-  /// Used instead of `track` for draws that happen to equal their quiet value. Many streams can
-  /// share this object, so that it stays in the CPU cache.
+  /// Replaces `track` for draws that happen to equal their quiet value. This is an optimization:
+  /// many streams share one such object, so it stays in the CPU cache.
   private final ChoiceLog.Track quietTrack;
 
   private long ordinal;
@@ -29,14 +29,14 @@ public final class Choice {
 
   /// Returns a uniformly distributed number from 0 to `bound - 1`. The quiet value is 0.
   public int below(int bound) {
-    Invariant.check(bound > 0, "a draw needs a positive bound");
+    Invariant.check(bound > 0, "bound must be positive");
     return (int) settle(Math.unsignedMultiplyHigh(next(), bound), 0, bound - 1L);
   }
 
   /// Returns a uniformly distributed number from `low` to `high`, inclusive. The quiet value is
   /// `low`.
   public long between(long low, long high) {
-    Invariant.check(low <= high, "a draw needs low <= high");
+    Invariant.check(low <= high, "low must not exceed high");
     return settle(low + Math.unsignedMultiplyHigh(next(), high - low + 1), low, high);
   }
 

@@ -33,16 +33,16 @@ public interface ChoiceLog {
       return settle(ordinal, drawn, quiet);
     }
 
-    /// Returns the observer to use when the drawn value happens to equal the quiet value. This is
-    /// the common case when a draw decides on a rare fault. An implementation can return the same
-    /// observer for many labels, so that the observer stays in the CPU cache.
+    /// Returns the observer for draws that already equal their quiet value. Most draws do, because
+    /// most of them decide not to inject a rare fault. As an optimization, an implementation can
+    /// share one such observer among many labels, so that it stays in the CPU cache.
     default Track ofQuiet() {
       return this;
     }
 
-    /// Returns a salt that is mixed into the next draw; 0 leaves the seed's sequence unchanged. A
-    /// guided search changes the salt in the middle of a run, to explore a different continuation
-    /// of the same run.
+    /// Returns a salt that is mixed into the next draw, or 0 to leave the draw unchanged. By
+    /// changing the salt partway through a run, the simulator can replay the start of the run and
+    /// then explore a different continuation.
     default long salt() {
       return 0;
     }

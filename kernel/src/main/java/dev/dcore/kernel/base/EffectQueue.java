@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 @Internal
 public final class EffectQueue<E> implements Effects<E> {
   private final Consumer<E> handler;
-  private final BooleanSupplier more;
+  private final BooleanSupplier followUp;
   private final Deque<E> waiting = new ArrayDeque<>();
-  private boolean busy;
+  private boolean draining;
 
   /// Creates a queue without follow-up work.
   ///
@@ -26,11 +26,11 @@ public final class EffectQueue<E> implements Effects<E> {
 
   /// Creates a queue that checks for follow-up work whenever it becomes empty.
   ///
-  /// @param more a callback that does any follow-up work. If it returns true, the queue is drained
+  /// @param followUp a callback that does that work. If it returns true, the queue is drained
   ///   again.
-  public EffectQueue(Consumer<E> handler, BooleanSupplier more) {
+  public EffectQueue(Consumer<E> handler, BooleanSupplier followUp) {
     this.handler = handler;
-    this.more = more;
+    this.followUp = followUp;
   }
 
   @Override
@@ -46,18 +46,18 @@ public final class EffectQueue<E> implements Effects<E> {
 
   /// Drains the queue. A reentrant call does nothing.
   public void handleAll() {
-    if (busy) {
+    if (draining) {
       return;
     }
-    busy = true;
+    draining = true;
     try {
       do {
         for (E next = waiting.poll(); next != null; next = waiting.poll()) {
           handler.accept(next);
         }
-      } while (more.getAsBoolean());
+      } while (followUp.getAsBoolean());
     } finally {
-      busy = false;
+      draining = false;
     }
   }
 }

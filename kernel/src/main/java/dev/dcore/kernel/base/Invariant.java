@@ -11,27 +11,30 @@ public final class Invariant {
 
   private Invariant() {}
 
-  /// @throws Violation when `holds` is false
-  public static void check(boolean holds, String broken) {
-    if (!holds) {
-      throw new Violation(BROKEN + broken);
+  /// Checks an invariant.
+  ///
+  /// @throws Violation if `condition` is false
+  public static void check(boolean condition, String message) {
+    if (!condition) {
+      throw new Violation(BROKEN + message);
     }
   }
 
   /// Like [#check], but for a caller's mistake: the message does not report a broken invariant.
   ///
-  /// @param mistake the error message, which should say what the caller has to change
-  public static void require(boolean holds, String mistake) {
-    if (!holds) {
-      throw new Violation(mistake);
+  /// @param message the error message, which should say what the caller has to change
+  public static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new Violation(message);
     }
   }
 
-  /// @return the value
-  /// @throws Violation when it is null
-  public static <T> T present(@Nullable T value, String broken) {
+  /// Checks that the value is not null, and returns it.
+  ///
+  /// @throws Violation if the value is null
+  public static <T> T present(@Nullable T value, String message) {
     if (value == null) {
-      throw new Violation(BROKEN + broken);
+      throw new Violation(BROKEN + message);
     }
     return value;
   }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 /// A range of a byte array. The array is shared, so its bytes must not be modified.
 ///
 /// @param offset the index of the first byte
-/// @param length in bytes
+/// @param length the number of bytes
 @Internal
 public record Slice(byte[] bytes, int offset, int length) {
   public Slice {

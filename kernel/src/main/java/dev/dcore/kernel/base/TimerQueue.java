@@ -20,7 +20,8 @@ public final class TimerQueue<K> {
   private static final int CAPACITY_MIN = 8;
   private static final int NONE = -1;
 
-  /// In this array and the next three, the elements from index [#size] on are unused.
+  /// The key of each timer. Only the first [#size] elements of this array and the next three are in
+  /// use.
   private Object[] keys = new Object[CAPACITY_MIN];
 
   /// The [#hash] of each key, so that a search usually compares only one key.
@@ -55,7 +56,7 @@ public final class TimerQueue<K> {
     }
   }
 
-  /// Does nothing when the key has no timer.
+  /// Cancels the key's timer, if it has one.
   public void cancel(K key) {
     int index = find(key, hash(key));
     if (index != NONE) {
@@ -68,7 +69,7 @@ public final class TimerQueue<K> {
     if (first == NONE || firstDeadlineNanos > nowNanos) {
       return null;
     }
-    @SuppressWarnings("unchecked") // only keys are put there
+    @SuppressWarnings("unchecked") // The array holds only keys of type K.
     Due<K> due = new Due<>((K) keys[first], firstDeadlineNanos);
     remove(first);
     return due;

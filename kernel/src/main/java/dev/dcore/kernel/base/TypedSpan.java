@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 /// a unit means seconds.
 @Internal
 public final class TypedSpan {
-  /// The longest duration that a user may give. Ten times as much, in nanoseconds, still fits in a
-  /// `long`.
+  /// The longest duration that a user may specify. It leaves room for arithmetic: even ten times
+  /// this duration, in nanoseconds, fits in a `long`.
   public static final Duration MAX = Duration.ofDays(10_000);
 
   private static final String NUMBER = "(\\d{1,15}(?:\\.\\d{1,15})?)";
@@ -65,7 +65,7 @@ public final class TypedSpan {
     Matcher part = PART.matcher(text);
     int end = 0;
     while (part.find() && part.start() == end) {
-      long unit = length(part.group(2));
+      long unit = unitMillis(part.group(2));
       if (unit >= previousUnit) {
         return Optional.empty();
       }
@@ -77,7 +77,7 @@ public final class TypedSpan {
   }
 
   /// Returns the length of a unit in milliseconds.
-  private static long length(String unit) {
+  private static long unitMillis(String unit) {
     return switch (unit) {
       case "ms" -> 1;
       case "m" -> 60_000;
@@ -93,12 +93,12 @@ public final class TypedSpan {
       return "0s";
     }
     StringBuilder text = new StringBuilder();
-    long left = millis;
+    long remaining = millis;
     for (String unit : new String[] {"d", "h", "m", "s", "ms"}) {
-      long length = length(unit);
-      if (left >= length) {
-        text.append(left / length).append(unit);
-        left %= length;
+      long length = unitMillis(unit);
+      if (remaining >= length) {
+        text.append(remaining / length).append(unit);
+        remaining %= length;
       }
     }
     return text.toString();

@@ -8,7 +8,8 @@ import java.nio.charset.StandardCharsets;
 /// or UTF-16, byte order marks, surrounding spaces and Windows line endings.
 @Internal
 public final class TypedText {
-  /// The error message for a line with invalid bytes; see [#firstSpoiltLine].
+  /// The error message for a *spoilt* line, which is a line with bytes that cannot be decoded. See
+  /// [#firstSpoiltLine].
   public static final String SPOILT = "this line is not in UTF-8: save the file as UTF-8";
 
   private static final char REPLACEMENT = '\uFFFD';
@@ -34,6 +35,7 @@ public final class TypedText {
   ///
   /// @param bytes the encoded text. Only the first two bytes are examined.
   public static Charset charset(byte[] bytes) {
+    // For a shorter text, use a byte value that matches neither UTF-16 check.
     int first = bytes.length < 2 ? 1 : bytes[0];
     int second = bytes.length < 2 ? 1 : bytes[1];
     if (second == 0 || (first == (byte) 0xFF && second == (byte) 0xFE)) {

@@ -1,7 +1,7 @@
-/// Basic types without domain terms, such as seeded random draws. Start with [Protocol]; randomness
-/// is [Choices].
+/// General-purpose building blocks, such as seeded randomness and timers. Start with [Protocol],
+/// the interface of deterministic state machines, and [Choices], their source of randomness.
 ///
-/// Invariant: this package never names a cluster, a message or a file.
+/// Invariant: this package never depends on the code for clusters, messaging or storage.
 @NullMarked
 package dev.dcore.kernel.base;
 

@@ -31,15 +31,15 @@ public final class CatalogueDuty implements Duty {
   private static final class StoredInstance {
     private @Nullable Registration registration;
     // Whether the instance runs on its agent's host, and so follows the agent to a new address.
-    private boolean atAgent;
+    private boolean followsAgent;
     // The store revision of the registration, or 0 if there is none.
-    private long registered;
+    private long registrationRevision;
     private @Nullable Health health;
     private long healthRevision;
     private long lease;
 
-    private boolean isGone() {
-      return registered == 0 && healthRevision == 0;
+    private boolean isDeleted() {
+      return registrationRevision == 0 && healthRevision == 0;
     }
   }
 
@@ -107,26 +107,26 @@ public final class CatalogueDuty implements Duty {
     }
     SortedMap<String, StoredInstance> instances =
         services.computeIfAbsent(parts.getFirst(), _ -> new TreeMap<>());
-    StoredInstance known = instances.computeIfAbsent(parts.getLast(), _ -> new StoredInstance());
+    StoredInstance instance = instances.computeIfAbsent(parts.getLast(), _ -> new StoredInstance());
     long revision = item.version() == 0 ? 0 : item.revision();
     switch (parts.get(1)) {
       case CatalogueKeys.AT -> {
-        known.registered = revision;
+        instance.registrationRevision = revision;
         // Ignore a registration whose service differs from the one in its key. Permissions are
         // checked only on the key, so the writer may have no right to that other service.
         Registration stored = read(item, CatalogueKeys.REGISTRATIONS);
-        known.registration =
+        instance.registration =
             stored != null && stored.service().equals(parts.getFirst()) ? stored : null;
-        known.atAgent = Boolean.TRUE.equals(read(item, CatalogueKeys.AT_AGENT));
+        instance.followsAgent = Boolean.TRUE.equals(read(item, CatalogueKeys.AT_AGENT));
       }
       case CatalogueKeys.HEALTH -> {
-        known.healthRevision = revision;
-        known.health = read(item, CatalogueKeys.HEALTHS);
-        known.lease = item.lease();
+        instance.healthRevision = revision;
+        instance.health = read(item, CatalogueKeys.HEALTHS);
+        instance.lease = item.lease();
       }
       default -> {}
     }
-    if (known.isGone()) {
+    if (instance.isDeleted()) {
       instances.remove(parts.getLast());
     }
     if (instances.isEmpty()) {
@@ -159,13 +159,13 @@ public final class CatalogueDuty implements Duty {
     for (Iterator<Map.Entry<InstanceId, Health>> each = checkResults.entrySet().iterator();
         each.hasNext(); ) {
       Map.Entry<InstanceId, Health> next = each.next();
-      StoredInstance known = known(next.getKey());
-      if (known == null || !isResultCurrent(known, next.getValue())) {
+      StoredInstance instance = findInstance(next.getKey());
+      if (instance == null || !isResultCurrent(instance, next.getValue())) {
         each.remove();
-      } else if (writes.lease() != 0 && !isPublished(known, next.getValue(), writes.lease())) {
+      } else if (writes.lease() != 0 && !isPublished(instance, next.getValue(), writes.lease())) {
         writes.write(
             next.getKey().toString(),
-            healthWrite(next.getKey(), known, next.getValue(), writes.lease()));
+            healthWrite(next.getKey(), instance, next.getValue(), writes.lease()));
       }
     }
   }
@@ -174,30 +174,30 @@ public final class CatalogueDuty implements Duty {
   ///
   /// @return whether any instance is still registered at a previous address
   private boolean relocate(String service, Writes writes) {
-    boolean any = false;
-    for (StoredInstance known : services.getOrDefault(service, new TreeMap<>()).values()) {
-      Registration old = known.registration;
-      if (old != null && isAtOldAddress(known)) {
-        any = true;
-        relocate(old, known.registered, writes);
+    boolean anyAtOldAddress = false;
+    for (StoredInstance instance : services.getOrDefault(service, new TreeMap<>()).values()) {
+      Registration old = instance.registration;
+      if (old != null && isAtOldAddress(instance)) {
+        anyAtOldAddress = true;
+        relocate(old, instance.registrationRevision, writes);
       }
     }
-    return any;
+    return anyAtOldAddress;
   }
 
-  private boolean isAtOldAddress(StoredInstance known) {
-    Registration registration = known.registration;
+  private boolean isAtOldAddress(StoredInstance instance) {
+    Registration registration = instance.registration;
     return registration != null
-        && known.atAgent
+        && instance.followsAgent
         && registration.agent().equals(agent)
         && !host.isEmpty()
         && !registration.address().host().equals(host);
   }
 
-  private void relocate(Registration old, long registered, Writes writes) {
+  private void relocate(Registration old, long registrationRevision, Writes writes) {
     String service = old.service();
     Address to = new Address(host, old.address().port());
-    StoredInstance occupant = known(new InstanceId(service, to.toString()));
+    StoredInstance occupant = findInstance(new InstanceId(service, to.toString()));
     Registration other = occupant == null ? null : occupant.registration;
     byte[] from = CatalogueKeys.key(service, CatalogueKeys.AT, old.address().toString());
     List<KvOp> steps = new ArrayList<>();
@@ -206,7 +206,7 @@ public final class CatalogueDuty implements Duty {
     if (occupant == null || other == null) {
       steps.add(KvOp.Delete.of(from));
       steps.add(CatalogueKeys.registerAtAgent(old.at(to)));
-    } else if (!occupant.atAgent || other.agent().equals(agent)) {
+    } else if (!occupant.followsAgent || other.agent().equals(agent)) {
       steps.add(KvOp.Delete.of(from)); // It is already registered at the new address.
     } else if (occupant.healthRevision == 0) {
       // Our new address used to belong to an agent that is now absent, and that agent's instance is
@@ -219,60 +219,60 @@ public final class CatalogueDuty implements Duty {
     }
     List<KvCompare> unchanged =
         List.of(
-            KvCompare.revisionIs(from, registered),
+            KvCompare.revisionIs(from, registrationRevision),
             KvCompare.revisionIs(
                 CatalogueKeys.key(service, CatalogueKeys.AT, to.toString()),
-                occupant == null ? 0 : occupant.registered));
+                occupant == null ? 0 : occupant.registrationRevision));
     writes.write(
         "move " + service + "/" + old.address(), new KvMutation.Txn(unchanged, steps, List.of()));
   }
 
-  private @Nullable StoredInstance known(InstanceId place) {
-    SortedMap<String, StoredInstance> instances = services.get(place.service);
-    return instances == null ? null : instances.get(place.address);
+  private @Nullable StoredInstance findInstance(InstanceId id) {
+    SortedMap<String, StoredInstance> instances = services.get(id.service);
+    return instances == null ? null : instances.get(id.address);
   }
 
-  private boolean isResultCurrent(StoredInstance known, Health checkResult) {
-    Registration registration = known.registration;
+  private boolean isResultCurrent(StoredInstance instance, Health checkResult) {
+    Registration registration = instance.registration;
     return registration != null
         && registration.agent().equals(agent)
-        && !isAtOldAddress(known)
-        && known.registered == checkResult.registered();
+        && !isAtOldAddress(instance)
+        && instance.registrationRevision == checkResult.registered();
   }
 
-  private static boolean isPublished(StoredInstance known, Health checkResult, long lease) {
-    return known.lease == lease && checkResult.equals(known.health);
+  private static boolean isPublished(StoredInstance instance, Health checkResult, long lease) {
+    return instance.lease == lease && checkResult.equals(instance.health);
   }
 
   /// Returns the transaction that publishes a health result. The transaction fails if the instance
   /// has been removed or registered again since this agent last saw it.
   private static KvMutation.Txn healthWrite(
-      InstanceId place, StoredInstance known, Health checkResult, long lease) {
-    byte[] at = CatalogueKeys.key(place.service, CatalogueKeys.AT, place.address);
-    byte[] health = CatalogueKeys.key(place.service, CatalogueKeys.HEALTH, place.address);
+      InstanceId id, StoredInstance instance, Health checkResult, long lease) {
+    byte[] registrationKey = CatalogueKeys.key(id.service, CatalogueKeys.AT, id.address);
+    byte[] health = CatalogueKeys.key(id.service, CatalogueKeys.HEALTH, id.address);
     return new KvMutation.Txn(
         List.of(
-            KvCompare.revisionIs(at, known.registered),
-            KvCompare.revisionIs(health, known.healthRevision)),
+            KvCompare.revisionIs(registrationKey, instance.registrationRevision),
+            KvCompare.revisionIs(health, instance.healthRevision)),
         List.of(new KvOp.Put(health, CatalogueKeys.HEALTHS.encode(checkResult), lease)),
         List.of());
   }
 
   private List<Instance> instances(String service) {
-    List<Instance> all = new ArrayList<>();
-    for (StoredInstance known : services.getOrDefault(service, new TreeMap<>()).values()) {
-      Registration registration = known.registration;
+    List<Instance> instances = new ArrayList<>();
+    for (StoredInstance instance : services.getOrDefault(service, new TreeMap<>()).values()) {
+      Registration registration = instance.registration;
       if (registration != null) {
-        Health health = known.health;
-        all.add(
+        Health health = instance.health;
+        instances.add(
             new Instance(
                 registration,
-                known.registered,
+                instance.registrationRevision,
                 health == null
                     ? new Health(0, false, "no report from its agent " + registration.agent())
                     : health));
       }
     }
-    return all;
+    return instances;
   }
 }

@@ -40,12 +40,12 @@ public record Registration(
   public Registration {
     service = service(service);
     tags = tags.stream().map(Registration::tag).distinct().sorted().toList();
-    check = check(check);
+    check = normalizeCheck(check);
     if (tags.size() > TAGS_MAX) {
       throw new IllegalArgumentException("a service can have at most " + TAGS_MAX + " tags");
     }
     if (intervalNanos < INTERVAL_MIN || intervalNanos > INTERVAL_MAX) {
-      throw new IllegalArgumentException("the time between checks must be 100 ms to an hour");
+      throw new IllegalArgumentException("the time between checks must be from 100 ms to 1 hour");
     }
   }
 
@@ -58,25 +58,25 @@ public record Registration(
   ///
   /// @throws IllegalArgumentException if the name is invalid
   public static String service(String name) {
-    return label("the name of a service", name, "-_");
+    return requireLabel("the name of a service", name, "-_");
   }
 
   private static String tag(String tag) {
-    return label("a tag", tag, "-_.");
+    return requireLabel("a tag", tag, "-_.");
   }
 
-  private static String label(String what, String input, String allowedPunctuation) {
+  private static String requireLabel(String what, String input, String allowedPunctuation) {
     String label = input.toLowerCase(Locale.ROOT);
     boolean legal =
         !label.isEmpty()
             && label.length() <= LABEL_MAX
-            && isPlain(label.charAt(0))
-            && isPlain(label.charAt(label.length() - 1))
-            && label.chars().allMatch(c -> isPlain(c) || allowedPunctuation.indexOf(c) >= 0);
+            && isAlphanumeric(label.charAt(0))
+            && isAlphanumeric(label.charAt(label.length() - 1))
+            && label.chars().allMatch(c -> isAlphanumeric(c) || allowedPunctuation.indexOf(c) >= 0);
     if (!legal) {
       throw new IllegalArgumentException(
           what
-              + " must have 1 to 63 of a-z 0-9 "
+              + " must have 1 to 63 characters from a-z 0-9 "
               + String.join(" ", allowedPunctuation.split(""))
               + " and begin and end with a letter or digit, not \""
               + input
@@ -85,11 +85,11 @@ public record Registration(
     return label;
   }
 
-  private static boolean isPlain(int c) {
+  private static boolean isAlphanumeric(int c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
   }
 
-  private static String check(String input) {
+  private static String normalizeCheck(String input) {
     String kind = input.toLowerCase(Locale.ROOT);
     if (kind.isEmpty() || kind.equals(TCP) || kind.equals(PROGRAM)) {
       return kind;

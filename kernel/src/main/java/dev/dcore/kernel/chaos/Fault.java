@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A fault that is injected into a running cluster. Every member is told about the fault and
-/// applies the effects that concern it.
+/// A fault that is injected into a running cluster. Every member receives the fault and applies the
+/// effects that concern it.
 ///
 /// The text form is what follows `dcore chaos` on the command line:
 ///
@@ -70,10 +70,10 @@ public sealed interface Fault {
   record Partition(List<Set<String>> sides) implements Fault {
     public Partition {
       sides = sides.stream().<Set<String>>map(TreeSet::new).toList();
-      Set<String> all = new TreeSet<>();
+      Set<String> seen = new TreeSet<>();
       for (Set<String> side : sides) {
         side.forEach(Fault::requireName);
-        if (side.isEmpty() || !side.stream().allMatch(all::add)) {
+        if (side.isEmpty() || !side.stream().allMatch(seen::add)) {
           throw new IllegalArgumentException(
               "each side of a partition needs a member, and no member may be on two sides");
         }
@@ -97,9 +97,9 @@ public sealed interface Fault {
 
     @Override
     public Link link(String from, String to) {
-      int one = side(from);
-      int other = side(to);
-      return one >= 0 && other >= 0 && one != other ? Link.CUT : Link.CLEAR;
+      int fromSide = side(from);
+      int toSide = side(to);
+      return fromSide >= 0 && toSide >= 0 && fromSide != toSide ? Link.CUT : Link.CLEAR;
     }
 
     // Returns the index of the member's side, or -1 if it is on no side. If only one side is
@@ -122,8 +122,9 @@ public sealed interface Fault {
 
   /// Degrades the links from some members to others. The reverse direction is unaffected.
   ///
-  /// @param from member names, or [#ALL]
-  /// @param to member names, or [#ALL]
+  /// @param from the names of the sending members, or [#ALL]
+  /// @param to the names of the receiving members, or [#ALL]
+  /// @param trouble the delay and loss to impose on those links
   record Net(Set<String> from, Set<String> to, Link trouble) implements Fault {
     public Net {
       from = new TreeSet<>(from);
@@ -156,12 +157,12 @@ public sealed interface Fault {
 
     @Override
     public Link link(String sender, String receiver) {
-      boolean affected = has(from, sender) && has(to, receiver) && !sender.equals(receiver);
+      boolean affected = matches(from, sender) && matches(to, receiver) && !sender.equals(receiver);
       return affected ? trouble : Link.CLEAR;
     }
 
-    private static boolean has(Set<String> end, String member) {
-      return end.contains(ALL) || end.contains(member);
+    private static boolean matches(Set<String> names, String member) {
+      return names.contains(ALL) || names.contains(member);
     }
 
     @Override

@@ -23,17 +23,17 @@ final class FaultText {
   }
 
   static Fault parse(String text) {
-    String typed = text.strip().replaceAll("\\s+%", "%");
-    List<String> words = new ArrayList<>(Arrays.asList(typed.split("\\s+", -1)));
+    String normalized = text.strip().replaceAll("\\s+%", "%");
+    List<String> words = new ArrayList<>(Arrays.asList(normalized.split("\\s+", -1)));
     String kind = words.removeFirst();
-    FaultText rest = new FaultText(words);
+    FaultText parser = new FaultText(words);
     Fault fault =
         switch (kind) {
-          case "partition" -> rest.partition();
-          case "net" -> rest.net();
-          case "disk" -> rest.disk();
-          case "pause" -> new Fault.Pause(rest.next("the member to pause"));
-          case "kill" -> new Fault.Kill(rest.next("the member to kill"));
+          case "partition" -> parser.partition();
+          case "net" -> parser.net();
+          case "disk" -> parser.disk();
+          case "pause" -> new Fault.Pause(parser.next("the member to pause"));
+          case "kill" -> new Fault.Kill(parser.next("the member to kill"));
           default ->
               throw new IllegalArgumentException(
                   "a fault must be partition, net, disk, pause or kill, not \"" + kind + "\"");
@@ -46,27 +46,27 @@ final class FaultText {
 
   private String next(String what) {
     if (words.isEmpty()) {
-      throw new IllegalArgumentException("name " + what);
+      throw new IllegalArgumentException("specify " + what);
     }
     return words.removeFirst();
   }
 
   private Fault partition() {
-    String all = String.join(" ", words);
+    String sidesText = String.join(" ", words);
     words.clear();
     List<Set<String>> sides = new ArrayList<>();
-    for (String side : all.split("/", -1)) {
+    for (String side : sidesText.split("/", -1)) {
       sides.add(names(side));
     }
     return new Fault.Partition(sides);
   }
 
   private Fault net() {
-    StringBuilder typed = new StringBuilder(next("the link, like n2->n3"));
+    StringBuilder linkText = new StringBuilder(next("the link, like n2->n3"));
     while (!words.isEmpty() && !words.getFirst().startsWith("--")) {
-      typed.append(words.removeFirst()); // As in n2 -> n3.
+      linkText.append(words.removeFirst()); // Allow spaces, as in `n2 -> n3`.
     }
-    String link = typed.toString();
+    String link = linkText.toString();
     int arrow = link.indexOf(ARROW);
     if (arrow < 0) {
       throw new IllegalArgumentException(
@@ -75,7 +75,7 @@ final class FaultText {
               + "\"");
     }
     Link impairment =
-        new Link(span(option("--delay")), span(option("--jitter")), share(option("--drop")));
+        new Link(parseDuration(option("--delay")), parseDuration(option("--jitter")), parsePercentage(option("--drop")));
     return new Fault.Net(
         names(link.substring(0, arrow)), names(link.substring(arrow + ARROW.length())), impairment);
   }
@@ -84,7 +84,7 @@ final class FaultText {
     String victim = next("the member whose disk is affected");
     String impairment = next("the disk fault: --slow TIME, --full or --fail-sync");
     return switch (impairment) {
-      case "--slow" -> new Fault.SlowDisk(victim, span(next("the added latency, like 500ms")));
+      case "--slow" -> new Fault.SlowDisk(victim, parseDuration(next("the added latency, like 500ms")));
       case "--full" -> new Fault.FullDisk(victim);
       case "--fail-sync" -> new Fault.FailingDisk(victim);
       default ->
@@ -95,15 +95,15 @@ final class FaultText {
 
   /// Consumes an option and returns its value, or an empty string if it is absent.
   private String option(String name) {
-    int at = words.indexOf(name);
-    if (at < 0) {
+    int index = words.indexOf(name);
+    if (index < 0) {
       return "";
     }
-    words.remove(at);
-    if (at == words.size()) {
+    words.remove(index);
+    if (index == words.size()) {
       throw new IllegalArgumentException(name + " needs a value");
     }
-    return words.remove(at);
+    return words.remove(index);
   }
 
   private static Set<String> names(String text) {
@@ -116,7 +116,7 @@ final class FaultText {
     return names;
   }
 
-  private static Duration span(String text) {
+  private static Duration parseDuration(String text) {
     return text.isEmpty()
         ? Duration.ZERO
         : TypedSpan.duration(text)
@@ -126,7 +126,7 @@ final class FaultText {
                         "expected a duration like 200ms or 2s, not \"" + text + "\""));
   }
 
-  private static double share(String text) {
+  private static double parsePercentage(String text) {
     if (text.isEmpty()) {
       return 0;
     }

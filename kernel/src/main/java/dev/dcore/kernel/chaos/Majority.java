@@ -16,12 +16,12 @@ public final class Majority {
   /// in both directions with enough other working voters to become the leader.
   ///
   /// @param voters the names of all voters
-  /// @param gone the voters that are not running
+  /// @param stopped the voters that are not running
   /// @param faults the active faults
-  public static boolean remains(List<String> voters, Set<String> gone, List<Fault> faults) {
+  public static boolean remains(List<String> voters, Set<String> stopped, List<Fault> faults) {
     List<String> working =
         voters.stream()
-            .filter(each -> !gone.contains(each))
+            .filter(each -> !stopped.contains(each))
             .filter(
                 each ->
                     faults.stream()
@@ -30,27 +30,28 @@ public final class Majority {
     return working.stream()
         .anyMatch(
             leader -> {
-              long followers =
+              long reachable =
                   working.stream().filter(each -> hearEachOther(leader, each, faults)).count();
-              return followers > voters.size() / 2;
+              return reachable > voters.size() / 2;
             });
   }
 
-  /// Returns whether adding the fault `next` may cost the store its majority. A voter that is
-  /// suspected of being down may in fact be running. So this tries every combination of such voters
-  /// as running or down, and a false suspicion cannot make the fault look safe.
+  /// Returns whether adding the fault `next` could cost the store its majority. A voter that is
+  /// suspected of being down may in fact be running. This method therefore tries every combination
+  /// of suspected voters being up or down, so that a false suspicion cannot make the fault look
+  /// safe.
   ///
-  /// @param doubtful the voters that are suspected or declared dead
+  /// @param suspected the voters that are suspected or declared dead
   /// @param faults the active faults
   public static boolean mayBeLost(
-      List<String> voters, Set<String> gone, Set<String> doubtful, List<Fault> faults, Fault next) {
+      List<String> voters, Set<String> stopped, Set<String> suspected, List<Fault> faults, Fault next) {
     List<Fault> withNext = new ArrayList<>(faults);
     withNext.add(next);
-    List<String> doubtfulVoters = voters.stream().filter(doubtful::contains).toList();
-    for (long downMask = 0; downMask < 1L << doubtfulVoters.size(); downMask++) {
-      Set<String> assumedDown = new TreeSet<>(gone);
+    List<String> suspectedVoters = voters.stream().filter(suspected::contains).toList();
+    for (long downMask = 0; downMask < 1L << suspectedVoters.size(); downMask++) {
+      Set<String> assumedDown = new TreeSet<>(stopped);
       BitSet.valueOf(new long[] {downMask}).stream()
-          .forEach(index -> assumedDown.add(doubtfulVoters.get(index)));
+          .forEach(index -> assumedDown.add(suspectedVoters.get(index)));
       if (remains(voters, assumedDown, faults) && !remains(voters, assumedDown, withNext)) {
         return true;
       }

@@ -32,14 +32,14 @@ public record MemberEvent(Kind kind, Member member, String accuser) {
     LEFT,
     /// The member had been declared dead, and announced that it is alive.
     REVIVED,
-    /// The member restarted, with a higher boot number, before any member declared it dead.
+    /// The member restarted before any other member declared it dead.
     RESTARTED,
     /// The member's address, phase or metadata changed.
     UPDATED,
     /// The member was removed from the list because it died or left long ago.
     REAPED,
-    /// The member died or left, and was removed from the list because a live member with another id
-    /// now has its name.
+    /// The member was removed from the list because a new member took its name after it had died or
+    /// left.
     REPLACED;
 
     private final String label = name().toLowerCase(Locale.ROOT);

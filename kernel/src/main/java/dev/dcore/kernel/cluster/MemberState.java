@@ -4,8 +4,8 @@ import dev.dcore.kernel.annotations.Api;
 import java.util.Locale;
 
 /// The state of a member according to other members. Every report of a state carries the member's
-/// incarnation, a counter that the member raises to refute a suspicion. If two reports have the
-/// same incarnation, the state that is declared later in this enum wins.
+/// incarnation, a counter that the member raises to refute a suspicion. Between two reports with
+/// the same incarnation, the order of precedence is `LEFT`, `DEAD`, `SUSPECT`, `ALIVE`.
 @Api
 public enum MemberState {
   /// The member answers probes, or has refuted the last suspicion.

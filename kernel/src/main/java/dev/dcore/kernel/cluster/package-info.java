@@ -2,7 +2,8 @@
 /// subpackages: `swim` maintains each node's weakly consistent view, `stable` agrees on a sequence
 /// of views, and `events` broadcasts user events.
 ///
-/// Invariant: this package never decides by itself that a member is alive; only the member can.
+/// Invariant: this package never marks a member as alive unless the member itself has announced
+/// that it is.
 @NullMarked
 package dev.dcore.kernel.cluster;
 

@@ -381,8 +381,8 @@ final class LifecyclePropertyTest {
     assertEquals(Phase.JOINING, tooNew.phase());
     assertEquals(
         Simulation.address("n2")
-            + " refuses: it supports versions 3 to 4 of the protocol, and this cluster version 2: use a release that"
-            + " supports one of these",
+            + " refuses: the joining node supports versions 3 to 4 of the protocol, but this"
+            + " cluster supports version 2: use a compatible release",
         world.detail);
     SimProcess first = world.simulation.processes().getFirst();
     assertEquals(2, spoken(world, first));

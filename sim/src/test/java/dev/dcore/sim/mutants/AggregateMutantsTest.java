@@ -17,8 +17,8 @@ class AggregateMutantsTest {
           new Mutant(
               "answers-with-the-callers-own-branch",
               PACKAGE + "Aggregation.java",
-              "Table table = below(request.level).shifted(-host.nowNanos());",
-              "Table table = below(request.level - 1).shifted(-host.nowNanos());",
+              "Table table = subtreeTotal(request.level).shifted(-host.nowNanos());",
+              "Table table = subtreeTotal(request.level - 1).shifted(-host.nowNanos());",
               1),
           new Mutant(
               "keeps-a-dead-members-share",

@@ -79,8 +79,8 @@ class ContentionMutantsTest {
           new Mutant(
               "health-is-told-without-a-look-at-the-registration",
               "kernel/src/main/java/dev/dcore/kernel/catalogue/CatalogueDuty.java",
-              "KvCompare.revisionIs(at, known.registered),",
-              "KvCompare.revisionIs(health, known.healthRevision),",
+              "KvCompare.revisionIs(registrationKey, instance.registrationRevision),",
+              "KvCompare.revisionIs(health, instance.healthRevision),",
               13));
 
   static List<Mutant> triedInTheCatalogue() {

@@ -22,8 +22,8 @@ final class MembershipMutants {
       new Mutant(
           "stale-alive-revives-the-dead",
           TABLE,
-          "return MemberIndex.rank(incarnation, reported) > known;",
-          "return incarnation >= MemberIndex.incarnation(known);",
+          "return MemberIndex.rank(incarnation, reported) > storedRank;",
+          "return incarnation >= MemberIndex.incarnation(storedRank);",
           4);
 
   /// Found among the many of [MembershipRun.Buggified].
@@ -93,11 +93,11 @@ final class MembershipMutants {
           new Mutant(
               "later-boot-counts-for-nothing",
               TABLE,
-              "return MemberIndex.rank(incarnation, reported) > known;",
-              "return known == MemberIndex.UNKNOWN ||"
+              "return MemberIndex.rank(incarnation, reported) > storedRank;",
+              "return storedRank == MemberIndex.UNKNOWN ||"
                   + " MemberIndex.rank(Incarnation.counter(incarnation), reported) >"
-                  + " MemberIndex.rank(Incarnation.counter(MemberIndex.incarnation(known)),"
-                  + " MemberIndex.state(known));",
+                  + " MemberIndex.rank(Incarnation.counter(MemberIndex.incarnation(storedRank)),"
+                  + " MemberIndex.state(storedRank));",
               1),
           new Mutant(
               "quorum-is-less-than-a-majority",

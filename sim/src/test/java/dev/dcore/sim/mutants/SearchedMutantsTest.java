@@ -71,7 +71,7 @@ final class SearchedMutantsTest {
             mutant(
                 "proposer-ignores-an-accepted-cut",
                 "cluster/stable/Proposal.java",
-                "proposed = bound == null ? ownCut : bound;",
+                "proposed = adoptedCut == null ? ownCut : adoptedCut;",
                 "proposed = ownCut;"),
             "are equal"),
         new Planted(

@@ -494,7 +494,7 @@ final class TeamsTest {
           owner
               .post("/v1/access", "name", "t", "write", prefix)
               .toString()
-              .contains("is taken as one prefix"),
+              .contains("is treated as a single name prefix"),
           prefix);
     }
     for (String prefix : List.of("queues:a/", "all:queue:a/", "a/b:c", "keys:user:")) {

@@ -41,7 +41,10 @@ public sealed interface EventMessage {
     }
   }
 
-  /// The unique id of an event, not to be confused with [UserEvent#name].
+  /// The unique id of an event. It is unrelated to [UserEvent#name], which the user chooses.
+  ///
+  /// @param origin the node that created the event
+  /// @param number the event's sequence number on that node
   record Name(NodeId origin, long number) {
     /// @throws IllegalArgumentException if the origin or the number is invalid
     public Name {

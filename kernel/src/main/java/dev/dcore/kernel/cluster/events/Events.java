@@ -73,8 +73,8 @@ public final class Events implements Protocol<EventsInput, EventsEffect> {
   private final EventQueue queue = new EventQueue();
   private final RecentEvents recent = new RecentEvents();
 
-  /// Local events that are waiting for the Lamport clock to be synchronized. After that, the list
-  /// stays empty.
+  /// Local events that are waiting for the Lamport clock to be synchronized. The clock is
+  /// synchronized only once, so the list is empty from then on.
   private final List<EventsInput.Send> waiting = new ArrayList<>();
 
   /// Creates local events and filters received ones. It is null until the node has started.
@@ -104,7 +104,7 @@ public final class Events implements Protocol<EventsInput, EventsEffect> {
   @Override
   public void step(long nowNanos, EventsInput input, Effects<EventsEffect> effects) {
     if (input instanceof EventsInput.Start(NodeIdentity identity)) {
-      Invariant.check(events == null, "a node starts once");
+      Invariant.check(events == null, "the protocol was started twice");
       events = new UserEvents(identity);
       startedNanos = nowNanos;
       return;

@@ -7,7 +7,7 @@ import dev.dcore.kernel.transport.Address;
 /// The inputs to [Events], the protocol that broadcasts user events to all members.
 @Internal
 public sealed interface EventsInput {
-  /// Starts the protocol. Occurs once.
+  /// Starts the protocol. This input must be given exactly once.
   record Start(NodeIdentity identity) implements EventsInput {}
 
   /// Broadcasts an event. Results in exactly one [EventsEffect.Sent] with this ticket.

@@ -26,23 +26,23 @@ final class RecentEvents {
 
   /// A retained event.
   ///
-  /// @param sinceNanos the estimated time of the event's creation, on the local clock
-  private record Held(UserEvent event, long sinceNanos) {}
+  /// @param createdNanos the estimated time of the event's creation, on the local clock
+  private record Entry(UserEvent event, long createdNanos) {}
 
-  /// The same order on all members, so that all evict the same events.
+  /// The eviction order. It is the same on all members, so they all evict the same events.
   private static final Comparator<UserEvent> ORDER =
       Comparator.comparingLong(UserEvent::time)
           .thenComparing(UserEvent::origin)
           .thenComparingLong(UserEvent::number);
 
-  private final TreeMap<UserEvent, Held> held = new TreeMap<>(ORDER);
+  private final TreeMap<UserEvent, Entry> entries = new TreeMap<>(ORDER);
 
-  /// The coalesced events in [#held], by name.
+  /// The coalesced events in [#entries], by name.
   private final Map<String, UserEvent> coalesced = new LinkedHashMap<>();
 
   /// Adds an event. An event that is marked as coalesced replaces older coalesced events with the
   /// same name, so only the latest is kept.
-  void add(UserEvent event, long sinceNanos) {
+  void add(UserEvent event, long createdNanos) {
     if (event.coalesced()) {
       UserEvent last = coalesced.get(event.name());
       if (last != null && !event.isAfter(last)) {
@@ -50,32 +50,32 @@ final class RecentEvents {
       }
       coalesced.put(event.name(), event);
       if (last != null) {
-        held.remove(last);
+        entries.remove(last);
       }
     }
-    held.put(event, new Held(event, sinceNanos));
-    if (held.size() > EVENTS_MAX) {
-      forget(held.firstKey());
+    entries.put(event, new Entry(event, createdNanos));
+    if (entries.size() > EVENTS_MAX) {
+      forget(entries.firstKey());
     }
   }
 
   /// Removes the events that are older than [#AGE_NANOS_MAX].
   void expire(long nowNanos) {
-    for (Held each : List.copyOf(held.values())) {
-      if (nowNanos - each.sinceNanos > AGE_NANOS_MAX) {
+    for (Entry each : List.copyOf(entries.values())) {
+      if (nowNanos - each.createdNanos > AGE_NANOS_MAX) {
         forget(each.event);
       }
     }
   }
 
   boolean isEmpty() {
-    return held.isEmpty();
+    return entries.isEmpty();
   }
 
   /// Returns a hash of the set of events.
   long digest() {
     long digest = 0;
-    for (UserEvent each : held.keySet()) {
+    for (UserEvent each : entries.keySet()) {
       NodeId origin = each.origin();
       digest += Mix.finish(Mix.combine(Mix.combine(origin.high(), origin.low()), each.number()));
     }
@@ -83,17 +83,18 @@ final class RecentEvents {
   }
 
   List<EventMessage.Name> names() {
-    return held.keySet().stream().map(EventMessage.Name::of).toList();
+    return entries.keySet().stream().map(EventMessage.Name::of).toList();
   }
 
-  /// Returns the events that are missing from a peer's list, oldest first. If newer events arrived
-  /// first, they could advance the peer's [ReplayWindows] past the older ones.
+  /// Returns the events that are missing from a peer's list, oldest first. The order matters,
+  /// because the peer's duplicate filter ([ReplayWindows]) rejects an event that is much older than
+  /// one it has already received.
   List<EventMessage.Old> missingFrom(List<EventMessage.Name> peerEvents, long nowNanos) {
     Set<EventMessage.Name> known = new LinkedHashSet<>(peerEvents);
     List<EventMessage.Old> missing = new ArrayList<>();
-    for (Held each : held.values()) {
+    for (Entry each : entries.values()) {
       if (!known.contains(EventMessage.Name.of(each.event))) {
-        missing.add(new EventMessage.Old(each.event, Math.max(0, nowNanos - each.sinceNanos)));
+        missing.add(new EventMessage.Old(each.event, Math.max(0, nowNanos - each.createdNanos)));
       }
     }
     return missing;
@@ -104,7 +105,7 @@ final class RecentEvents {
   }
 
   private void forget(UserEvent event) {
-    held.remove(event);
+    entries.remove(event);
     coalesced.remove(event.name(), event);
   }
 }

@@ -7,11 +7,10 @@ import java.util.Map;
 
 /// The state that a node keeps in memory for user events, which applications broadcast by gossip.
 /// It consists of a Lamport clock, a sequence number, and filters for duplicate and superseded
-/// events. If events are marked as *coalesced*, only the latest of each name matters, and it
-/// *supersedes* the earlier ones. Confined to the node's event loop.
+/// events. An event that is marked as *coalesced* supersedes earlier coalesced events with the same
+/// name. Confined to the node's event loop.
 ///
-/// Invariant: the clock never decreases, and is never behind an event that this node has seen
-/// ("witnessed").
+/// Invariant: the clock never decreases, and is never behind an event that this node has seen.
 final class UserEvents {
   /// Maximum number of names whose latest coalesced event is tracked. Above it, the least recently
   /// used name is evicted. An older event with that name could then be delivered after a newer one.

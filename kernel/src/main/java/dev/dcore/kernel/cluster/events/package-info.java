@@ -8,7 +8,7 @@
 /// | Lamport clock, coalescing | [UserEvents] |
 /// | duplicate detection | [ReplayWindows] |
 ///
-/// Invariant: this package never delivers an event twice to one boot of a node.
+/// Invariant: this package never delivers an event twice during one run of a node's process.
 @NullMarked
 package dev.dcore.kernel.cluster.events;
 

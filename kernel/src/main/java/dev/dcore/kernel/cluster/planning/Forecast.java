@@ -6,24 +6,27 @@ import dev.dcore.kernel.annotations.Internal;
 /// cluster.
 ///
 /// ```text
-///  crash        first suspicion                       dead for one            dead for all
+///  crash                           first suspicion    declared dead        all members know
 ///    |--- period ---|-- timeout, relays --|--- suspicion ---|--- log n rounds ---|
 /// ```
 ///
-/// A false positive ("mistake") needs two failures. First, a probe of a live member fails on every
-/// path ([ProbeOdds]). Then either the member misses the suspicion, or another member misses the
-/// refutation until the timeout ([Epidemic#missed]). Once per period, a ping and its ack carry
-/// digests of the member list, which can trigger the repair of such a miss.
+/// A false positive, or *mistake*, occurs when a live member is declared dead. That takes two
+/// failures. First, a probe of the member fails on every path ([ProbeOdds]). Second, gossip fails
+/// ([Epidemic#missed]): either the member never learns that it is suspected, or its refutation does
+/// not reach some other member before the timeout. A lost refutation has one chance per period of
+/// being repaired, because pings and acks carry digests of the member list.
 ///
 /// The formulas add up tail probabilities and assume independent losses. They are accurate to a
 /// small factor, and the simulator checks the result.
 ///
 /// @param firstSuspicionNanos the longest time from a crash to the first suspicion
-/// @param allKnowNanos the 99th percentile of the time from a crash until all members declare it
-/// @param suspicionsPerDay suspicions of live members, in the whole cluster
-/// @param mistakesPerDay live members declared dead, in the whole cluster
-/// @param idleBytesPerSecond what each node sends without loss, including IP and UDP headers
-/// @param bytesPerSecond what each node sends at the given loss
+/// @param allKnowNanos the 99th percentile of the time from a crash until all members have declared
+///   the member dead
+/// @param suspicionsPerDay how often per day a live member is suspected, in the whole cluster
+/// @param mistakesPerDay how often per day a live member is declared dead, in the whole cluster
+/// @param idleBytesPerSecond each node's outgoing traffic without packet loss, including IP and UDP
+///   headers
+/// @param bytesPerSecond each node's outgoing traffic at the given loss rate
 @Internal
 public record Forecast(
     long firstSuspicionNanos,
@@ -55,21 +58,23 @@ public record Forecast(
     Epidemic epidemic = new Epidemic(members, timing.fanout(), loss);
     ProbeOdds odds = new ProbeOdds(loss, Math.min(timing.relays(), members - 2), true);
     long untilSuspicionNanos = timing.periodNanos() + timing.timeoutNanos() + timing.relayNanos();
-    long spread = (long) (epidemic.roundsP99() * timing.gossipPeriodNanos());
-    double suspicions = members / period * odds.fails();
-    double mistakes =
-        suspicions * falseDeathProbability(timing, members, loss, epidemic, odds.fails());
+    long spreadNanos = (long) (epidemic.roundsP99() * timing.gossipPeriodNanos());
+    double suspicionsPerSecond = members / period * odds.fails();
+    double mistakesPerSecond =
+        suspicionsPerSecond * falseDeathProbability(timing, members, loss, epidemic, odds.fails());
     double idle = (2 * DATAGRAM_BYTES + PING_AND_ACK_BYTES) / period;
+    // When a direct ping fails, the indirect pings and the TCP ping add traffic.
     double escalation =
         odds.directFails()
             * (timing.relays() * (4 * DATAGRAM_BYTES + 2 * PING_AND_ACK_BYTES) + STREAM_PROBE_BYTES)
             / period;
-    double rumors = suspicions * 2 * timing.sends() * (DATAGRAM_BYTES + RUMOR_BYTES);
+    // Each false suspicion causes two rumors: the suspicion and its refutation.
+    double rumors = suspicionsPerSecond * 2 * timing.sends() * (DATAGRAM_BYTES + RUMOR_BYTES);
     return new Forecast(
         untilSuspicionNanos,
-        untilSuspicionNanos + timing.suspicionMinNanos() + spread,
-        suspicions * SECONDS_PER_DAY,
-        mistakes * SECONDS_PER_DAY,
+        untilSuspicionNanos + timing.suspicionMinNanos() + spreadNanos,
+        suspicionsPerSecond * SECONDS_PER_DAY,
+        mistakesPerSecond * SECONDS_PER_DAY,
         idle,
         idle + escalation + rumors);
   }
@@ -90,6 +95,7 @@ public record Forecast(
     // A repair needs both a ping and its ack to arrive.
     double unrepaired = 1 - (1 - loss) * (1 - loss);
     long refutable = refutableNanos(timing, members, loss);
+    // Confirmations shorten the timeout, so weigh each possible number of them by its probability.
     double sum = 0;
     for (int confirmed = 0; confirmed <= observers; confirmed++) {
       long slackNanos = timing.suspicionNanos(confirmed) - refutable;

@@ -61,8 +61,8 @@ public record Requirements(
   public static final class Refused extends Exception {
     private static final long serialVersionUID = 1L;
 
-    Refused(String sentence) {
-      super(sentence);
+    Refused(String message) {
+      super(message);
     }
   }
 
@@ -126,6 +126,7 @@ public record Requirements(
   private @Nullable Plan candidate(long periodNanos, int relays, int sends) {
     long timeout = Math.clamp(3 * periodNanos / 10, TIMEOUT_MIN_NANOS, TIMEOUT_MAX_NANOS);
     long gossip = Math.clamp(periodNanos / 10, GOSSIP_MIN_NANOS, GOSSIP_MAX_NANOS);
+    // Forecast with a negligible suspicion timeout first, to see how much time is left for it.
     Timing timing = timing(periodNanos, timeout, relays, 1, gossip, sends);
     long suspicion = detectWithinNanos - Forecast.of(timing, members, loss).allKnowNanos();
     if (suspicion < Forecast.refutableNanos(timing, members, loss)) {
@@ -155,7 +156,7 @@ public record Requirements(
     double within = detectWithinNanos;
     for (int i = 0; i < SUGGESTION_STEPS_MAX; i++) {
       within *= SUGGESTION_STEP;
-      long suggested = twoDigits((long) within);
+      long suggested = roundUpToTwoDigits((long) within);
       if (new Requirements(members, suggested, mistakesPerDay, loss).cheapest() != null) {
         return "allow " + time(suggested) + ", or more mistakes";
       }
@@ -164,7 +165,7 @@ public record Requirements(
   }
 
   /// Rounds up to two significant digits, so that the printed time is the one that was checked.
-  private static long twoDigits(long nanos) {
+  private static long roundUpToTwoDigits(long nanos) {
     long unit = 1;
     while (nanos / unit >= 100) {
       unit *= 10;
@@ -177,8 +178,8 @@ public record Requirements(
     return seconds < 1 ? number(seconds * 1_000) + " ms" : number(seconds) + " s";
   }
 
-  private static String percent(double share) {
-    return number(share * 100) + "%";
+  private static String percent(double fraction) {
+    return number(fraction * 100) + "%";
   }
 
   /// Formats a number without trailing zeros.

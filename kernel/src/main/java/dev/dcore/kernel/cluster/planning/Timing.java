@@ -37,12 +37,11 @@ public record Timing(
   public Timing {
     if (timeoutNanos <= 0 || relayNanos < 0 || timeoutNanos + relayNanos > periodNanos) {
       throw new IllegalArgumentException(
-          "timeoutNanos must be positive, and timeoutNanos and relayNanos together at "
-              + "most periodNanos");
+          "timeoutNanos must be positive, and timeoutNanos plus relayNanos must not " + "exceed periodNanos");
     }
     if (suspicionMinNanos <= 0 || suspicionMaxNanos < suspicionMinNanos) {
       throw new IllegalArgumentException(
-          "suspicionMinNanos must be positive, and suspicionMaxNanos at least as long");
+          "suspicionMinNanos must be positive, and must not exceed suspicionMaxNanos");
     }
     if (relays < 0 || confirmations < 0 || observers < 0) {
       throw new IllegalArgumentException("relays, confirmations and observers must be at least 0");
@@ -55,6 +54,8 @@ public record Timing(
   /// Returns a SWIM configuration that yields these settings in a cluster of about `members` nodes.
   /// All other settings keep their defaults.
   public SwimConfig config(int members) {
+    // SWIM multiplies the suspicion timeout and the number of transmissions by the logarithm of the
+    // cluster's size, so divide by it here.
     double logarithm = StrictMath.max(1, StrictMath.log10(members));
     double periods = (double) suspicionMinNanos / periodNanos;
     double factor = (double) suspicionMaxNanos / suspicionMinNanos;

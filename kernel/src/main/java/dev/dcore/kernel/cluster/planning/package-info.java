@@ -1,6 +1,6 @@
-/// Derives a configuration from requirements. Formulas from the literature predict detection time,
-/// false positives and bandwidth, and yield the cheapest configuration that meets the requirements.
-/// Start with [Forecast], then [Requirements].
+/// Derives a failure detector's configuration from an operator's requirements. Formulas from the
+/// literature predict detection time, false positives and bandwidth, and yield the cheapest
+/// configuration that meets the requirements. Start with [Forecast], then [Requirements].
 ///
 /// Invariant: this package only computes; nothing here is part of a running node.
 @NullMarked

@@ -87,7 +87,7 @@ public record MembersSnapshot(List<Living> living, List<Tombstone> tombstones, D
     public Tombstone {
       requireIdentity(id, incarnation);
       if (state.participates()) {
-        throw new IllegalArgumentException("a member cannot be alive and in a tombstone");
+        throw new IllegalArgumentException("a tombstone's state must be dead or left");
       }
     }
 
@@ -114,10 +114,10 @@ public record MembersSnapshot(List<Living> living, List<Tombstone> tombstones, D
     }
   }
 
-  /// A node's metadata.
+  /// A node's own metadata, both as configured and as changed at runtime.
   ///
-  /// @param given the metadata that it was configured with
-  /// @param changed the metadata that it last announced
+  /// @param given the metadata that the node was configured with
+  /// @param changed the metadata that the node last announced
   public record Described(Metadata given, Metadata changed) {
     public static final Described NOTHING = new Described(Metadata.EMPTY, Metadata.EMPTY);
 
@@ -183,7 +183,10 @@ public record MembersSnapshot(List<Living> living, List<Tombstone> tombstones, D
     return CODEC.encode(this);
   }
 
-  /// @throws MalformedFrame if the bytes are not a snapshot; no input causes another exception
+  /// Decodes a snapshot.
+  ///
+  /// @throws MalformedFrame if the bytes are not a valid snapshot. Malformed input never causes any
+  ///   other exception
   public static MembersSnapshot decode(byte[] bytes) throws MalformedFrame {
     return CODEC.decode(bytes);
   }

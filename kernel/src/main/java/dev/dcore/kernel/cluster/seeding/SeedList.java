@@ -20,9 +20,10 @@ public final class SeedList {
   /// more.
   public static final int SEEDS_MAX = 1_024;
 
-  /// How many times the wait for a seed's reply is doubled. In the first pass over the seeds, the
-  /// wait is an eighth of the retry interval. Each pass doubles it, up to the full interval. Early
-  /// retries are fast because nodes that start together find each other's ports closed at first.
+  /// The number of times that the wait for a seed's reply doubles. The wait starts at an eighth of
+  /// the retry interval, and doubles with each pass over the seeds until it reaches the full
+  /// interval. Early retries are fast because a seed that was started at the same time may not be
+  /// listening yet.
   private static final int DOUBLINGS = 3;
 
   private final Address self;
@@ -34,7 +35,7 @@ public final class SeedList {
   private List<Address> all = List.of();
 
   /// The number of configured and discovered addresses. They come first in [#all].
-  private int wanted;
+  private int seedCount;
 
   /// Whether the node is still waiting for a seed file to be read or a DNS name to be resolved.
   private boolean discoveryPending;
@@ -42,8 +43,10 @@ public final class SeedList {
   /// The number of addresses that [#next] has returned.
   private int attempts;
 
-  /// @param configured the explicitly configured seeds
-  /// @param discoveryPending whether more seeds are expected from files or DNS, through [#found]
+  /// Creates the list from the configured seeds.
+  ///
+  /// @param discoveryPending whether files or DNS are expected to supply more seeds, through
+  ///   [#found]
   public SeedList(Address self, List<Address> configured, boolean discoveryPending) {
     this.self = self;
     this.configured = List.copyOf(configured);
@@ -69,7 +72,7 @@ public final class SeedList {
     merge();
   }
 
-  /// Returns whether any member from before the restart has not been seen again yet.
+  /// Returns whether this node has yet to rediscover some member that it knew before its restart.
   public boolean remembersOthers() {
     return !remembered.isEmpty();
   }
@@ -84,7 +87,7 @@ public final class SeedList {
 
   /// Returns the configured and discovered seeds.
   public List<Address> wanted() {
-    return all.subList(0, wanted);
+    return all.subList(0, seedCount);
   }
 
   /// Returns all addresses, including the remembered ones.
@@ -113,7 +116,7 @@ public final class SeedList {
   /// Returns whether the only addresses are those remembered from before the restart. Those members
   /// may all be gone, so the node waits for them only for a limited time.
   public boolean onlyRemembered() {
-    return !all.isEmpty() && !discoveryPending && wanted == 0;
+    return !all.isEmpty() && !discoveryPending && seedCount == 0;
   }
 
   /// Returns the next address in round-robin order, or null if there is none.
@@ -138,7 +141,7 @@ public final class SeedList {
     SequencedSet<Address> merged = new LinkedHashSet<>(configured);
     merged.addAll(discovered);
     merged.remove(self);
-    wanted = Math.min(merged.size(), SEEDS_MAX);
+    seedCount = Math.min(merged.size(), SEEDS_MAX);
     merged.addAll(remembered);
     merged.remove(self);
     all = merged.stream().limit(SEEDS_MAX).toList();

@@ -2,8 +2,9 @@ package dev.dcore.kernel.cluster.stable;
 
 import org.jspecify.annotations.Nullable;
 
-/// The Paxos acceptor for the membership change ([Cut]) that follows one [StableView] (Lamport,
-/// "Paxos Made Simple", 2001, section 2.2).
+/// The Paxos acceptor (Lamport, "Paxos Made Simple", 2001, section 2.2) for one [StableView], the
+/// member list that the cluster has agreed on. The value to decide is the next membership change, a
+/// [Cut].
 ///
 /// The state need not be durable. A restarted process has a new boot number, so it is not a member
 /// of the view and cannot vote on it again.

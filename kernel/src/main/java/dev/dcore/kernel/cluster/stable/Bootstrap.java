@@ -23,12 +23,12 @@ final class Bootstrap {
   /// How long membership must be unchanged before a node founds a lineage.
   private static final long QUIET_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// A view is *stuck* if it has permanently lost its majority. Its members then wait this long for
-  /// an outside node with a lower id to start the next lineage. Afterwards, only members of the
-  /// view count as candidates.
+  /// How long the members of a *stuck* view, which has permanently lost its majority, defer to a
+  /// node outside the view that has a lower id. After this time, only members of the view count as
+  /// candidates for founder.
   ///
-  /// The limit is needed because the outside node might never act. If it never knew the members
-  /// that were replaced, it cannot tell that the view is stuck.
+  /// The outside node may not know that the view's members are gone. In that case it would never
+  /// start a new lineage, and without this limit the others would wait forever.
   private static final long DEFER_NANOS = Duration.ofSeconds(10).toNanos();
 
   /// When the member list or this node's lifecycle phase last changed.
@@ -56,10 +56,10 @@ final class Bootstrap {
       return false;
     }
     int alive = 0;
-    int all = 0;
+    int total = 0;
     lowerCandidate = null;
     for (Member each : step.members().members()) {
-      all += each.state() == MemberState.LEFT ? 0 : 1;
+      total += each.state() == MemberState.LEFT ? 0 : 1;
       if (isAlive(each)) {
         alive++;
         if (each.id().compareTo(self) < 0 && isCandidate(each, requiredView)) {
@@ -67,7 +67,7 @@ final class Bootstrap {
         }
       }
     }
-    return lowerCandidate == null && 2 * alive > all;
+    return lowerCandidate == null && 2 * alive > total;
   }
 
   /// Returns whether the member may be the founder: it is alive, and listed in `requiredView` if

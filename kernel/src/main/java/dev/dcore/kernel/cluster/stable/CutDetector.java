@@ -63,8 +63,8 @@ final class CutDetector {
   /// Maps each node in the pending cut to the time at which it entered the cut.
   private Map<NodeId, Long> pendingSince = new LinkedHashMap<>();
 
-  /// Whether the result of `detect` may change merely because time passes. See [#isOpen].
-  private boolean open;
+  /// Whether the result of `detect` may change merely because time passes.
+  private boolean needsRecheck;
 
   CutDetector(Doubts doubts, Probation probation) {
     this.probation = probation;
@@ -91,9 +91,10 @@ final class CutDetector {
     return unstable ? Verdict.UNSTABLE : Verdict.HEALTHY;
   }
 
-  /// Returns whether the member's process can never vote again: the node has restarted (its boot
-  /// number has increased), it has left, or an operator forced it to leave. Only the last case can
-  /// be a mistake. A member that is still alive then refutes the claim with a higher incarnation.
+  /// Returns whether the member's process can never vote again. That is so if the node has
+  /// restarted (its boot number has increased), has left, or was forced to leave by an operator. If
+  /// an operator removes a running member by mistake, the member refutes the removal with a higher
+  /// incarnation.
   static boolean isProvenGone(Member swimMember, StableMember member) {
     long boot = Incarnation.boot(swimMember.incarnation());
     return boot > member.boot()
@@ -159,7 +160,7 @@ final class CutDetector {
       waiting |= outside && each.state().participates();
     }
     pendingSince = pending;
-    open = unstable || waiting || !pending.isEmpty();
+    needsRecheck = unstable || waiting || !pending.isEmpty();
     if (pending.isEmpty() || !isDue(step.nowNanos(), unstable)) {
       return null;
     }
@@ -169,8 +170,8 @@ final class CutDetector {
 
   /// Returns whether [#detect] should be called again later, because its result may change even
   /// without new evidence.
-  boolean isOpen() {
-    return open;
+  boolean needsRecheck() {
+    return needsRecheck;
   }
 
   private void markPending(Step step, Map<NodeId, Long> pending, NodeId id) {

@@ -21,14 +21,14 @@ final class Doubts {
 
   /// The reports against one boot of a node.
   ///
-  /// @param sinceByAccuser the time of each accuser's latest report, oldest first
-  private record Reports(long boot, Map<NodeId, Long> sinceByAccuser) {
+  /// @param timeByAccuser the time of each accuser's latest report, oldest first
+  private record Reports(long boot, Map<NodeId, Long> timeByAccuser) {
     void doubt(long nowNanos, NodeId accuser) {
-      sinceByAccuser.remove(accuser);
-      if (sinceByAccuser.size() >= DOUBTERS_MAX) {
-        sinceByAccuser.remove(sinceByAccuser.keySet().iterator().next());
+      timeByAccuser.remove(accuser);
+      if (timeByAccuser.size() >= DOUBTERS_MAX) {
+        timeByAccuser.remove(timeByAccuser.keySet().iterator().next());
       }
-      sinceByAccuser.put(accuser, nowNanos);
+      timeByAccuser.put(accuser, nowNanos);
     }
   }
 
@@ -37,9 +37,9 @@ final class Doubts {
   /// Expired reports are purged when [#byTarget] reaches this size.
   private int purgeAt = DOUBTERS_MAX;
 
-  /// Records a report against the target's boot, and not just against this incarnation. The target
-  /// raises its incarnation whenever it refutes a suspicion, but that does not repair the network
-  /// path, so the report must still count.
+  /// Records a report. The report counts until it expires or the target restarts, even if the
+  /// target raises its incarnation to refute a suspicion. A refutation does not repair the network
+  /// path.
   void add(long nowNanos, NodeId accuser, NodeId target, long incarnation) {
     long boot = Incarnation.boot(incarnation);
     Reports targetReports = byTarget.get(target);
@@ -59,9 +59,11 @@ final class Doubts {
   /// Returns the number of credible accusers that reported the target within the last
   /// `withinNanos`.
   ///
-  /// An isolated node accuses all others, so an accuser is not credible if many nodes accuse it in
-  /// turn. Specifically, it is ignored if it is accused by at least `minAccusersToDiscredit` nodes,
-  /// and by at least as many nodes as the target is.
+  /// A node that has lost its own connectivity accuses everyone else, and is accused by them in
+  /// turn. An accuser is therefore ignored if both of these hold:
+  ///
+  /// - It has at least `minAccusersToDiscredit` accusers of its own.
+  /// - It has at least as many accusers as the target has.
   int doubters(
       long nowNanos, NodeId target, long boot, long withinNanos, int minAccusersToDiscredit) {
     Reports targetReports = byTarget.get(target);
@@ -70,7 +72,7 @@ final class Doubts {
     }
     int discreditedAt = Math.max(minAccusersToDiscredit, count(nowNanos, target, withinNanos));
     int total = 0;
-    for (Map.Entry<NodeId, Long> each : targetReports.sinceByAccuser.entrySet()) {
+    for (Map.Entry<NodeId, Long> each : targetReports.timeByAccuser.entrySet()) {
       boolean recent = nowNanos - each.getValue() <= withinNanos;
       if (recent && count(nowNanos, each.getKey(), withinNanos) < discreditedAt) {
         total++;
@@ -84,7 +86,7 @@ final class Doubts {
     Reports targetReports = byTarget.get(target);
     int total = 0;
     if (targetReports != null) {
-      for (long since : targetReports.sinceByAccuser.values()) {
+      for (long since : targetReports.timeByAccuser.values()) {
         total += nowNanos - since <= withinNanos ? 1 : 0;
       }
     }
@@ -94,7 +96,7 @@ final class Doubts {
   private void purge(long nowNanos) {
     Iterator<Reports> each = byTarget.values().iterator();
     while (each.hasNext()) {
-      Map<NodeId, Long> reports = each.next().sinceByAccuser;
+      Map<NodeId, Long> reports = each.next().timeByAccuser;
       reports.values().removeIf(since -> nowNanos - since > Probation.DURATION_NANOS);
       if (reports.isEmpty()) {
         each.remove();

@@ -25,26 +25,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A *lineage* is a chain of numbered views that descend from the same initial view. Within a
 /// lineage, a view with a higher number replaces one with a lower number. When two lineages meet,
-/// the one with the lower id wins. A member switches to another lineage only if that lineage wins
-/// and already lists the member, or if the member's own view is *stuck*, meaning that it has
-/// permanently lost its majority.
+/// the one with the lower id wins. A member switches to another lineage in only two cases:
 ///
-/// Invariant: a process votes in only one lineage at a time. Two lineages can never both lose their
-/// quorums by losing members to each other.
+/// - The other lineage wins, and its view already lists the member.
+/// - The member's own view is *stuck*, meaning that it has permanently lost its majority.
+///
+/// Invariant: a process votes in only one lineage at a time. Members move between two working
+/// lineages in only one direction, so the two cannot deprive each other of their quorums.
 final class HeldView {
   /// The number of recent cuts that are kept to bring other nodes up to date. A node that is
   /// further behind gets the whole view. A cut that adds or removes one member takes about 30
   /// bytes.
   static final int CUTS_MAX = 64;
 
-  /// Maximum size of [#left], whose views are sent to nodes that still lag behind in a former
-  /// lineage. A small limit is enough, because a new lineage starts only when a cluster forms or
-  /// loses its majority.
+  /// Maximum size of [#formerViews]. Those views are sent to nodes that lag behind.
+  /// A small limit is enough, because a new lineage starts only when a cluster forms or loses its
+  /// majority.
   private static final int FORMER_LINEAGES_MAX = 8;
 
-  /// Maximum size of [#evictedLineages]. After a lineage is evicted, this process could in theory
-  /// vote in it a second time. That cannot happen in practice, because a member of that lineage
-  /// would still have to be waiting for the vote this many lineages later.
+  /// Maximum size of [#evictedLineages]. Once this process has forgotten a lineage entirely, it
+  /// could in theory vote twice on the same view. For that, a proposal would have to stay pending
+  /// while this process passes through thousands of other lineages.
   private static final int EVICTED_LINEAGES_MAX = 4_096;
 
   private final ViewFactory views;
@@ -53,9 +54,9 @@ final class HeldView {
   private final Deque<Cut> cuts = new ArrayDeque<>();
 
   /// Maps each lineage that this process has left to the last view that it held in that lineage.
-  private final SequencedMap<Long, StableView> left = new LinkedHashMap<>();
+  private final SequencedMap<Long, StableView> formerViews = new LinkedHashMap<>();
 
-  /// Maps each lineage evicted from [#left] to the number of its last view, so that this process
+  /// Maps each lineage evicted from [#formerViews] to its last view's number, so that this process
   /// never votes on that view again.
   private final SequencedMap<Long, Long> evictedLineages = new LinkedHashMap<>();
 
@@ -83,7 +84,7 @@ final class HeldView {
   }
 
   NodeIdentity self() {
-    return Invariant.present(self, "a process that has not started is in no view");
+    return Invariant.present(self, "the process must have started");
   }
 
   int index() {
@@ -97,7 +98,7 @@ final class HeldView {
   /// Returns the last view that this process held in a former lineage, or null if none is
   /// remembered.
   @Nullable StableView left(long lineage) {
-    return left.get(lineage);
+    return formerViews.get(lineage);
   }
 
   boolean holds(long lineage, long number) {
@@ -107,7 +108,7 @@ final class HeldView {
 
   /// Advances to the next view by applying a cut that the members have agreed on.
   void advance(Cut cut) {
-    StableView held = Invariant.present(view, "a cut follows a view");
+    StableView held = Invariant.present(view, "a cut requires a current view");
     hold(views.next(held, cut));
     cuts.addLast(cut);
     if (cuts.size() > CUTS_MAX) {
@@ -121,7 +122,7 @@ final class HeldView {
     StableView held = view;
     int mark = first.lineageMark();
     return (held != null && held.lineageMark() == mark)
-        || left.values().stream().anyMatch(each -> each.lineageMark() == mark);
+        || formerViews.values().stream().anyMatch(each -> each.lineageMark() == mark);
   }
 
   /// Installs a complete view, if the rules in the class comment allow it. Refuses a view in which
@@ -180,7 +181,7 @@ final class HeldView {
   /// case if it once held a later view of the same lineage, or held `next` as a member. A second
   /// vote with empty acceptor state could then contradict the first.
   private boolean mayHaveVoted(StableView next) {
-    StableView last = left.get(next.lineage());
+    StableView last = formerViews.get(next.lineage());
     if (last == null) {
       return next.number() <= evictedLineages.getOrDefault(next.lineage(), 0L);
     }
@@ -189,9 +190,9 @@ final class HeldView {
   }
 
   private void leave(StableView held) {
-    left.putLast(held.lineage(), held);
-    if (left.size() > FORMER_LINEAGES_MAX) {
-      StableView oldest = left.pollFirstEntry().getValue();
+    formerViews.putLast(held.lineage(), held);
+    if (formerViews.size() > FORMER_LINEAGES_MAX) {
+      StableView oldest = formerViews.pollFirstEntry().getValue();
       evictedLineages.putLast(oldest.lineage(), oldest.number());
     }
     if (evictedLineages.size() > EVICTED_LINEAGES_MAX) {

@@ -32,7 +32,7 @@ final class Proposal {
   private long adoptedBallot;
 
   /// The value accepted in [#adoptedBallot], or null.
-  private @Nullable Cut bound;
+  private @Nullable Cut adoptedCut;
 
   /// The value of phase 2. Null during phase 1, and never changed once set.
   private @Nullable Cut proposed;
@@ -64,12 +64,12 @@ final class Proposal {
   /// Returns whether a promise reported an accepted value, which the proposer is then bound to
   /// adopt.
   boolean isBound() {
-    return bound != null;
+    return adoptedCut != null;
   }
 
   /// Returns the value of phase 2.
   Cut proposed() {
-    return Invariant.present(proposed, "the second phase has a value");
+    return Invariant.present(proposed, "phase 2 must have a proposed value");
   }
 
   /// Counts a retransmission, and returns the total.
@@ -93,18 +93,18 @@ final class Proposal {
     promises.set(index);
     if (accepted > adoptedBallot && cut != null && view.admits(cut)) {
       adoptedBallot = accepted;
-      bound = cut;
+      adoptedCut = cut;
     }
     if (promises.cardinality() < view.quorum()) {
       return false;
     }
-    proposed = bound == null ? ownCut : bound;
+    proposed = adoptedCut == null ? ownCut : adoptedCut;
     return true;
   }
 
   /// Counts a vote, and returns whether the votes are a majority.
   boolean onVote(int index) {
-    Invariant.check(!preparing(), "a vote needs a value");
+    Invariant.check(!preparing(), "a vote must not be counted during phase 1");
     votes.set(index);
     return votes.cardinality() >= view.quorum();
   }

@@ -88,7 +88,7 @@ final class Proposer {
   ///
   /// @return whether the caller should call this method again soon
   boolean consider(Step step) {
-    StableView view = Invariant.present(heldView.view(), "a member holds a view");
+    StableView view = Invariant.present(heldView.view(), "a member must have a view");
     if (proposal != null) {
       return true;
     }
@@ -102,8 +102,7 @@ final class Proposer {
     Cut cut = detector.detect(step, view);
     if (cut == null) {
       cutReadySince = Long.MAX_VALUE;
-      // The detector is "open" if its result may still change without new evidence.
-      return detector.isOpen();
+      return detector.needsRecheck();
     }
     cutReadySince = Math.min(cutReadySince, step.nowNanos());
     boolean due =
@@ -147,7 +146,7 @@ final class Proposer {
     if (current == null) {
       return;
     }
-    StableView view = Invariant.present(heldView.view(), "a proposal is for a view");
+    StableView view = Invariant.present(heldView.view(), "a proposal requires a view");
     if (current.countRetransmission() > RETRANSMISSIONS_MAX) {
       abandon(step, current, "no majority answered");
     } else if (!current.isBound() && !detector.supports(step, view, current.ownCut())) {
@@ -191,7 +190,7 @@ final class Proposer {
     firstBallotUsed |= first;
     Proposal next = new Proposal(view, ballot, cut);
     proposal = next;
-    Invariant.check(acceptor.promise(ballot), "a new ballot is the highest that was seen");
+    Invariant.check(acceptor.promise(ballot), "a new ballot must be the highest seen so far");
     if (!next.preparing()) {
       beginSecondPhase(step, next);
     } else if (next.onPromise(heldView.index(), acceptor.accepted(), acceptor.cut())) {
@@ -208,7 +207,7 @@ final class Proposer {
     Cut cut = current.proposed();
     step.trace(
         new StableTrace.Proposed(
-            Invariant.present(heldView.view(), "a proposal is for a view").number(),
+            Invariant.present(heldView.view(), "a proposal requires a view").number(),
             current.ballot(),
             cut.removedIndexes().cardinality(),
             cut.added().size(),
@@ -238,13 +237,13 @@ final class Proposer {
   private boolean abandonIfPreempted(Step step, Proposal current) {
     boolean preempted = acceptor.promised() > current.ballot();
     if (preempted) {
-      abandon(step, current, "this node follows a higher ballot itself");
+      abandon(step, current, "this node has promised a higher ballot");
     }
     return preempted;
   }
 
   private void sendToUnanswered(Step step, Proposal current) {
-    StableView view = Invariant.present(heldView.view(), "a proposal is for a view");
+    StableView view = Invariant.present(heldView.view(), "a proposal requires a view");
     StableMessage message =
         current.preparing()
             ? new StableMessage.Prepare(view.lineage(), view.number(), current.ballot())
@@ -263,7 +262,7 @@ final class Proposer {
   }
 
   private void abandon(Step step, Proposal current, String reason) {
-    StableView view = Invariant.present(heldView.view(), "a proposal is for a view");
+    StableView view = Invariant.present(heldView.view(), "a proposal requires a view");
     step.trace(new StableTrace.ProposalDropped(view.number(), current.ballot(), reason));
     step.cancel(StableTimer.PROPOSAL);
     proposal = null;

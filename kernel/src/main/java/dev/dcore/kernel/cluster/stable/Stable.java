@@ -65,8 +65,10 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   private Acceptor acceptor = new Acceptor();
 
   /// Counts the lineages that this process has created, so that each gets a different id.
-  private long foundings;
+  private long lineagesCreated;
 
+  /// Creates the protocol for one node.
+  ///
   /// @param members SWIM's member list on the same node
   public Stable(Members members, Choices choices, ViewFactory views) {
     this.members = members;
@@ -82,7 +84,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   public void step(long nowNanos, StableInput input, Effects<StableEffect> effects) {
     Step step = new Step(nowNanos, members, effects);
     if (input instanceof StableInput.Start(NodeIdentity identity)) {
-      Invariant.check(!heldView.started(), "a node starts once");
+      Invariant.check(!heldView.started(), "the protocol was started twice");
       heldView.start(identity);
       return;
     }
@@ -166,11 +168,11 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
         }
       }
       case StableMessage.Announce announce -> {
-        boolean voted =
+        boolean acceptedCutWasChosen =
             dissemination.onAnnounce(
                 step, sender, announce, acceptor.accepted(), quorumLoss.isStuck(step));
-        if (voted) {
-          advance(step, Invariant.present(acceptor.cut(), "what was accepted is kept"), "vote");
+        if (acceptedCutWasChosen) {
+          advance(step, Invariant.present(acceptor.cut(), "the accepted cut is missing"), "vote");
         }
       }
       case StableMessage.Pull pull -> dissemination.onPull(step, sender, pull);
@@ -201,11 +203,12 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   /// Runs phase 2b of Paxos. A newly proposed cut is accepted only if this node's own observations
   /// support it, because the proposer may be partitioned or mistaken.
   ///
-  /// A cut that the proposer learned in phase 1 (`bound`) may already have been chosen, so it is
-  /// accepted without that check. Such a cut has passed the check on at least one member other than
-  /// its original proposer, because a proposer always votes last.
+  /// The exception is a `bound` cut, which the proposer had to adopt from a promise in phase 1.
+  /// Such a cut may already have been chosen, so it is accepted without the check. It has still
+  /// been checked independently: a proposer votes last, so the first member to accept the cut was
+  /// not its proposer.
   private void onAccept(Step step, NodeId sender, StableMessage.Accept accept) {
-    StableView view = Invariant.present(heldView.view(), "a voter holds a view");
+    StableView view = Invariant.present(heldView.view(), "a voter must have a view");
     if (accept.ballot() < acceptor.promised()) {
       step.send(
           sender,
@@ -233,7 +236,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
     long alreadyApplied = view.number() - cuts.number();
     for (int i = 0; i < cuts.cuts().size(); i++) {
       Cut cut = cuts.cuts().get(i);
-      StableView held = Invariant.present(heldView.view(), "a view is held");
+      StableView held = Invariant.present(heldView.view(), "a view must be installed");
       if (i >= alreadyApplied && alreadyApplied >= 0 && held.admits(cut)) {
         advance(step, cut, "cuts");
       }
@@ -272,7 +275,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
     if (needsLineage) {
       checkAgain = true;
       if (bootstrap.shouldFound(step, heldView.self().id(), heldView.isMember() ? view : null)) {
-        adopt(step, founding(), "founding");
+        adopt(step, firstViewOfNewLineage(), "founding");
       }
     } else {
       checkAgain = heldView.isMember() && proposer.consider(step);
@@ -285,10 +288,10 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   /// Returns the first view of a new lineage. The lineage is chosen so that its short hash (mark)
   /// differs from the marks of this process's earlier lineages. Otherwise a node that is still in
   /// an earlier lineage, and misses the announcement, might never notice the new one.
-  private StableView founding() {
+  private StableView firstViewOfNewLineage() {
     StableView first;
     do {
-      first = StableView.founding(heldView.self(), ++foundings);
+      first = StableView.founding(heldView.self(), ++lineagesCreated);
     } while (heldView.isMarkTaken(first));
     return first;
   }
@@ -297,7 +300,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   private void applyDecision(Step step) {
     Cut decision = proposer.takeDecision();
     if (decision != null) {
-      StableView previousView = Invariant.present(heldView.view(), "what was decided had a base");
+      StableView previousView = Invariant.present(heldView.view(), "a decision requires a view");
       long ballot = acceptor.accepted();
       advance(step, decision, "decision");
       dissemination.onDecided(step, previousView, ballot);
@@ -308,7 +311,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   ///
   /// @param source how this node learned the cut, for the trace
   private void advance(Step step, Cut cut, String source) {
-    StableView previousView = Invariant.present(heldView.view(), "a cut follows a view");
+    StableView previousView = Invariant.present(heldView.view(), "a cut requires a current view");
     cut.removedIndexes().stream()
         .forEach(index -> probation.onRemoved(step.nowNanos(), previousView.members().get(index)));
     heldView.advance(cut);
@@ -324,18 +327,18 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   private void adopt(Step step, StableView next, String source) {
     StableView previousView = heldView.view();
     boolean stuck = quorumLoss.isStuck(step);
-    StableView left = heldView.left(next.lineage());
-    boolean isReturning = left != null && left.equals(next) && QuorumLoss.canChange(step, next);
+    StableView formerView = heldView.left(next.lineage());
+    boolean isReturning = formerView != null && formerView.equals(next) && QuorumLoss.canChange(step, next);
     if (!(isReturning ? heldView.resume(next, stuck) : heldView.adopt(next, stuck))) {
       // If `next` is the view that this process left, the rejection is only temporary: the process
       // may return to the view once it has learned of more live members.
-      dissemination.onRejected(next, left != null && left.equals(next));
+      dissemination.onRejected(next, formerView != null && formerView.equals(next));
       return;
     }
     Acceptor nextAcceptor =
         isReturning
             ? Invariant.present(
-                formerAcceptors.get(next.lineage()), "votes are kept with a left view")
+                formerAcceptors.get(next.lineage()), "the acceptor state of a former lineage is missing")
             : new Acceptor();
     if (previousView != null && previousView.lineage() != next.lineage()) {
       formerAcceptors.put(previousView.lineage(), acceptor);
@@ -346,7 +349,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   }
 
   private void onInstalled(Step step, String source, Acceptor nextAcceptor) {
-    StableView view = Invariant.present(heldView.view(), "a view is held");
+    StableView view = Invariant.present(heldView.view(), "a view must be installed");
     acceptor = nextAcceptor;
     proposer.reset(step, acceptor);
     boolean member = heldView.isMember();

@@ -9,7 +9,7 @@ import dev.dcore.kernel.identity.NodeIdentity;
 /// The inputs of [Stable], the protocol by which nodes agree on a list of members (a *view*).
 @Internal
 public sealed interface StableInput {
-  /// Starts the protocol. Occurs once.
+  /// Starts the protocol. This input must be given exactly once.
   record Start(NodeIdentity identity) implements StableInput {}
 
   /// The member list of the gossip-based failure detector (SWIM) has changed.

@@ -34,6 +34,8 @@ public final class StableView {
   private final List<StableMember> members;
   private final long digest;
 
+  /// Creates a view.
+  ///
   /// @param lineage the id of the chain that the view belongs to; see [#lineageOf]
   /// @param number the view's position in the chain, starting at 1
   /// @param members one or more members, in ascending order of id
@@ -51,7 +53,7 @@ public final class StableView {
     for (StableMember each : members) {
       if (each.id().compareTo(last) <= 0 || each.since() > number) {
         throw new IllegalArgumentException(
-            "a view's members must be sorted by id, and not admitted by a later view");
+            "a view's members must be sorted by id, and must not have been added in a later view");
       }
       last = each.id();
       mixed = Mix.combine(Mix.combine(mixed + each.since(), each.boot()), last.high() ^ last.low());
@@ -80,7 +82,7 @@ public final class StableView {
     return (founder.boot() << HASH_BITS) | (mixed >>> (Long.SIZE - HASH_BITS));
   }
 
-  /// The first view of a new lineage.
+  /// Returns the first view of a new lineage. The founder is its only member.
   static StableView founding(NodeIdentity founder, long nth) {
     return new StableView(
         lineageOf(founder, nth), 1, List.of(new StableMember(founder.id(), founder.boot(), 1)));
@@ -157,7 +159,7 @@ public final class StableView {
     return (int) (number & ((1 << MARK_BITS) - 1)) << MARK_BITS | lineageMark();
   }
 
-  /// The part of the [#mark] that stands for the lineage.
+  /// Returns the hash of the lineage, which forms the low bits of [#mark].
   int lineageMark() {
     return 1 + (int) Long.remainderUnsigned(Mix.finish(lineage), LINEAGES);
   }
@@ -182,23 +184,23 @@ public final class StableView {
 
   /// Returns the view that results from a cut.
   StableView after(Cut cut) {
-    Invariant.check(admits(cut), "a cut fits its view");
+    Invariant.check(admits(cut), "the cut must be valid for this view");
     BitSet removedIndexes = cut.removedIndexes();
     List<StableMember> next = new ArrayList<>(members.size() + cut.added().size());
     int index = 0;
     for (Newcomer each : cut.added()) {
       while (index < members.size() && members.get(index).id().compareTo(each.id()) <= 0) {
-        keep(next, removedIndexes, index++);
+        copyUnlessRemoved(next, removedIndexes, index++);
       }
       next.add(new StableMember(each.id(), each.boot(), number + 1));
     }
     while (index < members.size()) {
-      keep(next, removedIndexes, index++);
+      copyUnlessRemoved(next, removedIndexes, index++);
     }
     return new StableView(lineage, number + 1, next);
   }
 
-  private void keep(List<StableMember> next, BitSet removedIndexes, int index) {
+  private void copyUnlessRemoved(List<StableMember> next, BitSet removedIndexes, int index) {
     if (!removedIndexes.get(index)) {
       next.add(members.get(index));
     }

@@ -29,7 +29,7 @@ final class ViewDissemination {
   private final ViewFactory views;
 
   /// When the pull in flight times out. No other pull starts before then.
-  private long pullUntil = Long.MIN_VALUE;
+  private long pullDeadlineNanos = Long.MIN_VALUE;
 
   /// The lineage and number of the last view that was pulled and rejected. That view is not pulled
   /// again.
@@ -44,7 +44,7 @@ final class ViewDissemination {
 
   /// Announces the newly installed view, after this node's proposal was chosen.
   void onDecided(Step step, StableView previousView, long ballot) {
-    StableMessage.Announce announcement = own(ballot);
+    StableMessage.Announce announcement = currentAnnouncement(ballot);
     for (StableMember member : previousView.members()) {
       if (!isSelf(member.id())) {
         step.send(member.id(), announcement);
@@ -56,20 +56,20 @@ final class ViewDissemination {
   /// Called after a view was installed. If the view admitted this process, announces the view to
   /// this process's children in the tree of new members.
   void onInstalled(Step step) {
-    pullUntil = Long.MIN_VALUE;
+    pullDeadlineNanos = Long.MIN_VALUE;
     StableView view = heldView.view();
     if (view == null || !heldView.isMember()) {
       return;
     }
-    int own = newcomers(view).indexOf(heldView.self().id());
-    if (own >= 0) {
-      announceToNewcomers(step, (own + 1) * FANOUT);
+    int position = newcomers(view).indexOf(heldView.self().id());
+    if (position >= 0) {
+      announceToNewcomers(step, (position + 1) * FANOUT);
     }
   }
 
   /// Announces the installed view to one node.
   void announceTo(Step step, NodeId to) {
-    step.send(to, own(Ballot.NONE));
+    step.send(to, currentAnnouncement(Ballot.NONE));
   }
 
   /// Compares a peer's view with the installed one. If this node is behind, it pulls from the peer.
@@ -99,10 +99,10 @@ final class ViewDissemination {
       }
       return false;
     }
-    StableView left = heldView.left(peer.lineage());
-    if (left != null && peer.number() < left.number()) {
+    StableView formerView = heldView.left(peer.lineage());
+    if (formerView != null && peer.number() < formerView.number()) {
       // This process used to be in the sender's lineage, and knows a later view of it.
-      step.send(sender, announce(left, Ballot.NONE));
+      step.send(sender, announce(formerView, Ballot.NONE));
       return false;
     }
     boolean peerWins = peer.lineage() != 0 && peer.lineage() < view.lineage();
@@ -126,9 +126,9 @@ final class ViewDissemination {
     if (view == null) {
       return;
     }
-    StableView left = heldView.left(pull.lineage());
-    if (left != null && left.lineage() != view.lineage() && pull.number() < left.number()) {
-      step.send(sender, new StableMessage.WholeView(views.write(left)));
+    StableView formerView = heldView.left(pull.lineage());
+    if (formerView != null && formerView.lineage() != view.lineage() && pull.number() < formerView.number()) {
+      step.send(sender, new StableMessage.WholeView(views.write(formerView)));
       return;
     }
     List<Cut> cuts = heldView.cutsSince(pull.lineage(), pull.number());
@@ -149,15 +149,15 @@ final class ViewDissemination {
     if (temporary) {
       return;
     }
-    pullUntil = Long.MIN_VALUE;
+    pullDeadlineNanos = Long.MIN_VALUE;
     rejectedLineage = view.lineage();
     rejectedNumber = view.number();
   }
 
   /// Requests the missing cuts, unless a pull is in flight.
   void pull(Step step, NodeId from) {
-    if (step.nowNanos() >= pullUntil) {
-      pullUntil = step.nowNanos() + PULL_TIMEOUT_NANOS;
+    if (step.nowNanos() >= pullDeadlineNanos) {
+      pullDeadlineNanos = step.nowNanos() + PULL_TIMEOUT_NANOS;
       StableView view = heldView.view();
       step.send(
           from,
@@ -174,9 +174,9 @@ final class ViewDissemination {
     if (view == null) {
       return;
     }
-    List<NodeId> all = newcomers(view);
-    for (int i = first; i < Math.min(first + FANOUT, all.size()); i++) {
-      announceTo(step, all.get(i));
+    List<NodeId> newcomers = newcomers(view);
+    for (int i = first; i < Math.min(first + FANOUT, newcomers.size()); i++) {
+      announceTo(step, newcomers.get(i));
     }
   }
 
@@ -191,7 +191,7 @@ final class ViewDissemination {
   }
 
   /// Builds the message that announces the installed view, or says that this node has no view.
-  private StableMessage.Announce own(long ballot) {
+  private StableMessage.Announce currentAnnouncement(long ballot) {
     @Nullable StableView view = heldView.view();
     return view == null ? new StableMessage.Announce(0, 0, Ballot.NONE) : announce(view, ballot);
   }

@@ -16,7 +16,9 @@ public interface ViewFactory {
     return view.after(cut);
   }
 
-  /// @throws MalformedFrame when the bytes are not a view
+  /// Decodes a view.
+  ///
+  /// @throws MalformedFrame if the bytes are not a valid view
   default StableView read(byte[] body) throws MalformedFrame {
     return StableMessages.VIEW.decode(body);
   }

@@ -4,7 +4,7 @@
 /// by classic Paxos (Lamport, "Paxos Made Simple", 2001). Start with [Stable].
 ///
 /// A *view* is Rapid's configuration, a *cut* is the change to the next view, and a *lineage* is a
-/// chain of views. The *weak view* is SWIM's member list. A *process* is one boot of a node.
+/// chain of views. The *weak view* is SWIM's member list. A *process* is one run of a node.
 ///
 /// | paper | idea | class |
 /// |---|---|---|
@@ -19,14 +19,16 @@
 /// The guarantees, which `docs/reference/membership-details.md` describes in full, are:
 ///
 /// - Two processes that hold a view with the same lineage and number hold the same view.
-/// - A majority of a view's members decides the next view, so neither half of an even split can.
+/// - Changing a view takes a majority of its members, so an evenly split cluster cannot change it.
 /// - A restarted node is a different member, so votes need not be durable.
-/// - A member accepts a new cut only on its own evidence. A cut that phase 1 reports needs none,
-///   because it may already be chosen. A proposer votes last, so every cut rests on the evidence of
-///   at least two members, unless the view has only one. Two mistaken members can evict a third.
+/// - A member accepts a new cut only if its own observations support the cut. The exception is a
+///   cut that phase 1 of Paxos recovers, because that cut may already have been chosen.
+/// - A proposer votes last, so at least two members have evidence for every cut, unless the view
+///   has only one member. Two mistaken members can still evict a healthy one.
 ///
-/// A node may hold an old view. A view may never change again if a majority is dead but not
-/// provably gone. Nothing is guaranteed between two lineages.
+/// The guarantees have limits. A node's view may be out of date. If a majority of the members die,
+/// the view cannot change until enough of them return or an operator removes them. Views of
+/// different lineages need not be consistent with each other.
 ///
 /// Invariant: this package never lets a process vote in a view that does not list its id and boot
 /// number.

@@ -74,8 +74,9 @@ public record Accusation(NodeId target, long incarnation, Verdict verdict, NodeI
     DEAD(MemberState.DEAD),
     /// An operator forced the target to leave.
     LEFT(MemberState.LEFT),
-    /// The target was reaped: removed from the member list after it died or left. This is sent to
-    /// members that still list it, so that views converge although members reap at different times.
+    /// The target was *reaped*, that is, removed from the member list some time after it died or
+    /// left. Members reap at different times, so this verdict is sent to those that still list the
+    /// target, to make their lists converge.
     FORGOTTEN(MemberState.LEFT);
 
     private final MemberState state;

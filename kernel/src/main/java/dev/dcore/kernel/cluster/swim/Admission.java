@@ -31,11 +31,11 @@ final class Admission {
   record Incompatible(ProtocolRange joiner, ProtocolRange cluster) implements Refusal {
     @Override
     public String message() {
-      return "it supports "
+      return "the joining node supports "
           + joiner
-          + " of the protocol, and this cluster "
+          + " of the protocol, but this cluster supports "
           + cluster
-          + ": use a release that supports one of these";
+          + ": use a compatible release";
     }
   }
 
@@ -55,6 +55,7 @@ final class Admission {
     if (self.profile().name().equals(profile.name())) {
       return new NameTaken(self.profile());
     }
+    // The table identifies each member by its slot, which is an index into the table.
     int owner = table.slot(profile.name());
     if (owner != MemberTable.NONE && !table.id(owner).equals(joiner) && table.participates(owner)) {
       return new NameTaken(table.profile(owner));

@@ -56,8 +56,8 @@ final class AntiEntropy {
   /// this long after it started.
   private static final long MERGE_WINDOW_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /// A seed that accepts a join request and stays silent for this long is reported. This exceeds
-  /// the time that connecting may take.
+  /// If a seed accepts the connection but does not answer a join request for this long, the problem
+  /// is reported. This is longer than the connect timeout.
   private static final long SILENCE_NANOS = Duration.ofSeconds(5).toNanos();
 
   /// If more addresses than this are unreachable, each reconnect round also tries the member that
@@ -85,7 +85,7 @@ final class AntiEntropy {
   /// Whether this node started less than [#MERGE_WINDOW_NANOS] ago, as of the last reconnect round.
   private boolean inMergeWindow = true;
 
-  /// The [#unmet] seeds from before the restart.
+  /// The seeds that this node had still never met when it last stopped. See [#unmet].
   private List<Address> unmetBefore = List.of();
 
   private final Admission admission;
@@ -96,10 +96,10 @@ final class AntiEntropy {
   /// The addresses that have not replied to a join or reconnect, and since when.
   private final Map<Address, Long> awaitingReply = new LinkedHashMap<>();
 
-  /// The seeds whose clusters this node has offered to switch to. Such a seed lists this node as a
-  /// member once it gets the offer. This node must therefore switch when the seed's welcome
-  /// arrives, even if another seed has admitted it meanwhile. Otherwise two clusters would list
-  /// each other's members.
+  /// The seeds to which this node has sent a join request that offers to switch clusters. A seed
+  /// adds this node to its member list as soon as it receives the offer. This node must therefore
+  /// switch when that seed's welcome arrives, even if another seed has admitted it in the meantime.
+  /// Otherwise two clusters would list each other's members.
   private final Set<Address> offeredToSwitch = new LinkedHashSet<>();
 
   /// The last traced outcome per address, so that retries do not repeat it.
@@ -140,11 +140,11 @@ final class AntiEntropy {
   /// None starts before this time.
   private long nextReconcileNanos = Long.MIN_VALUE;
 
-  /// The member table's digest when [#lost] last returned no address. Valid only if [#noneLost] is
-  /// set. While the digest is unchanged, the scan is skipped.
+  /// The member table's digest at the last scan that found no address to reconnect to. The scan is
+  /// skipped until the digest changes. Valid only if [#noneLost] is set.
   private long noneLostDigest;
 
-  /// Whether [#lost] was empty at the last scan, and the seeds have not changed since.
+  /// Whether the last scan found no address to reconnect to, and the seeds have not changed since.
   private boolean noneLost;
 
   AntiEntropy(SwimConfig config, Self self, View view, SeedList seeds, Choices choices) {

@@ -16,9 +16,9 @@ import java.util.Arrays;
 public record Claim(NodeId id, long incarnation, boolean left, byte[] body) implements Rumor {
   private static final int FIXED_BYTES_MAX = 40;
 
-  /// The largest plausible increase of a boot number. The boot number counts a node's starts, and
-  /// forms the high bits of its incarnation. Even if a data directory is restored from a backup,
-  /// its boot number lags only by the number of restarts since the backup was taken.
+  /// The largest plausible jump in a node's boot number. The boot number counts the node's starts,
+  /// and forms the high bits of its incarnation. It legitimately jumps after a data directory is
+  /// restored from a backup, but only by the number of restarts since the backup.
   private static final long BOOT_LEAP_MAX = 1 << 16;
 
   /// @throws IllegalArgumentException if a component is invalid
@@ -39,9 +39,9 @@ public record Claim(NodeId id, long incarnation, boolean left, byte[] body) impl
     return left ? MemberState.LEFT : MemberState.ALIVE;
   }
 
-  /// Returns whether a member's incarnation can plausibly have grown from `from` to `to`. A claim
-  /// with an implausibly high incarnation is rejected, because the member could never refute it:
-  /// that would take an even higher incarnation.
+  /// Returns whether a member's incarnation can plausibly have grown from `from` to `to`.
+  /// Implausible claims must be rejected. To refute a claim, a member needs a higher incarnation,
+  /// so a forged claim with the maximum incarnation could never be refuted.
   static boolean reachable(long from, long to) {
     return Incarnation.boot(to) - Incarnation.boot(from) <= BOOT_LEAP_MAX;
   }

@@ -6,7 +6,9 @@ import dev.dcore.kernel.transport.MalformedFrame;
 /// A [Claim] (SWIM's Alive message) and its decoded body, the member's [Profile].
 @Internal
 public record DecodedClaim(Claim claim, Profile profile) {
-  /// @throws MalformedFrame when the body is not a profile
+  /// Decodes the claim's body.
+  ///
+  /// @throws MalformedFrame if the body is not a valid profile
   public static DecodedClaim read(Claim claim) throws MalformedFrame {
     return new DecodedClaim(claim, SwimMessages.PROFILE.decode(claim.body()));
   }
@@ -18,7 +20,9 @@ public record DecodedClaim(Claim claim, Profile profile) {
     /// Decodes every body separately, without a cache.
     Decoder UNSHARED = DecodedClaim::read;
 
-    /// @throws MalformedFrame when the body is not a profile
+    /// Decodes the claim's body.
+    ///
+    /// @throws MalformedFrame if the body is not a valid profile
     DecodedClaim read(Claim claim) throws MalformedFrame;
   }
 }

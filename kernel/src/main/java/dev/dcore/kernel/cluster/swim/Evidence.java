@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/// The observations from which one node concluded what state a member is in. They explain that
-/// verdict to operators, and do not affect the protocol.
+/// The observations that led one node to its verdict on a member, such as that the member is dead.
+/// They explain the verdict to operators, and do not affect the protocol.
 ///
 /// @param state the member's state in that node's view
 /// @param accuser the member whose probe of `target` failed, or [NodeId#NONE]
@@ -81,7 +81,7 @@ public record Evidence(
 
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-    /// Its name in kebab case, as in scripts and JSON.
+    /// Returns the name in kebab case, as used in scripts and JSON.
     public String label() {
       return label;
     }

@@ -21,6 +21,7 @@ public record GossipConfig(long periodNanos, int fanout, int transmitMultiplier)
     }
   }
 
+  /// Returns a copy with the period divided by `factor`.
   GossipConfig faster(int factor) {
     return new GossipConfig(periodNanos / factor, fanout, transmitMultiplier);
   }

@@ -64,6 +64,7 @@ final class Gossiper {
   /// first update after a quiet period be sent immediately.
   void arm(Step step) {
     boolean updates = view.rumors().hasUpdates();
+    // If the timer is already set for a slow round, bring it forward for a membership update.
     if (armed ? updates && !armedForUpdates : !view.rumors().isEmpty()) {
       armed = true;
       armedForUpdates = updates;
@@ -87,6 +88,8 @@ final class Gossiper {
     }
   }
 
+  /// Sends the queued rumors to random members. A member that is suspected or declared dead also
+  /// receives the accusation against it, so that it can refute the accusation.
   void spread(Step step) {
     MemberTable table = view.table();
     for (int target :

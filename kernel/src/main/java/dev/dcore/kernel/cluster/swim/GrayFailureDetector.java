@@ -29,16 +29,16 @@ final class GrayFailureDetector {
 
     /// The value of [PauseDetector#pausedNanos] when the trial began. If it has changed since, this
     /// node was paused during the trial.
-    final long stalledNanos;
+    final long pausedNanosAtStart;
 
     /// The sequence numbers of the pings without an ack.
     final List<Long> unanswered = new ArrayList<>();
 
     int sent;
 
-    Trial(NodeId target, long stalledNanos) {
+    Trial(NodeId target, long pausedNanosAtStart) {
       this.target = target;
-      this.stalledNanos = stalledNanos;
+      this.pausedNanosAtStart = pausedNanosAtStart;
     }
   }
 
@@ -60,8 +60,8 @@ final class GrayFailureDetector {
 
   /// Starts a trial, because the probe's direct ping timed out.
   void begin(Step step, Prober.Probe probe) {
-    boolean wanted = config.doubt().pings() > 0 && trials.size() < TRIALS_MAX;
-    if (wanted && trial(probe.target) == null) {
+    boolean mayStart = config.doubt().pings() > 0 && trials.size() < TRIALS_MAX;
+    if (mayStart && trial(probe.target) == null) {
       Trial trial = new Trial(probe.target, pauses.pausedNanos());
       trials.add(trial);
       ping(step, trial);
@@ -74,13 +74,13 @@ final class GrayFailureDetector {
     if (trial == null) {
       return;
     }
-    if (trial.sent < config.doubt().pings() && trial.stalledNanos == pauses.pausedNanos()) {
+    if (trial.sent < config.doubt().pings() && trial.pausedNanosAtStart == pauses.pausedNanos()) {
       ping(step, trial);
       return;
     }
     trials.remove(trial);
     boolean failed = trial.unanswered.size() >= config.doubt().failures();
-    boolean healthy = health.score() <= SCORE_MAX && trial.stalledNanos == pauses.pausedNanos();
+    boolean healthy = health.score() <= SCORE_MAX && trial.pausedNanosAtStart == pauses.pausedNanos();
     if (failed && healthy) {
       // Gossip a gray report about the target.
       view.doubt(step, target);

@@ -16,9 +16,8 @@ import java.util.Map;
 ///
 /// Invariant: a report is accepted at most once, and only while its epoch is near the local one.
 final class GrayReports {
-  /// Maximum age of a report, in epochs. Enough recent reports remove their target from the *stable
-  /// view*, the member list that the cluster has agreed on. With a period of one second, this limit
-  /// is about as long as a report counts towards such a removal.
+  /// Maximum age of a report, in epochs. With the default period of one second, an older report
+  /// would be too old to count towards removing its target.
   private static final int EPOCHS_MAX = 32;
 
   /// How many epochs a report may be ahead of the local epoch. Some tolerance is needed, because
@@ -26,9 +25,9 @@ final class GrayReports {
   /// long to expire.
   private static final int EPOCHS_AHEAD_MAX = 32;
 
-  /// Maximum number of doubters per target. This is more than twice the number needed to remove a
-  /// member from the stable view. The margin is needed because a doubter is ignored if many members
-  /// doubt it in turn.
+  /// Maximum number of doubters per target. This is more than twice the number that it takes to
+  /// remove the target from the cluster's agreed member list. The margin is needed because a
+  /// doubter's report is ignored if many members have reported the doubter itself.
   private static final int DOUBTERS_MAX = 16;
 
   /// The number of targets is limited to the cluster's size divided by this, or [#TARGETS_MIN] if
@@ -48,11 +47,11 @@ final class GrayReports {
   /// @param epoch the local epoch
   /// @param members the size of the cluster
   /// @return whether the report was recorded
-  boolean add(GrayReport doubt, long epoch, int members) {
-    if (doubt.epoch() < epoch - EPOCHS_MAX || doubt.epoch() > epoch + EPOCHS_AHEAD_MAX) {
+  boolean add(GrayReport report, long epoch, int members) {
+    if (report.epoch() < epoch - EPOCHS_MAX || report.epoch() > epoch + EPOCHS_AHEAD_MAX) {
       return false;
     }
-    Map<NodeId, Long> byDoubter = epochsByTarget.get(doubt.target());
+    Map<NodeId, Long> byDoubter = epochsByTarget.get(report.target());
     if (byDoubter == null) {
       int targetsMax = Math.max(TARGETS_MIN, members / TARGETS_DIVISOR);
       if (epochsByTarget.size() >= targetsMax) {
@@ -62,24 +61,24 @@ final class GrayReports {
         return false;
       }
       byDoubter = new LinkedHashMap<>();
-      epochsByTarget.put(doubt.target(), byDoubter);
+      epochsByTarget.put(report.target(), byDoubter);
     }
-    Long known = byDoubter.get(doubt.doubter());
-    if (known == null && byDoubter.size() >= DOUBTERS_MAX) {
+    Long recordedEpoch = byDoubter.get(report.doubter());
+    if (recordedEpoch == null && byDoubter.size() >= DOUBTERS_MAX) {
       dropOld(byDoubter, epoch);
     }
-    if (known == null ? byDoubter.size() >= DOUBTERS_MAX : known >= doubt.epoch()) {
+    if (recordedEpoch == null ? byDoubter.size() >= DOUBTERS_MAX : recordedEpoch >= report.epoch()) {
       return false;
     }
-    byDoubter.put(doubt.doubter(), doubt.epoch());
+    byDoubter.put(report.doubter(), report.epoch());
     return true;
   }
 
   /// Returns whether this report, or a later one of the same doubter, is recorded.
-  boolean contains(GrayReport doubt) {
-    Map<NodeId, Long> byDoubter = epochsByTarget.get(doubt.target());
-    Long known = byDoubter == null ? null : byDoubter.get(doubt.doubter());
-    return known != null && known >= doubt.epoch();
+  boolean contains(GrayReport report) {
+    Map<NodeId, Long> byDoubter = epochsByTarget.get(report.target());
+    Long recordedEpoch = byDoubter == null ? null : byDoubter.get(report.doubter());
+    return recordedEpoch != null && recordedEpoch >= report.epoch();
   }
 
   /// Removes expired reports, at most once per epoch.

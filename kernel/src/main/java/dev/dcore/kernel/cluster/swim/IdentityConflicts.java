@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Detects another live node with this node's name or id, and decides which of the two stops.
 ///
-/// **Same name**, for example after the name was reused during a partition: the node with the lower
-/// id keeps the name. Ids never change, so all members agree on the winner without exchanging
-/// messages. Serf lets the members vote instead, but the result then depends on which replies
-/// arrive, and both nodes can lose.
+/// Two nodes can have the **same name** if, for example, the name was reused during a partition.
+/// The node with the lower id keeps the name. Ids never change, so all members agree on the winner
+/// without exchanging messages. Serf lets the members vote instead, but the result then depends on
+/// which replies arrive, and both nodes can lose.
 ///
-/// **Same id** ("twins"), for example after a machine was cloned with its data directory: the node
-/// with the shorter uptime stops. An Alive message ([Claim]) with this node's id and a different
-/// address suggests a twin, but may just be left over from an earlier run of this node. To find
-/// out, the node queries that address.
+/// Two nodes can have the **same id** if, for example, a machine was cloned with its data
+/// directory. Such nodes are called *twins*, and the one with the shorter uptime stops. An Alive
+/// message ([Claim]) with this node's id and a different address suggests a twin, but may just be
+/// left over from an earlier run of this node. To find out, the node queries that address.
 ///
 /// Invariant: a node stops because of a twin only after that twin has replied to the node's latest
 /// query.
@@ -44,7 +44,7 @@ final class IdentityConflicts {
   private long rivalSinceNanos;
 
   /// The random nonce of the latest query.
-  private long sequence;
+  private long queryNonce;
 
   /// The earliest time for the next query.
   private long nextQueryNanos = Long.MIN_VALUE;
@@ -58,7 +58,7 @@ final class IdentityConflicts {
     this.nonces = nonces;
   }
 
-  /// Checks for a rival for the name. Called once per period.
+  /// Checks whether this node has lost its name to another member. Called once per protocol period.
   ///
   /// @return the effect that stops this node if it has lost its name, or null
   SwimEffect.@Nullable NameLost nameLost(long nowNanos) {
@@ -95,19 +95,19 @@ final class IdentityConflicts {
 
   /// Called when an Alive message with this node's id arrives. If it names another address, queries
   /// that address to find out whether a twin is running.
-  void onClaim(Step step, Address at) {
-    if (!at.equals(self.profile().address()) && step.nowNanos() >= nextQueryNanos) {
+  void onClaim(Step step, Address claimedAddress) {
+    if (!claimedAddress.equals(self.profile().address()) && step.nowNanos() >= nextQueryNanos) {
       nextQueryNanos = step.nowNanos() + QUERY_INTERVAL_NANOS;
-      sequence = nonces.bits();
-      step.datagram(at, new SwimMessage.Twin(sequence, upNanos(step), false));
+      queryNonce = nonces.bits();
+      step.datagram(claimedAddress, new SwimMessage.Twin(queryNonce, upNanos(step), false));
     }
   }
 
   /// Handles a twin's query or reply. A node may also receive its own query through a former
   /// address, and ignores it.
   void onTwin(Step step, Address from, SwimMessage.Twin twin) {
-    boolean ownNonce = twin.sequence() == sequence;
-    if (twin.answer() && ownNonce && yields(step, from, twin.upNanos())) {
+    boolean ownNonce = twin.sequence() == queryNonce;
+    if (twin.answer() && ownNonce && losesTo(step, from, twin.upNanos())) {
       step.effects()
           .add(
               new SwimEffect.Replaced(
@@ -122,7 +122,7 @@ final class IdentityConflicts {
   }
 
   /// Returns whether this node must stop in favour of a twin with this address and uptime.
-  private boolean yields(Step step, Address other, long otherNanos) {
+  private boolean losesTo(Step step, Address other, long otherNanos) {
     long uptimeDifference = otherNanos - upNanos(step);
     return Math.abs(uptimeDifference) < TIE_NANOS
         ? other.compareTo(self.profile().address()) < 0

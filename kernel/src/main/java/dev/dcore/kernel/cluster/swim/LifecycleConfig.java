@@ -19,6 +19,7 @@ public record LifecycleConfig(
     }
   }
 
+  /// Returns a copy with the retry interval and the linger time divided by `factor`.
   LifecycleConfig faster(int factor) {
     return new LifecycleConfig(
         joinRetryNanos / factor, leaveLingerNanos / factor, deadKeptNanos, leftKeptNanos);

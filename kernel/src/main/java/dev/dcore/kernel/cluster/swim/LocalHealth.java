@@ -10,6 +10,8 @@ final class LocalHealth {
   private final int scoreMax;
   private int score;
 
+  /// Creates an instance with a score of 0.
+  ///
   /// @param scoreMax the highest score; 0 disables the multiplier
   LocalHealth(int scoreMax) {
     this.scoreMax = scoreMax;
@@ -26,7 +28,7 @@ final class LocalHealth {
   }
 
   /// Records that a probe succeeded.
-  void answered() {
+  void onProbeSucceeded() {
     score = Math.max(0, score - 1);
   }
 
@@ -34,22 +36,22 @@ final class LocalHealth {
   /// node's behalf. Each of them should have replied with a negative acknowledgement (nack). Only
   /// missing nacks raise the score: if all arrived, this node's network works and the target is at
   /// fault.
-  void failed(int missedNacks) {
+  void onProbeFailed(int missedNacks) {
     add(missedNacks);
   }
 
   /// Records that a probe failed when no nacks were expected.
-  void failedAlone() {
+  void onProbeFailedWithoutNacks() {
     add(1);
   }
 
   /// Records that another member suspected this node, which had to refute the suspicion.
-  void refuted() {
+  void onSuspicionRefuted() {
     add(1);
   }
 
   /// Records that this process was paused.
-  void stalled() {
+  void onPaused() {
     add(1);
   }
 

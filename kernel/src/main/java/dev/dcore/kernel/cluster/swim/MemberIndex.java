@@ -58,7 +58,7 @@ final class MemberIndex {
     };
   }
 
-  /// The state that a rank, or a [#code], stands for.
+  /// Extracts the state from a rank or a [#code].
   static MemberState state(long rank) {
     return switch ((int) rank & (1 << STATE_BITS) - 1) {
       case 0 -> MemberState.ALIVE;
@@ -101,7 +101,7 @@ final class MemberIndex {
 
   /// Adds a member that is not in the index.
   void add(NodeId id, int slot, long rank) {
-    Invariant.check(slot < SLOTS_MAX && rank != UNKNOWN, "a row has a slot and a rank");
+    Invariant.check(slot < SLOTS_MAX && rank != UNKNOWN, "the slot and rank must be valid");
     place(hash(id), slot, rank);
     used++;
     // Probe sequences stay short up to a load factor of 3/4.
@@ -113,16 +113,17 @@ final class MemberIndex {
   /// Updates the rank of a member that is in the index.
   void rank(NodeId id, long rank) {
     int row = find(id);
-    Invariant.check(rows[row + 1] != UNKNOWN, "only a known member's rank changes");
+    Invariant.check(rows[row + 1] != UNKNOWN, "cannot update an unknown member");
     rows[row + 1] = rank;
   }
 
   /// Removes a member that is in the index, by backward-shift deletion.
   void remove(NodeId id) {
     int hole = find(id);
-    Invariant.check(rows[hole + 1] != UNKNOWN, "only a known member is removed");
+    Invariant.check(rows[hole + 1] != UNKNOWN, "cannot remove an unknown member");
     for (int row = next(hole); rows[row + 1] != UNKNOWN; row = next(row)) {
       int home = home(rows[row]);
+      // Move the entry only if the hole lies on its probe path, which may wrap around.
       boolean canFillHole = hole <= row ? home <= hole || home > row : home <= hole && home > row;
       if (canFillHole) {
         rows[hole] = rows[row];
@@ -138,7 +139,7 @@ final class MemberIndex {
   /// Visits the slot of each member whose hash is in the range. Rows are placed by the top bits of
   /// the hash, so these members are adjacent in the table. Collisions may have pushed some of them
   /// further, so the scan continues to the next free row.
-  void forEach(Range range, IntConsumer each) {
+  void forEach(Range range, IntConsumer visitor) {
     int row = home(range.lowest());
     int span = range.bits() >= capacityBits ? 1 : capacity() >>> range.bits();
     for (int i = 0; i < capacity(); i++) {
@@ -147,7 +148,7 @@ final class MemberIndex {
         return;
       }
       if (!free && range.contains(rows[row])) {
-        each.accept(slotOf(row));
+        visitor.accept(slotOf(row));
       }
       row = next(row);
     }

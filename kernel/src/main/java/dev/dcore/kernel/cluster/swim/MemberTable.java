@@ -62,16 +62,18 @@ final class MemberTable {
 
   private final NameIndex names = new NameIndex(this::name, this::participates);
 
-  /// By slot, the member's latest claim; null for a free slot.
+  /// Each member's latest claim, indexed by slot. A free slot holds null.
   private @Nullable DecodedClaim[] claims = new DecodedClaim[SLOTS_MIN];
 
-  /// By slot, the [MemberIndex#code] of the member's state.
+  /// The [MemberIndex#code] of each member's state, indexed by slot.
   private byte[] states = new byte[SLOTS_MIN];
 
-  /// By slot, the last round-trip time, or 0. Grown on demand.
+  /// Each member's last round-trip time, or 0 if none was measured. Indexed by slot, and grown on
+  /// demand.
   private int[] rttMicros = {};
 
-  /// By slot; null for a member that was never accused. Grown on demand.
+  /// The details of each member's latest accusation, or null if it was never accused. Indexed by
+  /// slot, and grown on demand.
   private @Nullable AccusationState[] accusationStates = {};
 
   /// The free slots below [#slots].
@@ -88,6 +90,8 @@ final class MemberTable {
 
   private int dead;
 
+  /// Creates an empty table.
+  ///
   /// @param ownName the name of the local node, which has no row
   MemberTable(String ownName) {
     this.ownName = ownName;
@@ -119,7 +123,7 @@ final class MemberTable {
 
   /// Returns the digest of the members whose id hashes fall into this range.
   long digest(Range range) {
-    if (ViewDigest.keeps(range)) {
+    if (ViewDigest.canCompute(range)) {
       return digest.sum(range);
     }
     long[] sum = {0};
@@ -129,7 +133,7 @@ final class MemberTable {
 
   /// Returns the number of members in a hash range, excluding replaced members.
   int count(Range range) {
-    if (ViewDigest.keeps(range)) {
+    if (ViewDigest.canCompute(range)) {
       return digest.count(range);
     }
     int[] count = {0};
@@ -194,11 +198,11 @@ final class MemberTable {
   }
 
   Profile profile(int slot) {
-    return known(slot).profile();
+    return decodedClaim(slot).profile();
   }
 
   Claim claim(int slot) {
-    return known(slot).claim();
+    return decodedClaim(slot).claim();
   }
 
   long incarnation(int slot) {
@@ -295,8 +299,8 @@ final class MemberTable {
         || accused.compareTo(state(slot)) <= 0) {
       return null;
     }
-    transition(nowNanos, slot, known(slot), accused, accusation.accuser());
-    return change(accused);
+    transition(nowNanos, slot, decodedClaim(slot), accused, accusation.accuser());
+    return eventKind(accused);
   }
 
   /// Merges what a peer knows about a member: the member's claim, and the state that the peer
@@ -315,46 +319,46 @@ final class MemberTable {
       return insert(nowNanos, received, reported, accuser);
     }
     MemberState before = state(slot);
-    long known = incarnation(slot);
-    boolean newer = claim.incarnation() > known;
-    if (!outranks(claim.incarnation(), reported, MemberIndex.rank(known, before))) {
+    long storedIncarnation = incarnation(slot);
+    boolean newer = claim.incarnation() > storedIncarnation;
+    if (!outranks(claim.incarnation(), reported, MemberIndex.rank(storedIncarnation, before))) {
       return null;
     }
-    DecodedClaim kept = newer || reported == MemberState.LEFT ? received : known(slot);
+    DecodedClaim latestClaim = newer || reported == MemberState.LEFT ? received : decodedClaim(slot);
     if (reported == MemberState.ALIVE) {
-      transition(nowNanos, slot, kept, MemberState.ALIVE, NodeId.NONE);
-      boolean rebooted = Incarnation.boot(claim.incarnation()) > Incarnation.boot(known);
-      return changeByClaim(before, rebooted);
+      transition(nowNanos, slot, latestClaim, MemberState.ALIVE, NodeId.NONE);
+      boolean rebooted = Incarnation.boot(claim.incarnation()) > Incarnation.boot(storedIncarnation);
+      return eventKindOfClaim(before, rebooted);
     }
     boolean downgraded = !reported.participates() && !claim.left() && before.participates();
     MemberState state = downgraded ? MemberState.SUSPECT : reported;
     if (state == before && !(newer && state == MemberState.SUSPECT)) {
       // The state is unchanged, so there is no event. But if the incarnation is newer, the stored
       // accuser is out of date and must be replaced.
-      set(slot, kept, before);
+      set(slot, latestClaim, before);
       if (newer) {
         accusationState(slot).accuser = accuser;
       }
       return null;
     }
-    transition(nowNanos, slot, kept, state, accuser);
-    return change(state);
+    transition(nowNanos, slot, latestClaim, state, accuser);
+    return eventKind(state);
   }
 
   /// Returns the gone members that this live member replaces by taking their name. They stay in the
   /// table, so that a delayed rumor about them is not mistaken for a join.
   List<Integer> replacedBy(int slot) {
-    // If another live member has the name, they were already replaced.
+    // If another live member has this name, that member has already replaced the gone ones.
     List<Integer> others = names.living(slot) > 1 ? List.of() : names.others(slot);
     return others.isEmpty() ? others : others.stream().filter(this::isReplaced).toList();
   }
 
-  /// Picks a namesake to evict if more than `kept` members with this member's name are gone.
+  /// Picks a namesake to evict if more than `limit` members with this member's name are gone.
   /// Returns the slot of the one that has been gone longest, or [#NONE] if the limit is not
   /// exceeded.
-  int goneLongest(int slot, int kept) {
+  int goneLongest(int slot, int limit) {
     int longest = NONE;
-    if (names.gone(slot) > kept) {
+    if (names.gone(slot) > limit) {
       for (int other : names.others(slot)) {
         boolean longer = longest == NONE || sinceNanos(other) < sinceNanos(longest);
         longest = !participates(other) && longer ? other : longest;
@@ -378,8 +382,8 @@ final class MemberTable {
     subtractFromDigest(slot);
     unindexName(slot);
     ranks.remove(id(slot));
-    participants -= one(participates(slot));
-    dead -= one(state(slot) == MemberState.DEAD);
+    participants -= oneIf(participates(slot));
+    dead -= oneIf(state(slot) == MemberState.DEAD);
     bytes -= claim(slot).bytesMax();
     if (slot < accusationStates.length) {
       accusationStates[slot] = null;
@@ -428,11 +432,11 @@ final class MemberTable {
     }
   }
 
-  private static boolean outranks(long incarnation, MemberState reported, long known) {
-    return MemberIndex.rank(incarnation, reported) > known;
+  private static boolean outranks(long incarnation, MemberState reported, long storedRank) {
+    return MemberIndex.rank(incarnation, reported) > storedRank;
   }
 
-  private DecodedClaim known(int slot) {
+  private DecodedClaim decodedClaim(int slot) {
     return Invariant.present(claims[slot], "no member is in this slot");
   }
 
@@ -459,7 +463,7 @@ final class MemberTable {
     if (state != MemberState.ALIVE) {
       transition(nowNanos, slot, received, state, accuser);
     }
-    return state.participates() ? MemberEvent.Kind.JOINED : change(state);
+    return state.participates() ? MemberEvent.Kind.JOINED : eventKind(state);
   }
 
   private void transition(
@@ -480,8 +484,8 @@ final class MemberTable {
   /// consistent.
   private void set(int slot, DecodedClaim claim, MemberState state) {
     subtractFromDigest(slot);
-    participants += one(state.participates()) - one(participates(slot));
-    dead += one(state == MemberState.DEAD) - one(state(slot) == MemberState.DEAD);
+    participants += oneIf(state.participates()) - oneIf(participates(slot));
+    dead += oneIf(state == MemberState.DEAD) - oneIf(state(slot) == MemberState.DEAD);
     bytes += claim.claim().bytesMax() - claim(slot).bytesMax();
     boolean wasLive = participates(slot);
     boolean renamed = !claim.profile().name().equals(name(slot));
@@ -504,23 +508,26 @@ final class MemberTable {
     return MemberIndex.rank(incarnation(slot), state(slot));
   }
 
-  /// Subtracts a member from the digest before its row changes. Also subtracts any namesakes that
-  /// may become replaced, or stop being replaced, through that change. The digest omits replaced
-  /// members, because some nodes never learn of them.
+  /// Subtracts a member from the digest before its row changes. `addToDigest` adds it back
+  /// afterwards.
+  ///
+  /// The digest omits replaced members, because some nodes never learn of them. Changing this row
+  /// can change which of its namesakes count as replaced, so those are subtracted and added back
+  /// too.
   private void subtractFromDigest(int slot) {
     subtractOne(slot);
-    dependents(slot).forEach(this::subtractOne);
+    affectedNamesakes(slot).forEach(this::subtractOne);
   }
 
   private void addToDigest(int slot) {
     addOne(slot);
-    dependents(slot).forEach(this::addOne);
+    affectedNamesakes(slot).forEach(this::addOne);
   }
 
   /// Returns the namesakes for which [#isReplaced] may change when this member's state changes. The
   /// list is empty if another namesake is live, because the gone ones then stay replaced.
-  private List<Integer> dependents(int slot) {
-    return names.living(slot) > one(participates(slot)) ? List.of() : names.others(slot);
+  private List<Integer> affectedNamesakes(int slot) {
+    return names.living(slot) > oneIf(participates(slot)) ? List.of() : names.others(slot);
   }
 
   private void subtractOne(int slot) {
@@ -547,17 +554,17 @@ final class MemberTable {
     names.add(slot);
   }
 
-  /// Removes a slot from the name index. The caller must have called `subtractFromDigest`. This
-  /// method adds the namesakes that were subtracted there back to the digest, unless they are still
-  /// replaced.
+  /// Removes a slot from the name index. The caller must already have subtracted the member and its
+  /// namesakes with `subtractFromDigest`. This method adds the namesakes back, unless they are
+  /// still replaced.
   private void unindexName(int slot) {
-    List<Integer> dependents = dependents(slot);
+    List<Integer> affectedNamesakes = affectedNamesakes(slot);
     names.remove(slot);
-    dependents.forEach(this::addOne);
+    affectedNamesakes.forEach(this::addOne);
   }
 
-  private static int one(boolean is) {
-    return is ? 1 : 0;
+  private static int oneIf(boolean condition) {
+    return condition ? 1 : 0;
   }
 
   private @Nullable AccusationState accusationStateOrNull(int slot) {
@@ -565,19 +572,19 @@ final class MemberTable {
   }
 
   private AccusationState accusationState(int slot) {
-    AccusationState known = accusationStateOrNull(slot);
-    if (known == null) {
+    AccusationState details = accusationStateOrNull(slot);
+    if (details == null) {
       if (slot >= accusationStates.length) {
         accusationStates = Arrays.copyOf(accusationStates, claims.length);
       }
-      known = new AccusationState();
-      accusationStates[slot] = known;
+      details = new AccusationState();
+      accusationStates[slot] = details;
     }
-    return known;
+    return details;
   }
 
   /// Returns the event for a state that an accusation or a departure caused.
-  private static MemberEvent.Kind change(MemberState state) {
+  private static MemberEvent.Kind eventKind(MemberState state) {
     return switch (state) {
       case ALIVE -> MemberEvent.Kind.REVIVED;
       case SUSPECT -> MemberEvent.Kind.SUSPECTED;
@@ -589,7 +596,7 @@ final class MemberTable {
   /// Returns the event for a claim that a member is alive.
   ///
   /// @param rebooted whether the claim has a higher boot number
-  private static MemberEvent.Kind changeByClaim(MemberState before, boolean rebooted) {
+  private static MemberEvent.Kind eventKindOfClaim(MemberState before, boolean rebooted) {
     return switch (before) {
       case LEFT -> MemberEvent.Kind.JOINED;
       case DEAD -> MemberEvent.Kind.REVIVED;

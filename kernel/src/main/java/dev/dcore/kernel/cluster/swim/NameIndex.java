@@ -40,6 +40,8 @@ final class NameIndex {
     int living;
   }
 
+  /// Creates an empty index.
+  ///
   /// @param names a function that returns the name of the member in a slot
   /// @param isLive a function that tests whether the member in a slot is live
   NameIndex(IntFunction<String> names, IntPredicate isLive) {
@@ -66,20 +68,20 @@ final class NameIndex {
   /// Returns the number of live members with this member's name, including itself.
   int living(int slot) {
     Group group = group(slot);
-    return group == null ? one(isLive.test(slot)) : group.living;
+    return group == null ? oneIf(isLive.test(slot)) : group.living;
   }
 
   /// Returns the number of dead or departed members with this member's name, including itself.
   int gone(int slot) {
     Group group = group(slot);
-    return group == null ? one(!isLive.test(slot)) : group.slots.size() - group.living;
+    return group == null ? oneIf(!isLive.test(slot)) : group.slots.size() - group.living;
   }
 
   /// Updates the counts after a member's state has changed.
   void changed(int slot, boolean wasLive) {
     Group group = group(slot);
     if (group != null) {
-      group.living += one(isLive.test(slot)) - one(wasLive);
+      group.living += oneIf(isLive.test(slot)) - oneIf(wasLive);
     }
   }
 
@@ -105,7 +107,7 @@ final class NameIndex {
 
   private void put(Group group, int slot) {
     group.slots.add(slot);
-    group.living += one(isLive.test(slot));
+    group.living += oneIf(isLive.test(slot));
     namesakes.put(slot, group);
   }
 
@@ -113,7 +115,7 @@ final class NameIndex {
     return namesakes.isEmpty() ? null : namesakes.get(slot);
   }
 
-  private static int one(boolean condition) {
+  private static int oneIf(boolean condition) {
     return condition ? 1 : 0;
   }
 
@@ -126,7 +128,7 @@ final class NameIndex {
       return;
     }
     group.slots.remove(slot);
-    group.living -= one(isLive.test(slot));
+    group.living -= oneIf(isLive.test(slot));
     int other = group.slots.iterator().next();
     if (slotOf(rows[row]) == slot) {
       rows[row] = row(other);
@@ -142,6 +144,7 @@ final class NameIndex {
     int mask = rows.length - 1;
     for (int row = (hole + 1) & mask; rows[row] != 0; row = (row + 1) & mask) {
       int home = (int) hash(names.apply(slotOf(rows[row]))) & mask;
+      // Move the entry only if the hole lies on its probe path, which may wrap around.
       boolean canFillHole = hole <= row ? home <= hole || home > row : home <= hole && home > row;
       if (canFillHole) {
         rows[hole] = rows[row];
@@ -180,6 +183,7 @@ final class NameIndex {
     }
   }
 
+  /// Encodes the row for the member in this slot.
   private int row(int slot) {
     return tag(hash(names.apply(slot))) | slot + 1;
   }

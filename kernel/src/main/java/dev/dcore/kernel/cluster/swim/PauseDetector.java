@@ -31,6 +31,8 @@ final class PauseDetector {
   /// normal.
   private double unsuspectedFraction = 1;
 
+  /// Creates a detector.
+  ///
   /// @param toleranceNanos how late a timer may fire on a healthy machine; [Long#MAX_VALUE]
   ///   disables the detection of pauses
   /// @param silenceNanos the longest normal time without a message; [Long#MAX_VALUE] disables the
@@ -89,6 +91,7 @@ final class PauseDetector {
     }
   }
 
+  /// Marks an interval as counted, and returns how much of it had not been counted before.
   private long count(long fromNanos, long untilNanos) {
     long addedNanos = Math.max(0, untilNanos - Math.max(fromNanos, countedUntilNanos));
     countedUntilNanos = Math.max(countedUntilNanos, untilNanos);

@@ -25,9 +25,9 @@ final class PingResponder {
   /// periods.
   private static final int RELAYED_MAX = 4_096;
 
-  /// The minimum number of protocol periods between two replies from [#echo]. Pings from an
-  /// unexpected address can be frequent: the source address may be spoofed, and it never equals the
-  /// known address of a member that advertises a host name.
+  /// The minimum number of protocol periods between two calls of [#echo] that return gossip. The
+  /// limit is needed because pings from an unexpected address can be frequent. They may be spoofed,
+  /// or come from a member that advertises a host name instead of its IP address.
   private static final int ECHO_PERIODS = 10;
 
   /// A ping that this node sent as a relay.
@@ -35,7 +35,7 @@ final class PingResponder {
   /// @param requester the address to forward the ack to
   /// @param sequence the requester's sequence number
   /// @param target the target's [Pings#shortened] id
-  private record Relayed(Address requester, long sequence, long target, long expiresNanos) {}
+  private record RelayedPing(Address requester, long sequence, long target, long expiresNanos) {}
 
   private final SwimConfig config;
   private final Self self;
@@ -44,7 +44,7 @@ final class PingResponder {
   private final PeerPaths paths;
 
   /// The relayed pings in flight, by this node's sequence number, oldest first.
-  private final Map<Long, Relayed> relayed = new LinkedHashMap<>();
+  private final Map<Long, RelayedPing> relayed = new LinkedHashMap<>();
 
   private final BuggifyPoint dropAnswer;
   private long nextEchoNanos = Long.MIN_VALUE;
@@ -66,8 +66,8 @@ final class PingResponder {
       paths.heard(step.nowNanos(), sender);
       view.order().schedule().witness(ping.epoch());
     }
-    boolean own = ping.target() == Pings.shortened(self.id());
-    if (own && !dropAnswer.fires()) {
+    boolean isForThisNode = ping.target() == Pings.shortened(self.id());
+    if (isForThisNode && !dropAnswer.fires()) {
       // Piggyback gossip only if the ping came from the member's known address. A spoofed ping then
       // gets only a small reply.
       boolean unexpectedAddress =
@@ -78,16 +78,16 @@ final class PingResponder {
               ? pings.ack(ping.sequence(), echo(step, memberSlot))
               : pings.ack(ping.sequence(), memberSlot));
     }
-    return own;
+    return isForThisNode;
   }
 
-  /// Returns the gossip for a member that pings from an unexpected address: this node's copy of
-  /// that member's Alive message ([Claim]).
+  /// Returns the gossip for a member that pings from an unexpected address. It consists of the
+  /// Alive message ([Claim]) that this node has stored for that member.
   ///
-  /// The message, and the address in it, may come from another process that ran on a copy of the
-  /// member's data directory. The real member must then refute it. It would not learn of the
-  /// message in any other way, because the hashes of the member lists can be equal, and indirect
-  /// probes still succeed.
+  /// The stored address may be wrong because another process once ran on a copy of the member's
+  /// data directory. Echoing the message lets the real member notice and refute it. Nothing else
+  /// would reveal the error: indirect probes still succeed, and the hashes of the two member lists
+  /// can still match.
   private Rumors echo(Step step, int slot) {
     if (step.nowNanos() < nextEchoNanos) {
       return Rumors.NONE;
@@ -105,17 +105,17 @@ final class PingResponder {
       step.datagram(from, new SwimMessage.Nack(ping.sequence()));
       return;
     }
-    long own = pings.nextSequence();
+    long ownSequence = pings.nextSequence();
     long target = Pings.shortened(ping.target());
     long expires = step.nowNanos() + 2 * config.probe().periodNanos();
-    Relayed pending = new Relayed(from, ping.sequence(), target, expires);
-    if (!add(own, pending, step.nowNanos())) {
+    RelayedPing pending = new RelayedPing(from, ping.sequence(), target, expires);
+    if (!add(ownSequence, pending, step.nowNanos())) {
       return;
     }
-    step.datagram(table.address(memberSlot), pings.ping(own, target, memberSlot));
+    step.datagram(table.address(memberSlot), pings.ping(ownSequence, target, memberSlot));
     if (config.health().nacks()) {
       step.timerIn(
-          new SwimTimer.RelayTimeout(own),
+          new SwimTimer.RelayTimeout(ownSequence),
           (long) (NACK_TIMEOUT_FRACTION * config.probe().indirectNanos()));
     }
   }
@@ -124,7 +124,7 @@ final class PingResponder {
   ///
   /// @return whether the sequence number belongs to a relayed ping
   boolean onAck(Step step, NodeId sender, SwimMessage.Ack ack) {
-    Relayed pending = relayed.get(ack.sequence());
+    RelayedPing pending = relayed.get(ack.sequence());
     if (pending == null) {
       return false;
     }
@@ -141,7 +141,7 @@ final class PingResponder {
 
   /// Sends the nack. A later ack is still forwarded.
   void onRelayTimeout(Step step, long sequence) {
-    Relayed pending = relayed.get(sequence);
+    RelayedPing pending = relayed.get(sequence);
     if (pending != null) {
       step.datagram(pending.requester(), new SwimMessage.Nack(pending.sequence()));
     }
@@ -157,8 +157,8 @@ final class PingResponder {
   /// instead of an older one being evicted. This also bounds the number of pending timers.
   ///
   /// @return false if the ping was dropped
-  private boolean add(long ownSequence, Relayed pending, long nowNanos) {
-    Iterator<Relayed> oldest = relayed.values().iterator();
+  private boolean add(long ownSequence, RelayedPing pending, long nowNanos) {
+    Iterator<RelayedPing> oldest = relayed.values().iterator();
     while (oldest.hasNext()) {
       if (oldest.next().expiresNanos > nowNanos) {
         break;

@@ -39,8 +39,11 @@ final class Pings {
     return nextSequence++;
   }
 
+  /// Builds a ping.
+  ///
   /// @param target the target's [#shortened] id
-  /// @param slot the target's row in the member table, or [MemberTable#NONE]
+  /// @param slot the target's row in the member table, or [MemberTable#NONE] if the target is
+  ///   unknown
   SwimMessage.Ping ping(long sequence, long target, int slot) {
     long epoch = config.probe().scheduled() ? view.order().schedule().epoch() : 0;
     return new SwimMessage.Ping(
@@ -86,8 +89,8 @@ final class Pings {
   }
 
   private Rumors rumors(int receiver, int fieldBytes) {
-    // Each rumor is sent only a limited number of times, so do not waste those on an unknown peer,
-    // whose address may be spoofed.
+    // Each rumor has a limited number of transmissions. Do not waste any on an unknown peer, whose
+    // address may be spoofed.
     if (receiver == MemberTable.NONE || noRumors.fires()) {
       return Rumors.NONE;
     }

@@ -26,13 +26,14 @@ public record ProbeConfig(
   public ProbeConfig {
     if (timeoutNanos <= 0 || indirectNanos <= 0 || timeoutNanos + indirectNanos > periodNanos) {
       throw new IllegalArgumentException(
-          "timeoutNanos and indirectNanos must be positive and together at most periodNanos");
+          "timeoutNanos and indirectNanos must be positive, and their sum must not exceed" + " periodNanos");
     }
     if (relays < 0) {
       throw new IllegalArgumentException("relays must be at least 0");
     }
   }
 
+  /// Returns a copy with all durations divided by `factor`.
   ProbeConfig faster(int factor) {
     return new ProbeConfig(
         periodNanos / factor,

@@ -166,10 +166,10 @@ final class ProbeOrder {
   }
 
   /// Inserts the member at this index into the sorted prefix.
-  private void insert(int at) {
-    int slot = order[at];
-    int low = lowerBound(table.id(slot), at);
-    System.arraycopy(order, low, order, low + 1, at - low);
+  private void insert(int index) {
+    int slot = order[index];
+    int low = lowerBound(table.id(slot), index);
+    System.arraycopy(order, low, order, low + 1, index - low);
     order[low] = slot;
   }
 
@@ -188,8 +188,8 @@ final class ProbeOrder {
     return low;
   }
 
-  private NodeId id(int at) {
-    return table.id(order[at]);
+  private NodeId id(int index) {
+    return table.id(order[index]);
   }
 
   private void swap(int i, int j) {

@@ -38,7 +38,7 @@ final class Prober {
 
     /// The total time for which this process had been paused ([PauseDetector#pausedNanos]) when the
     /// probe's timeout was last checked.
-    private long stalledNanos;
+    private long pausedNanos;
 
     /// Whether the direct ping has timed out and the indirect phase has begun.
     private boolean escalated;
@@ -46,15 +46,14 @@ final class Prober {
     private int relaysAsked;
     private int nacks;
 
-    /// @param stalledNanos the current [PauseDetector#pausedNanos]
-    Probe(MemberTable table, int slot, long sequence, long startedNanos, long stalledNanos) {
+    Probe(MemberTable table, int slot, long sequence, long startedNanos, long pausedNanos) {
       this.target = table.id(slot);
       this.name = table.name(slot);
       this.address = table.address(slot);
       this.incarnation = table.incarnation(slot);
       this.sequence = sequence;
       this.startedNanos = startedNanos;
-      this.stalledNanos = stalledNanos;
+      this.pausedNanos = pausedNanos;
     }
   }
 
@@ -188,10 +187,10 @@ final class Prober {
     }
     probes.remove(probe);
     if (config.health().nacks() && probe.relaysAsked > 0) {
-      health.failed(Math.max(0, probe.relaysAsked - probe.nacks));
+      health.onProbeFailed(Math.max(0, probe.relaysAsked - probe.nacks));
     } else {
       // No nacks were expected, so it is unknown whether this node or the target is at fault.
-      health.failedAlone();
+      health.onProbeFailedWithoutNacks();
     }
     probe.log.add(step.nowNanos(), Evidence.Kind.NO_ANSWER, "", "in time on any path");
     step.trace(new SwimTrace.ProbeFailed(probe.name, sequence));
@@ -210,12 +209,11 @@ final class Prober {
     // The target field is 0 if the target itself sent the ack. A relay fills in the target's id.
     boolean direct = ack.target() == 0;
     long target = direct ? Pings.shortened(sender) : ack.target();
-    answered(
-        step, ack.sequence(), target, direct ? AckPath.DIRECT : AckPath.RELAY, ack.coordinate());
+    complete(step, ack.sequence(), target, direct ? AckPath.DIRECT : AckPath.RELAY, ack.coordinate());
   }
 
   void onStreamAck(Step step, SwimMessage.StreamAck ack) {
-    answered(step, ack.sequence(), Pings.shortened(ack.target()), AckPath.STREAM, null);
+    complete(step, ack.sequence(), Pings.shortened(ack.target()), AckPath.STREAM, null);
   }
 
   /// A broken stream suggests that the peer has crashed. It triggers a probe, but never a suspicion
@@ -242,7 +240,7 @@ final class Prober {
   void onFollowUpAck(Step step, NodeId target) {
     for (Probe probe : probes) {
       if (probe.target.equals(target)) {
-        answered(step, probe.sequence, Pings.shortened(target), AckPath.FOLLOW_UP, null);
+        complete(step, probe.sequence, Pings.shortened(target), AckPath.FOLLOW_UP, null);
         return;
       }
     }
@@ -284,24 +282,23 @@ final class Prober {
   ///
   /// @return whether the timer was extended
   private boolean extendForPause(Step step, Probe probe, SwimTimer timer) {
-    long stalled = pauses.pausedNanos() - probe.stalledNanos;
-    probe.stalledNanos = pauses.pausedNanos();
-    if (stalled > 0) {
-      step.timerIn(timer, Math.min(stalled, health.scale(config.probe().timeoutNanos())));
+    long newPauseNanos = pauses.pausedNanos() - probe.pausedNanos;
+    probe.pausedNanos = pauses.pausedNanos();
+    if (newPauseNanos > 0) {
+      step.timerIn(timer, Math.min(newPauseNanos, health.scale(config.probe().timeoutNanos())));
     }
-    return stalled > 0;
+    return newPauseNanos > 0;
   }
 
   /// Completes the probe that an ack belongs to, if that probe is still in flight.
-  private void answered(
-      Step step, long sequence, long target, AckPath path, @Nullable Coordinate coordinate) {
+  private void complete(Step step, long sequence, long target, AckPath path, @Nullable Coordinate coordinate) {
     Probe probe = find(sequence);
     if (probe == null || Pings.shortened(probe.target) != target) {
       return;
     }
     probes.remove(probe);
     cancel(step, probe);
-    health.answered();
+    health.onProbeSucceeded();
     long rtt = step.nowNanos() - probe.startedNanos;
     if (path == AckPath.DIRECT) {
       int slot = view.table().slot(probe.target);

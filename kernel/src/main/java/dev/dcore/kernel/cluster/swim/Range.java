@@ -24,7 +24,7 @@ record Range(int bits, int prefix) {
       throw new IllegalArgumentException("invalid length of a range's prefix: " + bits);
     }
     if (prefix < 0 || prefix >= 1 << bits) {
-      throw new IllegalArgumentException("a range's prefix does not fit its bits");
+      throw new IllegalArgumentException("a range's prefix is out of range for its length");
     }
   }
 

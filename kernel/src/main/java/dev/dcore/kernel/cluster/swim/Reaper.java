@@ -75,10 +75,10 @@ final class Reaper {
   }
 
   /// Returns the tombstone that overrides an entry of a peer's member list, or null if there is
-  /// none.
+  /// none. A tombstone never overrides a newer entry.
   ///
-  /// A tombstone never overrides a newer entry. If the entry already says that the member is gone,
-  /// the tombstone overrides it only if this node has reaped the member.
+  /// Some tombstones stand for members that were not yet reaped when this node restarted. Such a
+  /// tombstone overrides only entries that list the member as live.
   @Nullable Tombstone covering(SwimMessage.StateEntry entry) {
     Tombstone tombstone = tombstones.get(entry.claim().id());
     boolean covers =
@@ -127,7 +127,7 @@ final class Reaper {
           accusation.target(), accusation.incarnation(), Verdict.SUSPECTED, accusation.accuser());
     }
     rumors.add(accusation);
-    forget(step, slot);
+    reapMember(step, slot);
     return null;
   }
 
@@ -138,7 +138,7 @@ final class Reaper {
         boolean left = table.state(slot) == MemberState.LEFT;
         long retentionNanos = left ? lifecycle.leftKeptNanos() : lifecycle.deadKeptNanos();
         if (step.nowNanos() - table.sinceNanos(slot) >= retentionNanos) {
-          forget(step, slot);
+          reapMember(step, slot);
         }
       }
     }
@@ -149,19 +149,19 @@ final class Reaper {
   void limitNamesakes(Step step, int slot) {
     int longest = table.goneLongest(slot, NAMESAKES_MAX);
     if (longest != MemberTable.NONE) {
-      forget(step, longest);
+      reapMember(step, longest);
     }
   }
 
-  private void forget(Step step, int slot) {
-    Member last = table.view(slot);
-    add(new Tombstone(last.id(), last.incarnation(), last.state(), true));
+  private void reapMember(Step step, int slot) {
+    Member member = table.view(slot);
+    add(new Tombstone(member.id(), member.incarnation(), member.state(), true));
     order.remove(slot);
     suspicions.end(slot);
     table.remove(slot);
     seen.clear();
     MemberEvent.Kind kind = MemberEvent.Kind.REAPED;
-    step.trace(new SwimTrace.ViewChanged(last.name(), kind.label(), last.incarnation(), ""));
-    step.effects().add(new SwimEffect.MemberChanged(new MemberEvent(kind, last)));
+    step.trace(new SwimTrace.ViewChanged(member.name(), kind.label(), member.incarnation(), ""));
+    step.effects().add(new SwimEffect.MemberChanged(new MemberEvent(kind, member)));
   }
 }

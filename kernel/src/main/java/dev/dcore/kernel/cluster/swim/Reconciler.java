@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// The exchange is stateless: each reply depends only on the message and the current view. Whatever
 /// does not fit in a message is left to the next reconciliation.
 ///
-/// Invariant: every message raises ranks or descends the tree, so the exchange terminates.
+/// Invariant: each message updates a view or narrows the ranges, so the exchange terminates.
 final class Reconciler {
   /// The size limit of each part of a message: digests, rows, wanted ids and entries.
   static final int PART_BYTES_MAX = 256 << 10;
@@ -84,13 +84,13 @@ final class Reconciler {
   /// @param corrections the entries to include in the message
   SwimMessage.Reconcile opening(boolean differs, List<SwimMessage.StateEntry> corrections) {
     Reply reply = new Reply();
-    corrections.forEach(reply::entry);
+    corrections.forEach(reply::addEntry);
     if (!differs) {
-      reply.digest(Range.ALL);
+      reply.addDigest(Range.ALL);
     } else if (count(Range.ALL) <= FIRST_ROWS_MAX) {
-      reply.rows(Range.ALL);
+      reply.addRows(Range.ALL);
     } else {
-      reply.children(Range.ALL);
+      reply.addChildDigests(Range.ALL);
     }
     return reply.message(true);
   }
@@ -106,7 +106,7 @@ final class Reconciler {
         view.onEntry(
             step, new SwimMessage.StateEntry(sender, sender.state(), NodeId.NONE), sender.left());
     if (correction != null) {
-      reply.entry(correction);
+      reply.addEntry(correction);
     }
     for (SwimMessage.StateEntry entry : received.entries()) {
       merge(step, entry, reply);
@@ -131,11 +131,11 @@ final class Reconciler {
     boolean accused = entry.state() != MemberState.ALIVE && !entry.claim().left();
     SwimMessage.StateEntry correction = view.onEntry(step, entry, accused);
     if (correction != null) {
-      reply.entry(correction);
+      reply.addEntry(correction);
     }
     NodeId id = entry.claim().id();
     if (rank(id) > theirRank) {
-      reply.entry(id);
+      reply.addEntry(id);
     }
   }
 
@@ -168,22 +168,25 @@ final class Reconciler {
     }
   }
 
+  /// Compares the peer's member count and digest for a range with the local ones. If they differ
+  /// and either side has few members in the range, that side sends its rows. Otherwise the range is
+  /// split.
   private void compare(Range range, int count, long digest, Reply reply) {
     if (!reply.shouldVisit(range)) {
       return;
     }
-    int localValue = count(range);
+    int localCount = count(range);
     if (digest == digest(range)) {
       return;
     }
     if (count == 0) {
-      forEach(range, (id, _) -> reply.entry(id));
-    } else if (localValue <= ROWS_MAX || !range.divides()) {
-      reply.rows(range);
+      forEach(range, (id, _) -> reply.addEntry(id));
+    } else if (localCount <= ROWS_MAX || !range.divides()) {
+      reply.addRows(range);
     } else if (count <= ROWS_MAX) {
-      reply.digest(range);
+      reply.addDigest(range);
     } else {
-      reply.children(range);
+      reply.addChildDigests(range);
     }
   }
 
@@ -196,9 +199,9 @@ final class Reconciler {
         (id, rank) -> {
           Long theirRank = theirs.remove(id);
           if (theirRank == null || theirRank < rank) {
-            reply.entry(id);
+            reply.addEntry(id);
           } else if (theirRank > rank) {
-            reply.want(id);
+            reply.requestEntry(id);
           }
         });
     // The ids left in `theirs` were not visited above. Either this node does not know them, or they
@@ -207,9 +210,9 @@ final class Reconciler {
         (id, rank) -> {
           long localRank = rank(id);
           if (rank > localRank) {
-            reply.want(id);
+            reply.requestEntry(id);
           } else if (rank < localRank) {
-            reply.entry(id);
+            reply.addEntry(id);
           }
         });
   }
@@ -220,19 +223,19 @@ final class Reconciler {
     }
     ByteBuffer in = ByteBuffer.wrap(wanted);
     while (in.hasRemaining()) {
-      reply.entry(new NodeId(in.getLong(), in.getLong()));
+      reply.addEntry(new NodeId(in.getLong(), in.getLong()));
     }
   }
 
-  private interface Row {
+  private interface RowVisitor {
     void accept(NodeId id, long rank);
   }
 
-  private void forEach(Range range, Row row) {
+  private void forEach(Range range, RowVisitor visitor) {
     MemberTable table = view.table();
-    table.forEach(range, slot -> row.accept(table.id(slot), table.rank(slot)));
+    table.forEach(range, slot -> visitor.accept(table.id(slot), table.rank(slot)));
     if (range.contains(MemberIndex.hash(self.id()))) {
-      row.accept(self.id(), self.rank());
+      visitor.accept(self.id(), self.rank());
     }
   }
 
@@ -242,8 +245,8 @@ final class Reconciler {
 
   private long digest(Range range) {
     long hash = MemberIndex.hash(self.id());
-    long localValue = range.contains(hash) ? ViewDigest.part(hash, self.rank()) : 0;
-    return view.table().digest(range) + localValue;
+    long selfDigest = range.contains(hash) ? ViewDigest.part(hash, self.rank()) : 0;
+    return view.table().digest(range) + selfDigest;
   }
 
   /// Returns the local rank of a member, or [MemberIndex#UNKNOWN].
@@ -273,7 +276,7 @@ final class Reconciler {
       return !full && ranges.add(range);
     }
 
-    void digest(Range range) {
+    void addDigest(Range range) {
       if (digests.reserve(DIGEST_BYTES)) {
         digests.range(range, count(range)).putLong(Reconciler.this.digest(range));
       }
@@ -281,14 +284,14 @@ final class Reconciler {
 
     /// Adds the digests of a range's children. It starts at a random child, so that a full message
     /// does not always omit the same children.
-    void children(Range range) {
+    void addChildDigests(Range range) {
       int first = firstRange.below(Range.CHILDREN);
       for (int i = 0; i < Range.CHILDREN; i++) {
-        digest(range.child((first + i) % Range.CHILDREN));
+        addDigest(range.child((first + i) % Range.CHILDREN));
       }
     }
 
-    void rows(Range range) {
+    void addRows(Range range) {
       int count = count(range);
       if (rows.reserve(ROWS_HEADER_BYTES + count * ROW_BYTES)) {
         ByteBuffer out = rows.range(range, count);
@@ -296,27 +299,27 @@ final class Reconciler {
       }
     }
 
-    void want(NodeId id) {
+    void requestEntry(NodeId id) {
       if (wanted.reserve(ID_BYTES)) {
         wanted.out.putLong(id.high()).putLong(id.low());
       }
     }
 
-    void entry(NodeId id) {
+    void addEntry(NodeId id) {
       if (full) {
         return;
       }
       if (id.equals(self.id())) {
-        entry(self.stateEntry());
+        addEntry(self.stateEntry());
         return;
       }
       int slot = view.table().slot(id);
       if (slot != MemberTable.NONE) {
-        entry(view.table().stateEntry(slot));
+        addEntry(view.table().stateEntry(slot));
       }
     }
 
-    void entry(SwimMessage.StateEntry entry) {
+    void addEntry(SwimMessage.StateEntry entry) {
       int bytes = entry.claim().bytesMax() + STATE_BYTES_MAX;
       full |= entryBytes + bytes > PART_BYTES_MAX;
       if (!full) {

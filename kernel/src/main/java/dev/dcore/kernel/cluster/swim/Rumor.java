@@ -3,9 +3,11 @@ package dev.dcore.kernel.cluster.swim;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.identity.NodeId;
 
-/// An update about one member that is spread by gossip; memberlist calls it a broadcast.
+/// An update about one member that is spread by gossip. HashiCorp's memberlist calls it a
+/// broadcast.
 @Internal
 public sealed interface Rumor permits Claim, Accusation, GrayReport {
+  /// Returns the member that the rumor is about.
   NodeId subject();
 
   long incarnation();
@@ -15,6 +17,6 @@ public sealed interface Rumor permits Claim, Accusation, GrayReport {
   /// @param older an earlier rumor about the same member
   boolean replaces(Rumor older);
 
-  /// An upper bound of its encoded size, in bytes.
+  /// Returns an upper bound on the rumor's encoded size, in bytes.
   int bytesMax();
 }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// Confirm messages) and their refutations. The normal lane holds everything else. A mass join
 /// therefore cannot delay a suspicion, and a storm of suspicions cannot starve joins.
 ///
-/// This node may receive a [Claim] (SWIM's Alive message) that it has already queued. While the
-/// backlog exceeds one datagram, that counts as one transmission of the claim, so widely known
-/// claims make room for new ones sooner. This is the feedback variant in Demers et al., "Epidemic
-/// algorithms", PODC 1987.
+/// If this node receives a duplicate of a queued [Claim] (SWIM's Alive message), the claim is
+/// probably widely known. So when more rumors are queued than fit in one datagram, each duplicate
+/// counts as a transmission, and the claim leaves the queue sooner. This is the feedback variant in
+/// Demers et al., "Epidemic algorithms", PODC 1987.
 ///
 /// Invariant: a rumor is never sent after a newer one has replaced it ([Rumor#replaces]), so the
 /// queue holds only a few rumors per member.
@@ -112,7 +112,7 @@ final class RumorQueue {
     while (old != null) {
       Entry next = old.next;
       if (rumor.replaces(old.rumor)) {
-        replaced(old);
+        markReplaced(old);
       } else {
         old.next = entry.next;
         entry.next = old;
@@ -120,7 +120,7 @@ final class RumorQueue {
       old = next;
     }
     (isUrgent ? urgent : normal).put(entry);
-    account(rumor, 1);
+    updateCounters(rumor, 1);
     if (held > 2 * live + REPLACED_SLACK) {
       urgent.compact();
       normal.compact();
@@ -128,12 +128,12 @@ final class RumorQueue {
     }
   }
 
-  private void replaced(Entry old) {
+  private void markReplaced(Entry old) {
     old.replaced = true;
-    account(old.rumor, -1);
+    updateCounters(old.rumor, -1);
   }
 
-  private void account(Rumor rumor, int sign) {
+  private void updateCounters(Rumor rumor, int sign) {
     live += sign;
     liveBytes += sign * rumor.bytesMax();
     liveDoubts += rumor instanceof GrayReport ? sign : 0;
@@ -183,7 +183,7 @@ final class RumorQueue {
     List<GrayReport> doubts = new ArrayList<>(0);
     int remainingBytes = budgetBytes;
     if (first != null) {
-      Invariant.check(first.bytesMax() <= remainingBytes, "an accusation fits every message");
+      Invariant.check(first.bytesMax() <= remainingBytes, "the first rumor must fit in the message");
       remainingBytes -= first.bytesMax();
       addTo(first, claims, accusations, doubts);
     }
@@ -225,8 +225,8 @@ final class RumorQueue {
 
   private void remove(Entry finished) {
     NodeId subject = finished.rumor.subject();
-    Entry first = Invariant.present(bySubject.get(subject), "what is sent is queued");
-    account(finished.rumor, -1);
+    Entry first = Invariant.present(bySubject.get(subject), "a sent rumor must be in the queue");
+    updateCounters(finished.rumor, -1);
     if (first == finished) {
       if (first.next == null) {
         bySubject.remove(subject);
@@ -237,7 +237,7 @@ final class RumorQueue {
     }
     Entry previous = first;
     while (previous.next != finished) {
-      previous = Invariant.present(previous.next, "what is sent is queued");
+      previous = Invariant.present(previous.next, "a sent rumor must be in the queue");
     }
     previous.next = finished.next;
   }
@@ -291,6 +291,7 @@ final class RumorQueue {
         Deque<Entry> bucket = byTransmits.get(transmits);
         while (!bucket.isEmpty()) {
           Entry entry = bucket.getFirst();
+          // An entry is in the wrong bucket if duplicates have raised its transmit count.
           boolean stale = entry.replaced || entry.transmits > transmits;
           if (!stale && entry.rumor.bytesMax() > budgetBytes - spent) {
             return spent;
@@ -335,7 +336,7 @@ final class RumorQueue {
       }
     }
 
-    /// `max(8, multiplier * log10(members + 1))`, rounded down.
+    /// Returns `max(8, multiplier * log10(members + 1))`, rounded down.
     int at(int members) {
       int limit = MIN;
       while (limit < STEPS && sizeAbove[limit] <= members) {

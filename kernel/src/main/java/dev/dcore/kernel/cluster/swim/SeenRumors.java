@@ -24,18 +24,18 @@ final class SeenRumors {
   /// Returns a fingerprint, which is never 0. Two different accusations collide with probability
   /// 2^-63.
   static long fingerprint(Accusation accusation) {
-    long about = MemberIndex.rank(accusation.incarnation(), accusation.state());
-    return fingerprint(accusation.target(), accusation.accuser(), about);
+    long content = MemberIndex.rank(accusation.incarnation(), accusation.state());
+    return fingerprint(accusation.target(), accusation.accuser(), content);
   }
 
   /// Returns a fingerprint, which is never 0.
   static long fingerprint(GrayReport report) {
-    long about = MemberIndex.rank(report.incarnation(), MemberState.ALIVE);
-    return fingerprint(report.target(), report.doubter(), Mix.combine(about, report.epoch()));
+    long content = MemberIndex.rank(report.incarnation(), MemberState.ALIVE);
+    return fingerprint(report.target(), report.doubter(), Mix.combine(content, report.epoch()));
   }
 
-  private static long fingerprint(NodeId target, NodeId reporter, long about) {
-    return Mix.combine(Mix.combine(fingerprint(target), fingerprint(reporter)), about) | 1;
+  private static long fingerprint(NodeId target, NodeId reporter, long content) {
+    return Mix.combine(Mix.combine(fingerprint(target), fingerprint(reporter)), content) | 1;
   }
 
   private static long fingerprint(NodeId id) {

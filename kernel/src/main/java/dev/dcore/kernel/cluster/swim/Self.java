@@ -26,7 +26,8 @@ final class Self {
     this.profile = profile;
   }
 
-  /// Creates the first claim of this boot. Its incarnation exceeds those of all earlier boots.
+  /// Creates the first claim after the node has started. Its incarnation is higher than any that
+  /// the node used before this start.
   void start(NodeIdentity identity, Metadata metadata) {
     profile = profile.with(metadata);
     long incarnation = Incarnation.ofBoot(identity.boot());
@@ -42,7 +43,7 @@ final class Self {
   }
 
   Claim claim() {
-    return Invariant.present(claim, "a node claims nothing before it starts");
+    return Invariant.present(claim, "the node must have started");
   }
 
   Profile profile() {
@@ -87,7 +88,7 @@ final class Self {
   }
 
   /// Replaces the metadata, and returns the claim that announces it.
-  Claim describe(Metadata metadata) {
+  Claim updateMetadata(Metadata metadata) {
     return updateProfile(profile.with(metadata));
   }
 
@@ -126,7 +127,7 @@ final class Self {
   }
 
   private Claim renew(long incarnation, boolean left) {
-    Invariant.check(incarnation >= claim().incarnation(), "a node's incarnation never decreases");
+    Invariant.check(incarnation >= claim().incarnation(), "the incarnation must not decrease");
     Claim next = new Claim(id(), incarnation, left, SwimMessages.PROFILE.encode(profile));
     claim = next;
     return next;

@@ -31,7 +31,7 @@ final class SnapshotBuilder {
     List<MembersSnapshot.Tombstone> tombstones = new ArrayList<>();
     for (int slot : gone(table)) {
       boolean listed = tombstones.size() < MembersSnapshot.LISTED_MAX;
-      tombstones.add(listed ? listed(table, slot) : unlisted(table, slot));
+      tombstones.add(listed ? tombstoneWithProfile(table, slot) : bareTombstone(table, slot));
     }
     tombstones.addAll(view.reaper().tombstones());
     return new MembersSnapshot(
@@ -54,7 +54,7 @@ final class SnapshotBuilder {
 
   /// Returns a tombstone with the member's profile, so that it reappears in the member list after a
   /// restart.
-  private static MembersSnapshot.Tombstone listed(MemberTable table, int slot) {
+  private static MembersSnapshot.Tombstone tombstoneWithProfile(MemberTable table, int slot) {
     return new MembersSnapshot.Tombstone(
         table.id(slot),
         table.incarnation(slot),
@@ -64,12 +64,12 @@ final class SnapshotBuilder {
         table.claim(slot).body());
   }
 
-  private static MembersSnapshot.Tombstone unlisted(MemberTable table, int slot) {
+  private static MembersSnapshot.Tombstone bareTombstone(MemberTable table, int slot) {
     return new MembersSnapshot.Tombstone(
         table.id(slot), table.incarnation(slot), table.state(slot), false);
   }
 
-  /// Restores the tombstones of the previous boot.
+  /// Restores the tombstones from before the restart.
   static void restoreTombstones(MembersSnapshot snapshot, Reaper reaper) {
     for (MembersSnapshot.Tombstone each : snapshot.tombstones().reversed()) {
       reaper.add(
@@ -84,8 +84,8 @@ final class SnapshotBuilder {
   static void restoreGoneMembers(Step step, MembersSnapshot snapshot, View view) {
     MemberTable table = view.table();
     for (MembersSnapshot.Tombstone each : snapshot.tombstones()) {
-      boolean legal = each.profile().length <= Profile.BYTES_MAX;
-      DecodedClaim decodedClaim = each.listed() && legal ? view.read(step, claim(each)) : null;
+      boolean validSize = each.profile().length <= Profile.BYTES_MAX;
+      DecodedClaim decodedClaim = each.listed() && validSize ? view.read(step, claim(each)) : null;
       if (decodedClaim != null
           && table.merge(step.nowNanos(), decodedClaim, each.state(), each.accuser()) != null) {
         view.reaper().remove(each.id());
@@ -96,9 +96,9 @@ final class SnapshotBuilder {
     }
   }
 
-  /// Rebuilds a member's last announcement. A member that was forced to leave has an *accuser*, the
-  /// node that removed it. A member that left without an accuser did so voluntarily, so its last
-  /// announcement was its departure.
+  /// Rebuilds a member's last announcement (its claim) from its tombstone. The claim says "left"
+  /// only if the member left voluntarily. If the member was forced to leave, the tombstone names
+  /// the node that removed it as the `accuser`.
   private static Claim claim(MembersSnapshot.Tombstone gone) {
     boolean left = gone.state() == MemberState.LEFT && gone.accuser().equals(NodeId.NONE);
     return new Claim(gone.id(), gone.incarnation(), left, gone.profile());

@@ -3,7 +3,8 @@ package dev.dcore.kernel.cluster.swim;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.transport.Address;
 
-/// The context of one call of [Swim#step]: the time, and the sink for effects.
+/// The context of one call of [Swim#step]. It holds the current time, and collects the effects that
+/// the call produces, such as messages to send and timers to set.
 record Step(long nowNanos, Effects<SwimEffect> effects) {
   void datagram(Address to, SwimMessage message) {
     effects.add(new SwimEffect.SendDatagram(to, message));

@@ -18,8 +18,8 @@ import java.util.List;
 ///
 /// Invariant: the timeout is never below the minimum, and each accuser counts once.
 final class Suspicion {
-  /// The suspect is first pinged after this fraction of the minimum timeout, when gossip should
-  /// have brought its refutation. Each further ping multiplies the fraction by [#PING_BACKOFF].
+  /// When to first ping the suspect, as a fraction of the minimum timeout. By then, gossip should
+  /// have delivered any refutation. Each ping multiplies the fraction by [#PING_BACKOFF].
   private static final double FIRST_PING = 0.5;
 
   private static final double PING_BACKOFF = 1.3;
@@ -37,7 +37,7 @@ final class Suspicion {
   private final List<NodeId> accusers = new ArrayList<>(4);
 
   /// Whether the suspicion has timed out at another member, which counts as full confirmation.
-  private boolean declared;
+  private boolean declaredDeadElsewhere;
 
   /// When to ping the suspect next, as a fraction of the minimum timeout.
   private double nextPing = FIRST_PING;
@@ -70,8 +70,8 @@ final class Suspicion {
 
   /// Records that the suspicion timed out at another member, and returns whether that is new.
   boolean declare() {
-    boolean first = !declared;
-    declared = true;
+    boolean first = !declaredDeadElsewhere;
+    declaredDeadElsewhere = true;
     return first;
   }
 
@@ -79,7 +79,7 @@ final class Suspicion {
   boolean isRedundant(Accusation accusation, int accusersMax) {
     // A "fatal" accusation declares the member dead, whereas any other only suspects it.
     return accusation.fatal()
-        ? declared
+        ? declaredDeadElsewhere
         : accusers.size() >= accusersMax || accusers.contains(accusation.accuser());
   }
 
@@ -87,13 +87,13 @@ final class Suspicion {
   Suspicion restarted(long nowNanos, long stalledTotalNanos) {
     Suspicion copy = new Suspicion(incarnation, nowNanos, stalledTotalNanos);
     copy.accusers.addAll(accusers);
-    copy.declared = declared;
+    copy.declaredDeadElsewhere = declaredDeadElsewhere;
     return copy;
   }
 
   /// Returns whether a ping to the suspect is due, and if so schedules the next.
   ///
-  /// @param waitedNanos see [#waitedNanos]
+  /// @param waitedNanos the age of the suspicion, from [#waitedNanos]
   boolean takePingDue(long waitedNanos, long minNanos) {
     boolean due = waitedNanos >= nextPing * minNanos;
     if (due) {
@@ -113,7 +113,7 @@ final class Suspicion {
   ///
   /// @param stalledTotalNanos the current [PauseDetector#totalNanos]
   long dueNanos(SuspicionConfig config, int members, long periodNanos, long stalledTotalNanos) {
-    int confirmations = declared ? config.confirmations() : Math.max(0, accusers.size() - 1);
+    int confirmations = declaredDeadElsewhere ? config.confirmations() : Math.max(0, accusers.size() - 1);
     return startedNanos
         + extensionNanos(stalledTotalNanos)
         + timeoutNanos(config, members, periodNanos, confirmations);

@@ -62,6 +62,7 @@ public record SuspicionConfig(
     return new SuspicionConfig(multiplier, 0, 1, 0, 0, false, false, ROUND_NANOS);
   }
 
+  /// Returns a copy that checks the timeouts `factor` times as often.
   SuspicionConfig faster(int factor) {
     return new SuspicionConfig(
         multiplier,

@@ -153,7 +153,8 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       case SwimInput.StableMark(int mark) -> self.stableMark(mark);
       case SwimInput.Leave _ -> onLeave(step);
     }
-    // Help to check the members that other nodes suspect. A slot is an index in the member table.
+    // Probe the members that other nodes have just begun to suspect. A slot is an index in the
+    // member table.
     for (int slot : view.takeToObserve()) {
       prober.observe(step, slot);
     }
@@ -265,8 +266,8 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   }
 
   private void onStart(
-      Step step, NodeIdentity identity, MembersSnapshot snapshot, boolean settled) {
-    Invariant.check(!self.started(), "a node starts once");
+      Step step, NodeIdentity identity, MembersSnapshot snapshot, boolean wasMember) {
+    Invariant.check(!self.started(), "the protocol was started twice");
     seeds.remember(snapshot.living().stream().map(MembersSnapshot.Living::address).toList());
     self.start(identity, snapshot.own().atStart(settings.metadata()));
     SnapshotBuilder.restoreTombstones(snapshot, view.reaper());
@@ -274,7 +275,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     view.publish(step, MemberEvent.Kind.JOINED);
     step.timerIn(new SwimTimer.ReapRound(), REAP_PERIOD_NANOS);
     step.timerIn(new SwimTimer.ProbePeriod(), firstProbe.between(1, config.probe().periodNanos()));
-    antiEntropy.begin(step, settled);
+    antiEntropy.begin(step, wasMember);
     if (seeds.isEmpty()) {
       enter(step, Phase.UP);
       return;
@@ -287,7 +288,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   }
 
   private void onSeedsFound(Step step, SwimInput.SeedsFound found) {
-    boolean first = seeds.found(found.seeds(), found.trouble().isEmpty());
+    boolean gotFirstSeeds = seeds.found(found.seeds(), found.trouble().isEmpty());
     step.trace(new SwimTrace.SeedsFound(found.seeds().size(), found.trouble()));
     if (!self.started()) {
       return;
@@ -306,7 +307,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     }
     if (!found.trouble().isEmpty()) {
       step.effects().add(new SwimEffect.PhaseChanged(Phase.JOINING, found.trouble()));
-    } else if (first) {
+    } else if (gotFirstSeeds) {
       antiEntropy.join(step);
     }
   }
@@ -329,8 +330,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       case SwimMessage.Ack ack -> {
         view.onRumors(step, ack.rumors());
         antiEntropy.onDigest(step, received.sender(), ack.digest());
-        // 0 means that the pinged member sent the ack itself. A relayed ack has no stable view
-        // hash.
+        // Only a direct ack, whose target field is 0, carries the hash of the stable view.
         if (ack.target() == 0) {
           onStableViewHash(step, received.sender(), ack.mark());
         }
@@ -349,8 +349,8 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       case SwimMessage.Reconcile reconcile ->
           antiEntropy.onReconcile(step, received.sender(), reconcile);
       case SwimMessage.Twin twin -> {
-        // A Twin message resolves a conflict between two nodes with the same id. Ignore it if the
-        // sender has a different id, even if the sender now has the other node's address.
+        // A Twin message resolves a conflict between two nodes with the same id, so ignore it if
+        // the sender's id differs from this node's.
         if (isSelf(received.sender())) {
           view.conflicts().onTwin(step, received.from(), twin);
         }
@@ -397,7 +397,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     long stalled = pauses.fired(step.nowNanos(), deadlineNanos);
     if (stalled > config.probe().periodNanos()) {
       step.trace(new SwimTrace.WokeLate(stalled));
-      health.stalled();
+      health.onPaused();
       prober.abandon(step);
       view.suspicions().restart(step);
     }
@@ -473,7 +473,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
 
   private void onSetMetadata(Step step, Metadata metadata) {
     if (!isLeavingOrDown()) {
-      view.rumors().add(self.describe(metadata));
+      view.rumors().add(self.updateMetadata(metadata));
       view.publish(step, MemberEvent.Kind.UPDATED);
     }
   }
@@ -484,7 +484,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     }
   }
 
-  /// A draining node remains a full member. Unlike leaving, draining can be undone.
+  /// Starts or stops draining. A draining node declines new work, but remains a full member.
   private void onDrain(Step step, boolean on) {
     Phase currentPhase = self.phase();
     if (currentPhase != (on ? Phase.UP : Phase.DRAINING)) {

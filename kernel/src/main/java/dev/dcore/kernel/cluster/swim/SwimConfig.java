@@ -21,17 +21,45 @@ public record SwimConfig(
     LifecycleConfig lifecycle) {
   public static final SwimConfig DEFAULT =
       new SwimConfig(
-          new ProbeConfig(millis(1_000), millis(300), millis(150), 3, true, true, true),
-          new HealthConfig(7, true, millis(50), millis(1_500)),
-          new SuspicionConfig(0.7, 2, 5, 3, 8, true, true, millis(100)),
-          new DoubtConfig(4, 3, millis(400)),
-          new GossipConfig(millis(100), 3, 4),
-          new ReconciliationConfig(millis(1_000), millis(500), millis(10_000)),
+          new ProbeConfig(
+              /* periodNanos= */ millis(1_000),
+              /* timeoutNanos= */ millis(300),
+              /* indirectNanos= */ millis(150),
+              /* relays= */ 3,
+              /* stream= */ true,
+              /* scheduled= */ true,
+              /* hints= */ true),
+          new HealthConfig(
+              /* scoreMax= */ 7,
+              /* nacks= */ true,
+              /* stallNanos= */ millis(50),
+              /* silenceNanos= */ millis(1_500)),
+          new SuspicionConfig(
+              /* multiplier= */ 0.7,
+              /* minPeriods= */ 2,
+              /* maxFactor= */ 5,
+              /* confirmations= */ 3,
+              /* observers= */ 8,
+              /* buddy= */ true,
+              /* skeptical= */ true,
+              /* roundNanos= */ millis(100)),
+          new DoubtConfig(
+              /* pings= */ 4,
+              /* failures= */ 3,
+              /* spacingNanos= */ millis(400)),
+          new GossipConfig(
+              /* periodNanos= */ millis(100),
+              /* fanout= */ 3,
+              /* transmitMultiplier= */ 4),
+          new ReconciliationConfig(
+              /* intervalNanos= */ millis(1_000),
+              /* catchUpNanos= */ millis(500),
+              /* reconnectNanos= */ millis(10_000)),
           new LifecycleConfig(
-              millis(1_000),
-              millis(1_000),
-              Duration.ofHours(72).toNanos(),
-              Duration.ofHours(24).toNanos()));
+              /* joinRetryNanos= */ millis(1_000),
+              /* leaveLingerNanos= */ millis(1_000),
+              /* deadKeptNanos= */ Duration.ofHours(72).toNanos(),
+              /* leftKeptNanos= */ Duration.ofHours(24).toNanos()));
 
   /// SWIM as published (Das, Gupta and Motivala, DSN 2002), as a baseline for comparisons:
   /// randomized round robin, a fixed suspicion timeout, and no local health. The timeouts, gossip

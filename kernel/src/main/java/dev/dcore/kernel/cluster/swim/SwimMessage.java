@@ -116,7 +116,7 @@ public sealed interface SwimMessage {
       if (digests.length > Reconciler.PART_BYTES_MAX
           || rows.length > Reconciler.PART_BYTES_MAX
           || wanted.length > Reconciler.PART_BYTES_MAX) {
-        throw new IllegalArgumentException("a reconciliation's part is too long");
+        throw new IllegalArgumentException("a field of a reconciliation message is too large");
       }
     }
 

@@ -17,8 +17,8 @@ import java.util.function.Function;
 /// The wire codes and schemas of [SwimMessage]. Codes 1 to 31 are reserved for membership.
 @Internal
 public final class SwimMessages {
-  /// Messages with codes up to this one are sent as datagrams. So are `Nack` and `Twin` messages.
-  /// *Twins* are two running nodes that have the same id.
+  /// Messages with codes up to this one are sent as datagrams, as are those with the two codes
+  /// below.
   private static final int LAST_DATAGRAM_CODE = 4;
 
   private static final int NACK_CODE = 20;
@@ -259,7 +259,8 @@ public final class SwimMessages {
     return Rumors.of(in.list(3, CLAIM), in.list(4, ACCUSATION), in.list(10, DOUBT));
   }
 
-  /// Returns whether messages with this code are accepted from a node with the receiver's own id.
+  /// Returns whether messages with this code are accepted from a *twin*, which is another running
+  /// node with the receiver's own id.
   public static boolean isForTwins(int code) {
     return code == TWIN_CODE || code == JOIN_CODE;
   }

@@ -3,7 +3,8 @@ package dev.dcore.kernel.cluster.swim;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.identity.NodeId;
 
-/// The timers of [Swim].
+/// The timers of the membership protocol [Swim]. Each comment says what happens when the timer
+/// fires.
 @Internal
 public sealed interface SwimTimer {
   /// The next protocol period begins.
@@ -22,26 +23,27 @@ public sealed interface SwimTimer {
   /// The next follow-up ping of the [GrayFailureDetector] is due.
   record FollowUp(NodeId member) implements SwimTimer {}
 
-  /// Checks for expired suspicions.
+  /// The node checks for expired suspicions.
   record SuspicionRound() implements SwimTimer {}
 
-  /// Sends queued rumors.
+  /// The node gossips its queued membership updates.
   record GossipRound() implements SwimTimer {}
 
   /// A node that has just joined runs anti-entropy with a random member.
   record CatchUpRound() implements SwimTimer {}
 
-  /// Contacts a dead member or a missing seed.
+  /// The node tries to contact a dead member, or a seed that is not a member.
   record ReconnectRound() implements SwimTimer {}
 
-  /// Tries the next seed, and resends an operator's unanswered join request.
+  /// The node tries to join through the next seed, and resends any unanswered join request from an
+  /// operator.
   record JoinRetry() implements SwimTimer {}
 
   /// After a restart, none of the previously known members has answered in time, so the node starts
   /// without them.
   record JoinAlone() implements SwimTimer {}
 
-  /// Removes members from the list long after they died or left.
+  /// The node removes members that died or left long ago from its list.
   record ReapRound() implements SwimTimer {}
 
   /// A leaving node stops, even if its departure is still being gossiped.

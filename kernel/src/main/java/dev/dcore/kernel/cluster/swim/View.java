@@ -44,8 +44,8 @@ final class View {
   /// may probe them immediately; see [Prober#observe].
   private final List<NodeId> toObserve = new ArrayList<>();
 
-  /// Whether [#toObserve] has any elements. Every step checks this, and the flag saves it from
-  /// accessing the list.
+  /// Whether [#toObserve] has any elements. This is checked after every input, and reading a flag
+  /// is faster than accessing the list.
   private boolean anyToObserve;
 
   View(
@@ -130,7 +130,7 @@ final class View {
     return members;
   }
 
-  /// The member with this id, or null.
+  /// Returns the member with this id, or null if it is unknown.
   @Nullable Member member(NodeId id) {
     if (self.id().equals(id)) {
       return self.view();
@@ -227,23 +227,22 @@ final class View {
     return onEntry(step, new SwimMessage.StateEntry(claim, claim.state(), NodeId.NONE), true);
   }
 
-  /// Applies a member's claim, together with the state that the sender believes the member to be
-  /// in.
+  /// Applies a member's claim, together with the member's state according to the sender.
   ///
   /// @param gossip whether to gossip the change, if there is one
-  /// @return a correction to send back if the sender considers a member live that this node has
-  ///   already removed, or else null; see [Reaper#contradict]
+  /// @return a correction for the sender if this node has already removed the member but the sender
+  ///   still considers it live; otherwise null. See [Reaper#contradict]
   SwimMessage.@Nullable StateEntry onEntry(
       Step step, SwimMessage.StateEntry entry, boolean gossip) {
     Claim claim = entry.claim();
     if (claim.id().equals(self.id())) {
-      DecodedClaim own = claim.equals(self.claim()) ? null : read(step, claim);
-      if (own != null) {
-        conflicts.onClaim(step, own.profile().address());
+      DecodedClaim otherClaim = claim.equals(self.claim()) ? null : read(step, claim);
+      if (otherClaim != null) {
+        conflicts.onClaim(step, otherClaim.profile().address());
       }
       if (MemberIndex.rank(claim.incarnation(), entry.state()) > self.rank()) {
         refute(step, claim.incarnation(), entry.accuser());
-      } else if (own != null && claim.incarnation() == self.claim().incarnation()) {
+      } else if (otherClaim != null && claim.incarnation() == self.claim().incarnation()) {
         // A process on a copy of this data directory made a different claim with the same
         // incarnation. Neither claim supersedes the other, so raise the incarnation. Otherwise
         // members that hold the other claim would keep a stale address.
@@ -272,7 +271,7 @@ final class View {
   /// Rejects and traces a claim whose incarnation is implausibly high. The member could never
   /// refute such a claim, since that would take an even higher incarnation.
   private boolean isPlausible(Step step, Claim claim) {
-    boolean plausible = isWithinReach(claim);
+    boolean plausible = hasPlausibleIncarnation(claim);
     if (!plausible) {
       step.trace(
           new SwimTrace.ClaimUnreadable(claim.id().toString(), "its boot number is implausible"));
@@ -280,7 +279,7 @@ final class View {
     return plausible;
   }
 
-  private boolean isWithinReach(Claim claim) {
+  private boolean hasPlausibleIncarnation(Claim claim) {
     int slot = table.slot(claim.id());
     if (slot != MemberTable.NONE) {
       return Claim.reachable(table.incarnation(slot), claim.incarnation());
@@ -301,17 +300,17 @@ final class View {
 
   private void merge(
       Step step, SwimMessage.StateEntry entry, DecodedClaim decoded, boolean gossip) {
-    int before = table.slot(decoded.claim().id());
-    boolean wasLive = before != MemberTable.NONE && table.participates(before);
+    int existingSlot = table.slot(decoded.claim().id());
+    boolean wasLive = existingSlot != MemberTable.NONE && table.participates(existingSlot);
     MemberEvent.Kind change = table.merge(step.nowNanos(), decoded, entry.state(), entry.accuser());
     if (change == null) {
       return;
     }
-    boolean isNew = before == MemberTable.NONE;
+    boolean isNew = existingSlot == MemberTable.NONE;
     if (isNew) {
       reaper.remove(decoded.claim().id());
     }
-    int slot = isNew ? table.slot(decoded.claim().id()) : before;
+    int slot = isNew ? table.slot(decoded.claim().id()) : existingSlot;
     if (table.participates(slot) && (isNew || !wasLive)) {
       order.add(slot, !isNew);
     }
@@ -355,9 +354,9 @@ final class View {
       return;
     }
     if (accusation.verdict() == Verdict.FORGOTTEN) {
-      Accusation doubt = reaper.onReapedElsewhere(step, slot, accusation);
-      if (doubt != null) {
-        onAccusation(step, doubt);
+      Accusation suspicion = reaper.onReapedElsewhere(step, slot, accusation);
+      if (suspicion != null) {
+        onAccusation(step, suspicion);
       }
       return;
     }
@@ -505,7 +504,7 @@ final class View {
       return;
     }
     rumors.addUrgent(claim);
-    health.refuted();
+    health.onSuspicionRefuted();
     step.trace(new SwimTrace.Refuted(accused, claim.incarnation(), nameOf(accuser)));
     publish(step, MemberEvent.Kind.UPDATED);
   }
@@ -549,9 +548,9 @@ final class View {
   private void recordEvidence(Step step, int slot, MemberEvent.Kind kind) {
     switch (kind) {
       case SUSPECTED -> {
-        boolean own = table.accuser(slot).equals(self.id());
-        Evidence.Kind how = own ? Evidence.Kind.SUSPECTED : Evidence.Kind.SUSPICION_HEARD;
-        addEvidence(step, slot, how, own ? "" : nameOf(table.accuser(slot)));
+        boolean local = table.accuser(slot).equals(self.id());
+        Evidence.Kind how = local ? Evidence.Kind.SUSPECTED : Evidence.Kind.SUSPICION_HEARD;
+        addEvidence(step, slot, how, local ? "" : nameOf(table.accuser(slot)));
       }
       case DIED -> {
         if (!table.evidence(slot).endsWith(Evidence.Kind.SUSPICION_EXPIRED)) {
@@ -561,12 +560,12 @@ final class View {
       case REFUTED, REVIVED, RESTARTED ->
           addEvidence(step, slot, Evidence.Kind.REFUTED, table.name(slot));
       case LEFT -> {
-        boolean own = table.claim(slot).left();
+        boolean voluntary = table.claim(slot).left();
         addEvidence(
             step,
             slot,
-            own ? Evidence.Kind.LEFT : Evidence.Kind.FORCED_TO_LEAVE,
-            own ? table.name(slot) : nameOf(table.accuser(slot)));
+            voluntary ? Evidence.Kind.LEFT : Evidence.Kind.FORCED_TO_LEAVE,
+            voluntary ? table.name(slot) : nameOf(table.accuser(slot)));
       }
       case JOINED, UPDATED, REAPED, REPLACED -> {}
     }

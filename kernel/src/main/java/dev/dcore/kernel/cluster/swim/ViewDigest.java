@@ -37,14 +37,14 @@ final class ViewDigest {
 
   /// Returns whether this class can compute a range's digest, which requires that the range
   /// consists of whole buckets. For a narrower range, the caller must scan the members.
-  static boolean keeps(Range range) {
+  static boolean canCompute(Range range) {
     return range.bits() <= BUCKET_BITS;
   }
 
   /// Returns the digest of a range of whole buckets.
   long sum(Range range) {
     long total = 0;
-    for (int i = first(range); i < first(range) + bucketCount(range); i++) {
+    for (int i = firstBucket(range); i < firstBucket(range) + bucketCount(range); i++) {
       total += sums[i];
     }
     return total;
@@ -53,7 +53,7 @@ final class ViewDigest {
   /// Returns the number of members in a range of whole buckets.
   int count(Range range) {
     int total = 0;
-    for (int i = first(range); i < first(range) + bucketCount(range); i++) {
+    for (int i = firstBucket(range); i < firstBucket(range) + bucketCount(range); i++) {
       total += counts[i];
     }
     return total;
@@ -71,7 +71,7 @@ final class ViewDigest {
     sum += part;
   }
 
-  private static int first(Range range) {
+  private static int firstBucket(Range range) {
     return (int) (range.lowest() >>> (Long.SIZE - BUCKET_BITS));
   }
 

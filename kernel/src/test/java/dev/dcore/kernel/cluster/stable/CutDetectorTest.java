@@ -70,7 +70,7 @@ final class CutDetectorTest {
     weak.set(3, MemberState.DEAD, FIRST_LIFE);
 
     assertNull(detector.detect(weak.step(0), view));
-    assertTrue(detector.isOpen());
+    assertTrue(detector.needsRecheck());
     assertNull(detector.detect(weak.step(SETTLE_NANOS - 1), view));
     assertEquals(cut(3), detector.detect(weak.step(SETTLE_NANOS), view));
   }
@@ -96,7 +96,7 @@ final class CutDetectorTest {
   @Test
   void anAccurateViewIsNotChanged() {
     assertNull(detector.detect(weak.step(0), view));
-    assertFalse(detector.isOpen());
+    assertFalse(detector.needsRecheck());
   }
 
   @Test
@@ -106,7 +106,7 @@ final class CutDetectorTest {
     long until = Probation.DURATION_NANOS;
 
     assertNull(detector.detect(weak.step(until - 1), view));
-    assertTrue(detector.isOpen(), "time alone may change it");
+    assertTrue(detector.needsRecheck(), "time alone may change it");
     assertNull(detector.detect(weak.step(until), view));
     assertEquals(
         cut(0, new Newcomer(id(21), 1)), detector.detect(weak.step(until + SETTLE_NANOS), view));

@@ -14,27 +14,27 @@ class LocalHealthTest {
 
   @Test
   void eachLocalFaultRaisesTheScoreAndEachAckLowersIt() {
-    health.refuted();
-    health.failedAlone();
+    health.onSuspicionRefuted();
+    health.onProbeFailedWithoutNacks();
     assertEquals(1_500, health.scale(500));
-    health.answered();
+    health.onProbeSucceeded();
     assertEquals(1_000, health.scale(500));
   }
 
   @Test
   void aFailureThatAllRelaysNackDoesNotRaiseTheScore() {
-    health.failed(0);
+    health.onProbeFailed(0);
     assertEquals(0, health.score());
-    health.failed(2);
+    health.onProbeFailed(2);
     assertEquals(2, health.score());
   }
 
   @Test
   void theScoreIsBounded() {
-    health.answered();
+    health.onProbeSucceeded();
     assertEquals(0, health.score());
     for (int i = 0; i < 20; i++) {
-      health.refuted();
+      health.onSuspicionRefuted();
     }
     assertEquals(7, health.score());
   }
@@ -42,8 +42,8 @@ class LocalHealthTest {
   @Test
   void switchedOffItChangesNothing() {
     LocalHealth off = new LocalHealth(0);
-    off.failed(3);
-    off.stalled();
+    off.onProbeFailed(3);
+    off.onPaused();
     assertEquals(500, off.scale(500));
   }
 }
