@@ -99,7 +99,7 @@ class OwnStoresTest {
         """
         gone/again: new at n2 => new
         gone/deleted: old at n2; deleted later on another agent
-        gone/leased: old at n2; not merged: n1 may have deleted it since: delete it on the other \
+        gone/leased: old at n2; not merged: n1 may have deleted the key; delete it on the other \
         agents, or write it again
         the same on all agents: 0 keys; values written: 1 to n1; keys deleted: 1 at n2
         """,
@@ -143,7 +143,7 @@ class OwnStoresTest {
 
     assertEquals(
         """
-        deleted: old at n2; not merged: n1 may have deleted it since: delete it on the other \
+        deleted: old at n2; not merged: n1 may have deleted the key; delete it on the other \
         agents, or write it again
         never-deleted: old at n2 => old
         written-again: new at n2 => new
@@ -169,7 +169,7 @@ class OwnStoresTest {
 
     String merged = dcore.run("reconcile", "--rule", "last").out();
 
-    assertTrue(merged.contains("deleted: old at n2; not merged: n1 may have deleted it"), merged);
+    assertTrue(merged.contains("deleted: old at n2; not merged: n1 may have deleted the key"), merged);
     assertTrue(merged.contains("later: new at n2 => new"), merged);
   }
 

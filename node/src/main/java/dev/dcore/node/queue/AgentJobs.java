@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// A [JobPort] that calls an agent's HTTP [QueueApi]. CLI commands use it for all queue operations.
-/// Clients use it to wait for jobs, and to extend a job's visibility timeout.
+/// Implements the job queue operations of [JobPort] by calling the HTTP [QueueApi] of an agent (a
+/// server). CLI commands use this class for all queue operations. Clients use it only to wait for
+/// jobs, and to extend a job's visibility timeout.
 public record AgentJobs(StoreAgents agents) implements JobPort {
   /// The minimum timeout of a request that extends a job's visibility timeout. It is short, so that
   /// there is time to try another agent before the job is given to another worker.
@@ -38,11 +39,11 @@ public record AgentJobs(StoreAgents agents) implements JobPort {
     long startNanos = agents.scheduler().nanoTime();
     CompletableFuture<Void> cancellation = new CompletableFuture<>();
     while (true) {
-      long left = roundedUp(wait.minusNanos(agents.scheduler().nanoTime() - startNanos)).toMillis();
-      Duration pollDuration = Duration.ofMillis(Math.clamp(left, 0, QueueApi.WAIT_MILLIS_MAX));
+      long remainingMillis = roundedUp(wait.minusNanos(agents.scheduler().nanoTime() - startNanos)).toMillis();
+      Duration pollDuration = Duration.ofMillis(Math.clamp(remainingMillis, 0, QueueApi.WAIT_MILLIS_MAX));
       List<TakenJob> jobs =
           take(new QueueApi.Take(queue, max, roundedUp(visibility), pollDuration), cancellation);
-      if (!jobs.isEmpty() || left <= QueueApi.WAIT_MILLIS_MAX || cancellation.isDone()) {
+      if (!jobs.isEmpty() || remainingMillis <= QueueApi.WAIT_MILLIS_MAX || cancellation.isDone()) {
         return jobs;
       }
     }
@@ -53,19 +54,19 @@ public record AgentJobs(StoreAgents agents) implements JobPort {
   /// `cancellation` instead, which cancels the request.
   private List<TakenJob> take(QueueApi.Take take, CompletableFuture<Void> cancellation)
       throws DcoreException {
-    CompletableFuture<QueueApi.Taken> answer =
+    CompletableFuture<QueueApi.Taken> response =
         agents
             .scheduler()
             .supply(() -> agents.waiting(take.waitTime()).call(QueueApi.TAKE, take, cancellation));
     try {
-      var _ = answer.get();
+      var _ = response.get();
     } catch (InterruptedException _) {
       cancellation.complete(null);
     } catch (ExecutionException _) {
       // The call to Failures.join below throws this failure.
     }
     try {
-      return Failures.join(answer).jobs().stream().map(AgentJobs::toTakenJob).toList();
+      return Failures.join(response).jobs().stream().map(AgentJobs::toTakenJob).toList();
     } catch (DcoreException e) {
       if (cancellation.isDone()) {
         return List.of();

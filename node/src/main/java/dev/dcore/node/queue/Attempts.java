@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /// apart. An attempt stays *open* until the store confirms the acknowledgement or release, because
 /// if that call fails, the job can still be lost to another worker.
 public final class Attempts {
-  /// For each open attempt, the number of pending calls that end the attempt if they succeed.
+  /// Maps each open attempt to its number of in-flight acknowledge or release calls.
   private final Map<Receipt, Integer> open = new ConcurrentHashMap<>();
 
   void add(Receipt receipt) {
@@ -32,23 +32,23 @@ public final class Attempts {
     return open.getOrDefault(receipt, 0) > 0;
   }
 
-  /// Makes and tracks a call that ends an attempt if it succeeds, such as an acknowledgement.
+  /// Runs an acknowledge or release call, and counts it as in flight until it completes.
   ///
-  /// @param ended a predicate that tells from the call's result whether the attempt has ended
+  /// @param ended tests whether the call's result confirms that the attempt has ended
   public <T> CompletableFuture<T> end(
       Receipt receipt, Supplier<CompletableFuture<T>> call, Predicate<T> ended) {
     open.computeIfPresent(receipt, (_, calls) -> calls + 1);
     try {
       return call.get()
-          .whenComplete((answer, failure) -> settle(receipt, failure == null && ended.test(answer)))
-          .copy(); // A copy, so that a caller's cancel() cannot skip settle().
+          .whenComplete((answer, failure) -> onCallCompleted(receipt, failure == null && ended.test(answer)))
+          .copy(); // Return a copy, so that cancel() cannot skip the callback.
     } catch (RuntimeException e) {
-      settle(receipt, false);
+      onCallCompleted(receipt, false);
       throw e;
     }
   }
 
-  private void settle(Receipt receipt, boolean ended) {
+  private void onCallCompleted(Receipt receipt, boolean ended) {
     open.computeIfPresent(receipt, (_, calls) -> ended ? null : calls - 1);
   }
 }

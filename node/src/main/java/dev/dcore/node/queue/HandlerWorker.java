@@ -20,15 +20,15 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   private final String queue;
   private final Queues.Handler handler;
   private final Attempts attempts;
-  private final OrderlyStop stop;
+  private final OrderlyStop shutdown;
   private final Worker<RuntimeException> worker;
 
-  /// The worker thread's registration with the graceful shutdown, which tells whether the shutdown
-  /// has interrupted it. Confined to that thread.
-  private OrderlyStop.@Nullable Work work;
+  /// Registers the worker thread with the graceful shutdown, and records whether the shutdown has
+  /// interrupted it. Only the worker thread uses this field.
+  private OrderlyStop.@Nullable Work trackedWork;
 
-  // Guarded by this.
-  private @Nullable Thread handling;
+  // The thread that runs the handler. This field and `handlerStopped` are guarded by `this`.
+  private @Nullable Thread handlerThread;
   private boolean handlerStopped;
 
   HandlerWorker(
@@ -37,12 +37,12 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
       Duration visibility,
       Queues.Handler handler,
       Attempts attempts,
-      OrderlyStop stop,
+      OrderlyStop shutdown,
       Scheduler scheduler) {
     this.queue = queue;
     this.handler = handler;
     this.attempts = attempts;
-    this.stop = stop;
+    this.shutdown = shutdown;
     this.worker = new Worker<>(port, queue, visibility, this, Retry.logged(scheduler));
   }
 
@@ -50,18 +50,18 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   ///
   /// @throws IllegalStateException if the node or client is shutting down
   HandlerRun start() {
-    Subscription step = stop.add(OrderlyStop.Stage.WORK, this::finish);
+    Subscription shutdownHook = shutdown.add(OrderlyStop.Stage.WORK, this::finish);
     Subscription close = worker::close;
-    return new HandlerRun(stop, worker::close, close).start("dcore-worker", () -> work(step));
+    return new HandlerRun(shutdown, worker::close, close).start("dcore-worker", () -> work(shutdownHook));
   }
 
-  private void work(Subscription step) {
-    try (step;
-        OrderlyStop.Work tracked = stop.track()) {
-      work = tracked;
+  private void work(Subscription shutdownHook) {
+    try (shutdownHook;
+        OrderlyStop.Work tracked = shutdown.track()) {
+      trackedWork = tracked;
       worker.run(null);
     } catch (DcoreException e) {
-      LOG.error("A worker of the queue \"{}\" ends: {}", queue, e.getMessage());
+      LOG.error("A worker of the queue \"{}\" has stopped: {}", queue, e.getMessage());
     } catch (InterruptedException _) {
       // The shutdown timed out while this thread was waiting for the store.
     }
@@ -83,7 +83,7 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
 
   @Override
   public boolean isStopping() {
-    return stop.hasBegun();
+    return shutdown.hasBegun();
   }
 
   @Override
@@ -94,7 +94,7 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   @Override
   public Worker.Outcome run(TakenJob job) {
     synchronized (this) {
-      handling = Thread.currentThread();
+      handlerThread = Thread.currentThread();
       handlerStopped = false;
       attempts.add(job.receipt());
     }
@@ -102,8 +102,8 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
       boolean handled = handler.handle(job, worker::wasClosed);
       return handled ? Worker.Outcome.DONE : Worker.Outcome.CUT_SHORT;
     } catch (Throwable e) {
-      if (work != null && work.isCutShort()) {
-        LOG.info("{} was interrupted by the stop; the attempt does not count", job.in(queue));
+      if (trackedWork != null && trackedWork.isCutShort()) {
+        LOG.info("{} was interrupted by the shutdown; the attempt does not count", job.in(queue));
         return Worker.Outcome.CUT_SHORT;
       }
       if (isStopped()) {
@@ -128,13 +128,13 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   }
 
   @Override
-  public synchronized boolean stop(TakenJob job, String why) {
-    if (handling == null || !attempts.isOpen(job.receipt())) {
+  public synchronized boolean stop(TakenJob job, String reason) {
+    if (handlerThread == null || !attempts.isOpen(job.receipt())) {
       return false;
     }
     handlerStopped = true;
-    handling.interrupt();
-    LOG.warn("{} {}: its handler is interrupted", job.in(queue), why);
+    handlerThread.interrupt();
+    LOG.warn("{} {}; interrupting its handler", job.in(queue), reason);
     return true;
   }
 }

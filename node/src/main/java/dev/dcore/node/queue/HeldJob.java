@@ -53,6 +53,7 @@ public final class HeldJob<T> extends Job<T> {
 
   @Override
   public long fencingToken() {
+    // The token is the id of the log entry that assigned the job to this worker.
     return job.receipt().taken();
   }
 
@@ -73,8 +74,8 @@ public final class HeldJob<T> extends Job<T> {
 
   @Override
   public void ackIn(TextTransaction transaction) {
-    // If the transaction contains this release, continueIn() has already replaced the job, and
-    // there is nothing to acknowledge.
+    // Only continueIn() adds an immediate release to a transaction. If that command is present, the
+    // job has already been replaced by a successor, so there is nothing to acknowledge.
     byte[] encodedRelease = QueueMessages.COMMANDS.encode(immediateReleaseCommand());
     if (!OptimisticTransaction.stepsOf(transaction).contains(QueueMachine.NAME, encodedRelease)) {
       endIn(transaction, new QueueCommand.Ack(queue.name(), number(), fencingToken()));
@@ -100,14 +101,16 @@ public final class HeldJob<T> extends Job<T> {
     return new QueueCommand.Release(queue.name(), number(), fencingToken(), 0);
   }
 
-  /// Adds a command that ends this attempt to the transaction. The transaction commits only if the
-  /// command changes one job, which proves that this worker still holds it.
-  private void endIn(TextTransaction transaction, QueueCommand end) {
+  /// Adds `command`, which ends this attempt, to the transaction. The transaction commits only if
+  /// the command changes exactly one job, which proves that this worker still holds the job.
+  private void endIn(TextTransaction transaction, QueueCommand command) {
     MachineSteps steps = OptimisticTransaction.stepsOf(transaction);
     steps.require(
         QueueMachine.NAME,
-        QueueMessages.COMMANDS.encode(end),
+        QueueMessages.COMMANDS.encode(command),
         QueueMessages.ANSWERS.encode(new QueueAnswer.Changed(1)));
+    // Track the commit, so that the worker does not mistake the ended attempt for a lost job and
+    // interrupt the handler.
     steps.aroundCommit(
         commit -> () -> queue.attempts().end(job.receipt(), commit, KvAnswer.Decided::succeeded));
   }
@@ -133,7 +136,7 @@ public final class HeldJob<T> extends Job<T> {
   }
 
   /// Whether a job with this ID would be skipped as a duplicate of this one.
-  boolean isRepeatedBy(String queueName, String id) {
+  boolean hasSameId(String queueName, String id) {
     return !id.isEmpty() && id.equals(id()) && queueName.equals(queue.name());
   }
 

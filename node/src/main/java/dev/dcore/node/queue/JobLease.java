@@ -23,8 +23,10 @@ import org.slf4j.LoggerFactory;
 final class JobLease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JobLease.class);
 
-  /// The number of extension periods per visibility timeout. The local deadline is one period
-  /// before the timeout, so an attempt survives an outage of four periods.
+  /// The visibility timeout is divided into this many periods, and the job is extended once per
+  /// period. The local deadline is five periods after the last successful request. The next
+  /// extension is due after one period, so it can keep failing for four before the attempt is
+  /// stopped.
   private static final int PERIODS_PER_TIMEOUT = 6;
 
   /// The number of ticks per extension period. At each tick, the keeper checks the deadline and
@@ -43,10 +45,12 @@ final class JobLease implements AutoCloseable {
   // The send time of the latest request that successfully took or extended the job. This field and
   // the following ones are guarded by `this`.
   private long confirmedNanos;
+  /// The send time of the latest request, successful or not.
   private long sentNanos;
   private int inFlight;
-  private long answers;
-  private boolean failed;
+  private long replyCount;
+  private boolean retryDue;
+  /// Whether the store has replied that this worker no longer holds the job.
   private boolean lost;
   private boolean closed;
 
@@ -92,14 +96,14 @@ final class JobLease implements AutoCloseable {
     }
   }
 
-  /// Waits until at least half of the visibility timeout is certain to remain. After a long poll,
-  /// that means waiting for an extension, because the store may have started the timeout at any
-  /// point during the poll.
+  /// Waits until at least half of the visibility timeout is certain to remain. If the job came from
+  /// a long poll, the timeout may have started as early as the poll did. In that case, this waits
+  /// for an extension to succeed.
   ///
   /// @return whether the attempt may begin
   synchronized boolean begin(BooleanSupplier cancelled) throws InterruptedException {
     while (!lost && !cancelled.getAsBoolean()) {
-      if (!isOlderThan(PERIODS_PER_TIMEOUT / 2)) {
+      if (!isUnconfirmedFor(PERIODS_PER_TIMEOUT / 2)) {
         return true;
       }
       awaitTick();
@@ -122,7 +126,7 @@ final class JobLease implements AutoCloseable {
         stopped = stopped || (!reasonToStop.isEmpty() && stop.test(reasonToStop.sentence()));
       }
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nothing interrupts the keeper of a job", e);
+      throw new IllegalStateException("the job's keeper thread was interrupted", e);
     }
   }
 
@@ -134,19 +138,19 @@ final class JobLease implements AutoCloseable {
       return new Refusal(
           ErrorCode.CONFLICT, "was deleted or went to another worker, or the store was restored");
     }
-    return isOlderThan(PERIODS_PER_TIMEOUT - 1)
+    return isUnconfirmedFor(PERIODS_PER_TIMEOUT - 1)
         ? new Refusal(ErrorCode.TIMEOUT, "could not be extended within its visibility timeout")
         : Refusal.NONE;
   }
 
-  private synchronized boolean isOlderThan(int periods) {
+  private synchronized boolean isUnconfirmedFor(int periods) {
     return scheduler.nanoTime() - confirmedNanos >= periods * periodNanos;
   }
 
   private synchronized void awaitTick() throws InterruptedException {
-    long seen = answers;
+    long repliesBefore = replyCount;
     long tick = Math.clamp(periodNanos / TICKS_PER_PERIOD, 1, TICK_NANOS_MAX);
-    boolean _ = scheduler.await(this, tick, () -> closed || answers != seen);
+    boolean _ = scheduler.await(this, tick, () -> closed || replyCount != repliesBefore);
   }
 
   /// Sends an extension if one is due. Each runs on its own thread, so that a hanging extension
@@ -158,8 +162,8 @@ final class JobLease implements AutoCloseable {
     if (!closed
         && !lost
         && inFlight < PERIODS_PER_TIMEOUT
-        && (failed || now - sentNanos >= periodNanos)) {
-      failed = false;
+        && (retryDue || now - sentNanos >= periodNanos)) {
+      retryDue = false;
       sentNanos = now;
       inFlight++;
       scheduler.start("dcore-job-keeper", () -> extend(now));
@@ -169,16 +173,16 @@ final class JobLease implements AutoCloseable {
 
   private void extend(long requestSentNanos) {
     try {
-      onAnswer(requestSentNanos, extension.get().join());
+      onReply(requestSentNanos, extension.get().join());
     } catch (RuntimeException e) {
-      LOG.debug("A job was not extended", e);
+      LOG.debug("Failed to extend a job's visibility timeout", e);
       onFailure();
     }
   }
 
-  private synchronized void onAnswer(long requestSentNanos, boolean held) {
+  private synchronized void onReply(long requestSentNanos, boolean held) {
     inFlight--;
-    answers++;
+    replyCount++;
     lost |= !held;
     if (held && requestSentNanos - confirmedNanos > 0) {
       confirmedNanos = requestSentNanos;
@@ -188,6 +192,6 @@ final class JobLease implements AutoCloseable {
 
   private synchronized void onFailure() {
     inFlight--;
-    failed = true;
+    retryDue = true;
   }
 }

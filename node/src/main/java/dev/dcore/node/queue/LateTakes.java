@@ -14,10 +14,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Returns jobs to their queue if the `Take` command that claimed them was committed only after its
-/// caller had timed out. No worker has received those jobs. Without this class, each would use up
-/// an attempt and stay hidden until its visibility timeout expires. It also handles commands that
-/// this node submits for its clients.
+/// Cleans up after a `Take` command that commits after its caller has timed out. Such a command
+/// claims jobs that no worker receives, so this class returns them to their queue. Otherwise each
+/// job would lose an attempt, and stay hidden until its visibility timeout expires. This applies
+/// both to the node's own commands and to those that it submits for clients.
 record LateTakes(JobPort port, Scheduler scheduler) implements LocalStorePort.Undo {
   private static final Logger LOG = LoggerFactory.getLogger(LateTakes.class);
 
@@ -38,14 +38,14 @@ record LateTakes(JobPort port, Scheduler scheduler) implements LocalStorePort.Un
     try {
       var take = (QueueCommand.Take) QueueMessages.COMMANDS.decode(command);
       var taken = (QueueAnswer.Taken) QueueMessages.ANSWERS.decode(result);
-      List<TakenJob> jobs = taken.jobs().stream().map(StoreJobs::taken).toList();
+      List<TakenJob> jobs = taken.jobs().stream().map(StoreJobs::toTakenJob).toList();
       Retry retry = new Retry(scheduler, LOG::debug, Duration.ofNanos(take.nanos()));
       var _ =
           retry.run(
               () -> Failures.join(Queues.giveBack(port, take.queue(), jobs).thenApply(_ -> true)));
     } catch (MalformedFrame | DcoreException | InterruptedException e) {
       LOG.warn(
-          "Jobs that no worker has received return after their visibility timeout: {}",
+          "Cannot requeue undelivered jobs before their visibility timeout expires: {}",
           e.getMessage());
     }
   }

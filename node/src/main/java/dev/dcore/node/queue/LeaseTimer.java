@@ -12,40 +12,42 @@ final class LeaseTimer implements AutoCloseable {
   private final Scheduler scheduler;
 
   /// The watched lease. The timer's thread runs while this is not null. Guarded by this.
-  private @Nullable JobLease latest;
+  private @Nullable JobLease watchedLease;
 
   LeaseTimer(Scheduler scheduler) {
     this.scheduler = scheduler;
   }
 
-  /// Watches a new lease in place of the previous one, which must be closed. This does not wake the
-  /// timer's thread, so the new lease must not need extending before the previous one would have.
+  /// Replaces the watched lease. The previous lease must already be closed.
+  ///
+  /// The timer's thread keeps sleeping until the previous lease's due time. The new lease must
+  /// therefore not be due before that time.
   synchronized void watch(JobLease lease) {
-    if (latest == null) {
+    if (watchedLease == null) {
       scheduler.start("dcore-job-timer", this::run);
     }
-    latest = lease;
+    watchedLease = lease;
   }
 
   @Override
   public synchronized void close() {
-    latest = null;
+    watchedLease = null;
     notifyAll();
   }
 
   private synchronized void run() {
     try {
-      for (JobLease lease = latest; lease != null; lease = latest) {
-        long left = lease.untilDueNanos();
-        if (left > 0) {
-          boolean _ = scheduler.await(this, left, () -> latest == null);
+      for (JobLease lease = watchedLease; lease != null; lease = watchedLease) {
+        long remainingNanos = lease.untilDueNanos();
+        if (remainingNanos > 0) {
+          boolean _ = scheduler.await(this, remainingNanos, () -> watchedLease == null);
         } else {
-          latest = null;
+          watchedLease = null;
           lease.startKeeper();
         }
       }
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nothing interrupts the timer of a worker", e);
+      throw new IllegalStateException("the lease timer's thread was interrupted", e);
     }
   }
 }

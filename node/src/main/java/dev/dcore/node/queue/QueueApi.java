@@ -14,15 +14,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The admin API for queues. It treats job bodies as opaque bytes.
-@SuppressWarnings("ArrayRecordComponent") // Bodies are only passed on.
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared or hashed.
 public final class QueueApi {
-  /// The longest wait per request, so that an agent does not keep waiting for a vanished worker.
+  /// The maximum duration of a long poll. It bounds how long an agent (a server) keeps waiting on
+  /// behalf of a worker that has died.
   public static final long WAIT_MILLIS_MAX = 20_000;
 
-  static final String HELD = "False if the worker no longer holds the job.";
-  static final String VISIBILITY =
+  static final String RESULT_DESCRIPTION = "False if the worker no longer holds the job.";
+  static final String VISIBILITY_DESCRIPTION =
       "The visibility timeout, after which other workers can take the job.";
-  static final String JOB_REFUSAL = "job must be the number of a job";
+  static final String INVALID_JOB_MESSAGE = "job must be the number of a job";
 
   public static final Endpoint<Put, Added> PUT =
       Endpoint.post("/v1/queue/put", "Adds the request body to a queue as a job.")
@@ -31,7 +32,7 @@ public final class QueueApi {
           .needs(Need.write(Kind.QUEUES, Put::queue));
 
   public static final Endpoint<Take, Taken> TAKE =
-      Endpoint.post("/v1/queue/take", "Takes jobs, longest waiting first.")
+      Endpoint.post("/v1/queue/take", "Takes the jobs that have waited longest.")
           .takes(Take.class)
           .returns(Taken.class)
           .needs(Need.write(Kind.QUEUES, Take::queue));
@@ -98,7 +99,7 @@ public final class QueueApi {
   public record Take(
       String queue,
       @Param(value = "The maximum number of jobs, up to 100.", min = 1, orElse = "1") int max,
-      @Param(value = VISIBILITY, min = 1, orElse = "30000") Duration time,
+      @Param(value = VISIBILITY_DESCRIPTION, min = 1, orElse = "30000") Duration time,
       @Param(
               name = "wait",
               value = "How long to wait for a job. Closing the connection cancels the wait.",
@@ -121,7 +122,7 @@ public final class QueueApi {
   public record Attempt(String queue, @Param("The receipt returned by `take`.") String receipt) {}
 
   public record Acked(
-      @Field(flat = true) Origin origin, String queue, @Field(HELD) boolean acked) {}
+      @Field(flat = true) Origin origin, String queue, @Field(RESULT_DESCRIPTION) boolean acked) {}
 
   public record Release(
       Attempt attempt,
@@ -134,25 +135,25 @@ public final class QueueApi {
           @Nullable String failure) {}
 
   public record Released(
-      @Field(flat = true) Origin origin, String queue, @Field(HELD) boolean released) {}
+      @Field(flat = true) Origin origin, String queue, @Field(RESULT_DESCRIPTION) boolean released) {}
 
   public record Extend(
-      Attempt attempt, @Param(value = VISIBILITY, min = 1, orElse = "30000") Duration time) {}
+      Attempt attempt, @Param(value = VISIBILITY_DESCRIPTION, min = 1, orElse = "30000") Duration time) {}
 
   public record Extended(
-      @Field(flat = true) Origin origin, String queue, @Field(HELD) boolean extended) {}
+      @Field(flat = true) Origin origin, String queue, @Field(RESULT_DESCRIPTION) boolean extended) {}
 
   public record ListQueues(@Param("The last queue on the previous page.") @Nullable String after) {}
 
   public record QueuePage(
       @Field(flat = true) Origin origin,
-      @Field("`partial` means that a queue has more jobs than were counted.")
+      @Field("The job counts of each queue. If `partial` is set, they are lower bounds.")
           List<QueueAnswer.Counts> queues,
       boolean more) {}
 
   public record ListJobs(
       String queue,
-      @Param("Only dead jobs, which have no attempts left.") boolean dead,
+      @Param("Lists only dead jobs, which have no attempts left.") boolean dead,
       @Param("The `next` value of the previous page.") @Nullable String after,
       @Param(value = "The maximum number of jobs, up to 1,000.", min = 1, orElse = "100")
           int limit) {}
@@ -164,6 +165,7 @@ public final class QueueApi {
       @Field("Pass this as `after` to get the next page; null on the last page.")
           @Nullable String next) {}
 
+  /// One job in a listing. `attempt` is the number of attempts so far, and `attempts` is the limit.
   public record Listed(
       long job,
       QueuedJob.State state,
@@ -178,7 +180,7 @@ public final class QueueApi {
 
   public record Retry(
       String queue,
-      @Param(value = "If omitted, all dead jobs are retried.", min = 1, refusal = JOB_REFUSAL)
+      @Param(value = "If omitted, all dead jobs are retried.", min = 1, refusal = INVALID_JOB_MESSAGE)
           @Nullable Long job) {}
 
   public record Retried(
@@ -191,7 +193,7 @@ public final class QueueApi {
       @Param(
               value = "If both this and `all` are omitted, all dead jobs are deleted.",
               min = 1,
-              refusal = JOB_REFUSAL)
+              refusal = INVALID_JOB_MESSAGE)
           @Nullable Long job,
       @Param("Deletes all jobs, including those in flight.") boolean all) {}
 

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// A typed client of the store's [QueueMachine].
+/// A typed client of [QueueMachine], the replicated state machine that holds the job queues.
+///
+/// @param machine the client for ordinary commands and queries
+/// @param takes the client for the command that acknowledges one job and takes the next
 public record QueueCalls(
     MachineCalls<QueueCommand, QueueQuestion, QueueAnswer> machine,
     MachineCalls<AckAndTake, QueueQuestion, AckAndTake.Answer> takes) {
@@ -43,8 +46,9 @@ public record QueueCalls(
     return machine.submit(command, QueueAnswer.Changed.class).thenApply(QueueAnswer.Changed::jobs);
   }
 
-  /// Like [#change], but for a cancellation. The call fails as [unsupported][#isUnsupported] while
-  /// any replica still runs release 0.2.
+  /// Submits a command that gives back a job or clears a queue, and returns the number of jobs that
+  /// it changed. The call fails as [unsupported][#isUnsupported] while any replica still runs
+  /// release 0.2.
   public CompletableFuture<Integer> cancel(QueueCancellation command) {
     return machine
         .with(QueueMessages.CANCELLATIONS)
@@ -77,10 +81,10 @@ public record QueueCalls(
         .askLeader(new QueueQuestion.Failures(queue, jobs), JobFailures.class)
         .thenApply(found -> found.failures().stream().collect(toMap(Failure::job, Failure::text)))
         .exceptionallyCompose(
-            refusal ->
-                ErrorCode.of(refusal) == ErrorCode.INVALID_ARGUMENT
+            error ->
+                ErrorCode.of(error) == ErrorCode.INVALID_ARGUMENT
                     ? CompletableFuture.completedFuture(Map.of())
-                    : CompletableFuture.failedFuture(refusal));
+                    : CompletableFuture.failedFuture(error));
   }
 
   public static boolean isUnsupported(Throwable failure) {

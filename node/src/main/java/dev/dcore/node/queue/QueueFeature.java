@@ -35,8 +35,8 @@ public final class QueueFeature implements Feature, Served {
             store.port(), QueueMachine.NAME, context.orderlyStop(), context.scheduler());
     this.queues =
         new Queues(new StoreJobs(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
-    // Reject new jobs that would go to this node's standalone store although other members are
-    // expected to see them.
+    // Other members cannot see jobs in this node's standalone store. Reject new jobs if the node is
+    // expected to share a store but does not.
     calls.machine().refuseUnlessShared(store, QueueCommand.Put.class);
     // Put jobs back if the command that claimed them commits after its caller has timed out.
     store.port().undoIfLate(QueueMachine.NAME, new LateTakes(queues.port(), context.scheduler()));
@@ -46,11 +46,11 @@ public final class QueueFeature implements Feature, Served {
   private CompletableFuture<?> report(ReportDraft draft) {
     return localCounts()
         .thenAccept(
-            all ->
+            counts ->
                 draft.queues(
-                    all.queues().size(),
-                    all.queues().stream()
-                        .mapToLong(each -> (long) each.waiting() + each.delayed() + each.taken())
+                    counts.queues().size(),
+                    counts.queues().stream()
+                        .mapToLong(queue -> (long) queue.waiting() + queue.delayed() + queue.taken())
                         .sum()));
   }
 
@@ -80,11 +80,11 @@ public final class QueueFeature implements Feature, Served {
         .ask(page(after), ReadLevel.LOCAL, QueueAnswer.Queues.class)
         .thenCompose(
             page -> {
-              List<QueueAnswer.Counts> all =
+              List<QueueAnswer.Counts> counts =
                   Stream.concat(countsSoFar.stream(), page.queues().stream()).toList();
               return page.more()
-                  ? localCounts(all)
-                  : CompletableFuture.completedFuture(new QueueAnswer.Queues(all, false));
+                  ? localCounts(counts)
+                  : CompletableFuture.completedFuture(new QueueAnswer.Queues(counts, false));
             });
   }
 

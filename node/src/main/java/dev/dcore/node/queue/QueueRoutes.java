@@ -42,7 +42,7 @@ import java.util.concurrent.CompletableFuture;
 /// Serves [QueueApi].
 record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
   /// The memory to reserve for one page of jobs as JSON.
-  private static final int ANSWER_BYTES = 2 << 20;
+  private static final int RESPONSE_BYTES = 2 << 20;
 
   /// The memory to reserve for the failure texts of one page.
   private static final int FAILURES_BYTES = 1 << 20;
@@ -71,9 +71,12 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
   }
 
   private Taken take(Take take, Request request) throws RequestRefused, InterruptedException {
-    request.expectAnswer(ANSWER_BYTES);
+    // Reserve memory for the response before taking any jobs.
+    request.expectAnswer(RESPONSE_BYTES);
     if (take.waitTime().isPositive()) {
-      request.expectAnswer(0); // Idle workers must not keep the memory from other requests.
+      // Release the reservation during a long poll, so that idle workers do not starve other
+      // requests of memory.
+      request.expectAnswer(0);
     }
     CompletableFuture<List<TakenJob>> pendingJobs =
         queues.take(take.queue(), take.max(), take.time(), take.waitTime(), job -> job);
@@ -106,7 +109,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
 
   private static String receipt(Attempt attempt) throws RequestRefused {
     if (Receipt.parse(attempt.receipt()).isEmpty()) {
-      throw new RequestRefused(400, "receipt must be that of a taken job, like 17-23");
+      throw new RequestRefused(400, "receipt must be a value returned by take, such as 17-23");
     }
     return attempt.receipt();
   }
@@ -121,7 +124,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
     String receipt = receipt(release.attempt());
     String failure = release.failure();
     if (failure != null && !release.counted()) {
-      throw new RequestRefused(400, "give either failure or counted=false");
+      throw new RequestRefused(400, "failure cannot be combined with counted=false");
     }
     JobQueue<byte[]> queue = queue(name);
     boolean held =
@@ -151,7 +154,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
     JobQueue<byte[]> queue = queue(delete.queue());
     Long job = delete.job();
     if (job != null && delete.all()) {
-      throw new RequestRefused(400, "give either job or all=true");
+      throw new RequestRefused(400, "job cannot be combined with all=true");
     }
     long jobs =
         job != null
@@ -177,14 +180,14 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
 
   private JobPage listJobs(ListJobs list, Request request)
       throws RequestRefused, InterruptedException {
-    byte[] last;
+    byte[] cursor;
     try {
-      last = HexFormat.of().parseHex(Objects.requireNonNullElse(list.after(), ""));
+      cursor = HexFormat.of().parseHex(Objects.requireNonNullElse(list.after(), ""));
     } catch (IllegalArgumentException _) {
       throw new RequestRefused(400, "after must be the value of next from the previous page");
     }
-    request.expectAnswer(ANSWER_BYTES + FAILURES_BYTES);
-    QueueAnswer.Jobs found = await(queue(list.queue()).list(list.dead(), last, list.limit()));
+    request.expectAnswer(RESPONSE_BYTES + FAILURES_BYTES);
+    QueueAnswer.Jobs found = await(queue(list.queue()).list(list.dead(), cursor, list.limit()));
     List<Long> attempted =
         found.jobs().stream().filter(job -> job.attempts() > 0).map(QueuedJob::number).toList();
     Map<Long, String> failures = await(queues.calls().failures(list.queue(), attempted));

@@ -91,9 +91,10 @@ public final class Queues {
       String queue, int max, Duration visibility, Duration wait, Function<TakenJob, J> wrap) {
     CompletableFuture<List<J>> result = new CompletableFuture<>();
     // Carry the caller's access rights over to the other thread.
-    var taking = Pass.carried(() -> port.take(queue, max, visibility, wait));
+    var takeCall = Pass.carried(() -> port.take(queue, max, visibility, wait));
     scheduler.execute(
         () -> {
+          // Completing this future interrupts the wait. Cancelling it prevents a later interrupt.
           CompletableFuture<Void> interruptSignal = new CompletableFuture<>();
           var _ = interruptSignal.thenRun(Thread.currentThread()::interrupt);
           var _ = result.whenComplete((_, _) -> interruptSignal.complete(null));
@@ -101,9 +102,8 @@ public final class Queues {
           try (OrderlyStop.Work _ = stop.track();
               Subscription _ =
                   stop.add(OrderlyStop.Stage.WORK, () -> interruptSignal.complete(null))) {
-            List<TakenJob> jobs = taking.call();
-            interruptSignal.cancel(
-                false); // From here on the caller's own code may run on this thread.
+            List<TakenJob> jobs = takeCall.call();
+            interruptSignal.cancel(false); // Do not interrupt the caller's callbacks below.
             if (!result.complete(jobs.stream().map(wrap).toList())) {
               giveBack(port, queue, jobs).join();
             }

@@ -34,15 +34,15 @@ final class StoreJobs implements JobPort {
   private final Scheduler scheduler;
   private final boolean needsAudit;
   private final Watcher watcher;
-  private final Map<String, Turn> turns = new ConcurrentHashMap<>();
+  private final Map<String, WaitQueue> waitQueues = new ConcurrentHashMap<>();
 
-  /// Whether the store can acknowledge one job and take the next in a single command, according to
-  /// its last reply.
-  private volatile boolean combines;
+  /// Whether the store supports acknowledging one job and taking the next in a single command. Each
+  /// reply to an `AckAndTake` command updates this flag.
+  private volatile boolean supportsAckAndTake;
 
   /// The line of local workers that wait on one queue. The worker that holds the lock watches the
   /// queue.
-  private static final class Turn {
+  private static final class WaitQueue {
     final ReentrantLock lock = new ReentrantLock(true);
     int waiting;
   }
@@ -80,7 +80,7 @@ final class StoreJobs implements JobPort {
         /* needsAudit= */ false,
         (take, wait) ->
             waiter.await(
-                take.queue(), () -> ask(calls, take), () -> isDue(calls, take.queue()), wait));
+                take.queue(), () -> tryTake(calls, take), () -> isDue(calls, take.queue()), wait));
   }
 
   @Override
@@ -96,27 +96,27 @@ final class StoreJobs implements JobPort {
     if (!first.isEmpty() || !wait.isPositive()) {
       return first;
     }
-    Turn turn =
-        turns.compute(
+    WaitQueue waitQueue =
+        waitQueues.compute(
             queue,
             (_, found) -> {
-              Turn line = found == null ? new Turn() : found;
+              WaitQueue line = found == null ? new WaitQueue() : found;
               line.waiting++;
               return line;
             });
     try {
-      return takeInTurn(turn.lock, take, wait);
+      return takeInTurn(waitQueue.lock, take, wait);
     } catch (InterruptedException _) {
       return List.of();
     } finally {
-      turns.computeIfPresent(queue, (_, line) -> --line.waiting == 0 ? null : line);
+      waitQueues.computeIfPresent(queue, (_, line) -> --line.waiting == 0 ? null : line);
     }
   }
 
-  private List<TakenJob> takeInTurn(ReentrantLock turn, QueueCommand.Take take, Duration wait)
+  private List<TakenJob> takeInTurn(ReentrantLock lock, QueueCommand.Take take, Duration wait)
       throws DcoreException, InterruptedException {
     long startNanos = scheduler.nanoTime();
-    if (!turn.tryLock(NANOSECONDS.convert(wait), NANOSECONDS)) {
+    if (!lock.tryLock(NANOSECONDS.convert(wait), NANOSECONDS)) {
       return List.of();
     }
     try {
@@ -126,11 +126,11 @@ final class StoreJobs implements JobPort {
       Duration left = wait.minusNanos(scheduler.nanoTime() - startNanos);
       return watcher.take(take, left);
     } finally {
-      turn.unlock();
+      lock.unlock();
     }
   }
 
-  private static CompletableFuture<StoreWaiter.Answer<List<TakenJob>>> ask(
+  private static CompletableFuture<StoreWaiter.Answer<List<TakenJob>>> tryTake(
       QueueCalls calls, QueueCommand.Take take) {
     return calls
         .machine()
@@ -142,10 +142,10 @@ final class StoreJobs implements JobPort {
   }
 
   private static List<TakenJob> jobs(QueueAnswer.Taken taken) {
-    return taken.jobs().stream().map(StoreJobs::taken).toList();
+    return taken.jobs().stream().map(StoreJobs::toTakenJob).toList();
   }
 
-  static TakenJob taken(QueuedJob job) {
+  static TakenJob toTakenJob(QueuedJob job) {
     Receipt receipt = new Receipt(job.number(), job.taken());
     return new TakenJob(receipt, job.id(), job.attempts(), job.attemptsMax(), job.body());
   }
@@ -162,7 +162,7 @@ final class StoreJobs implements JobPort {
   @Override
   public Polled ackAndPoll(String queue, Receipt receipt, Duration visibility) {
     QueueCommand.Take take = new QueueCommand.Take(queue, 1, NANOSECONDS.convert(visibility));
-    if (!combines) {
+    if (!supportsAckAndTake) {
       // Send two commands back to back. They are applied in order, and can share a commit.
       CompletableFuture<Boolean> acked = ack(queue, receipt);
       return new Polled(
@@ -171,14 +171,14 @@ final class StoreJobs implements JobPort {
               ? CompletableFuture.completedFuture(List.of())
               : poll(take));
     }
-    var both = submit(new AckAndTake(take, receipt.job(), receipt.taken(), needsAudit));
-    // If the acknowledgement was ignored, send it separately. That happens if a client has failed
-    // over to an older agent, or to a store restored from an older backup.
+    var reply = submit(new AckAndTake(take, receipt.job(), receipt.taken(), needsAudit));
+    // An older store executes only the take, so the acknowledgement must be sent again separately.
+    // A client can reach such a store after a failover, or after an older backup was restored.
     return new Polled(
-        both.thenCompose(
+        reply.thenCompose(
             answer ->
                 answer.combines() ? CompletableFuture.completedFuture(true) : ack(queue, receipt)),
-        both.thenApply(answer -> jobs(answer.taken())));
+        reply.thenApply(answer -> jobs(answer.taken())));
   }
 
   private CompletableFuture<List<TakenJob>> poll(QueueCommand.Take take) {
@@ -191,7 +191,7 @@ final class StoreJobs implements JobPort {
         .take(command)
         .thenApply(
             answer -> {
-              combines = answer.combines();
+              supportsAckAndTake = answer.combines();
               return answer;
             });
   }
@@ -211,12 +211,13 @@ final class StoreJobs implements JobPort {
     }
     String text = FailureText.bounded(failure);
     var fail = new QueueCommand.Fail(queue, receipt.job(), receipt.taken(), nanos, text);
+    // If the store is too old or too full to record the failure text, release the job without it.
     return held(calls.change(fail))
         .exceptionallyCompose(
-            refusal ->
-                QueueCalls.isUnsupported(refusal) || ErrorCode.of(refusal) == ErrorCode.STORE_FULL
+            error ->
+                QueueCalls.isUnsupported(error) || ErrorCode.of(error) == ErrorCode.STORE_FULL
                     ? release(queue, receipt, delay, null)
-                    : CompletableFuture.failedFuture(refusal));
+                    : CompletableFuture.failedFuture(error));
   }
 
   /// Releases a job without counting the attempt. If the store is too old to support that, the job

@@ -58,14 +58,14 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public void putIn(TextTransaction transaction, T job, JobOptions options) throws GroupFailed {
-    warnIfOwnId(options);
+    warnIfSameIdAsCurrentJob(options);
     byte[] command = QueueMessages.COMMANDS.encode(Queues.put(name, encode(job), options));
     OptimisticTransaction.stepsOf(transaction).add(QueueMachine.NAME, command);
   }
 
   @Override
   public CompletableFuture<QueueAnswer.Added> add(T job, JobOptions options) {
-    warnIfOwnId(options);
+    warnIfSameIdAsCurrentJob(options);
     try {
       return queues.port().put(name, encode(job), options);
     } catch (GroupFailed e) {
@@ -76,10 +76,10 @@ public final class StoredQueue<T> extends JobQueue<T> {
   /// Warns once if a handler enqueues a job with the same ID as the job that it is handling. The
   /// new job is dropped as a duplicate. This is not an error, because it may be intended: a crawler
   /// may find a page that links to itself.
-  private void warnIfOwnId(JobOptions options) {
+  private void warnIfSameIdAsCurrentJob(JobOptions options) {
     HeldJob<?> currentJob = CURRENT_JOB.get();
     if (currentJob != null
-        && currentJob.isRepeatedBy(name, options.id())
+        && currentJob.hasSameId(name, options.id())
         && !warned.getAndSet(true)) {
       LOG.warn(
           "{} enqueues a job with its own ID, which is skipped as a duplicate; use Job.continueIn"
@@ -153,7 +153,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public CompletableFuture<Boolean> extend(String receipt, Duration time) {
-    return ofReceipt(receipt, attempt -> queues.port().extend(name, attempt, time));
+    return withParsedReceipt(receipt, attempt -> queues.port().extend(name, attempt, time));
   }
 
   @Override
@@ -235,7 +235,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
     try {
       body = payloads.encodeFor(job, type, QueueMachine.BODY_BYTES_MAX);
     } catch (IOException e) {
-      throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, "the job cannot be put: " + e.getMessage());
+      throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, "cannot encode the job: " + e.getMessage());
     }
     if (body.length > QueueMachine.BODY_BYTES_MAX) {
       throw new GroupFailed(
@@ -253,13 +253,15 @@ public final class StoredQueue<T> extends JobQueue<T> {
     return queues.attempts();
   }
 
+  /// Runs an acknowledge or release call. The call is tracked, so that the worker does not mistake
+  /// the ended attempt for a lost job.
   private CompletableFuture<Boolean> end(
       String receipt, Function<Receipt, CompletableFuture<Boolean>> call) {
-    return ofReceipt(
+    return withParsedReceipt(
         receipt, attempt -> attempts().end(attempt, () -> call.apply(attempt), held -> held));
   }
 
-  private static CompletableFuture<Boolean> ofReceipt(
+  private static CompletableFuture<Boolean> withParsedReceipt(
       String receipt, Function<Receipt, CompletableFuture<Boolean>> call) {
     return Receipt.parse(receipt)
         .map(call)

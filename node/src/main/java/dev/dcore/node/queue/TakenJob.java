@@ -5,7 +5,7 @@ package dev.dcore.node.queue;
 /// @param id the job's deduplication id, or empty
 /// @param attempt the number of this attempt, from 1
 /// @param attempts the maximum number of attempts
-@SuppressWarnings("ArrayRecordComponent") // The body is only passed on.
+@SuppressWarnings("ArrayRecordComponent") // The body is never compared or hashed.
 public record TakenJob(Receipt receipt, String id, int attempt, int attempts, byte[] body) {
   /// Describes the job for log messages.
   public String in(String queue) {

@@ -25,7 +25,8 @@ public final class Worker<X extends Exception> {
   /// The duration of an idle worker's long poll: half of the longest wait that an agent allows.
   private static final Duration WAIT = Duration.ofSeconds(10);
 
-  /// The shortest visibility timeout. With less, an ordinary delay would stop every attempt.
+  /// The minimum visibility timeout. With a shorter one, normal latency would make extensions late,
+  /// and every attempt would be stopped.
   public static final Duration VISIBILITY_MIN = Duration.ofSeconds(1);
 
   /// How an attempt ended.
@@ -35,6 +36,8 @@ public final class Worker<X extends Exception> {
 
     record Done() implements Outcome {}
 
+    /// The work failed, and the attempt counts.
+    ///
     /// @param failure the text to store as the job's last failure
     record Failed(String failure) implements Outcome {}
 
@@ -53,9 +56,9 @@ public final class Worker<X extends Exception> {
     /// Stops a running job. [#run] must then return within [Worker#grace], and its result must be
     /// [Outcome#CUT_SHORT] unless the job is done. This method is called on another thread.
     ///
-    /// @param why the reason, worded so that it can follow the job's name in a message
+    /// @param reason the reason, worded so that it can follow the job's name in a message
     /// @return false if the job is not running. The worker may then call this method again
-    boolean stop(TakenJob job, String why);
+    boolean stop(TakenJob job, String reason);
 
     /// Returns whether the job's own code is in the middle of ending the attempt, for example by
     /// acknowledging the job. Must not block.
@@ -63,7 +66,7 @@ public final class Worker<X extends Exception> {
       return false;
     }
 
-    /// Whether no further job may begin.
+    /// Returns whether the runner is shutting down, in which case the worker starts no more jobs.
     default boolean isStopping() {
       return false;
     }
@@ -72,10 +75,10 @@ public final class Worker<X extends Exception> {
   /// A prefetch request for the next job. It is sent together with the previous job's
   /// acknowledgement.
   ///
-  /// @param askedNanos the time just before the request was sent
+  /// @param sentNanos the time just before the request was sent
   /// @param jobs the prefetched jobs. A failed request yields an empty list, and the worker then
   ///   falls back on an ordinary take
-  private record Poll(long askedNanos, CompletableFuture<List<TakenJob>> jobs) {}
+  private record Prefetch(long sentNanos, CompletableFuture<List<TakenJob>> jobs) {}
 
   private final JobPort port;
   private final String queue;
@@ -88,14 +91,16 @@ public final class Worker<X extends Exception> {
   private volatile @Nullable TakenJob running;
   private volatile @Nullable TakenJob unsettled;
 
-  // Confined to the worker's thread.
+  // This field and `prefetch` are confined to the worker's thread.
   private final UnreadableBackoff unreadable = new UnreadableBackoff();
-  private @Nullable Poll next;
+  private @Nullable Prefetch prefetch;
 
-  // Guarded by this, except that wasClosed() takes no lock.
+  // This field and `pollingThread` are guarded by `this`. Only wasClosed() reads without the lock.
   private volatile boolean closed;
   private @Nullable Thread pollingThread;
 
+  /// Creates a worker without starting it.
+  ///
   /// @param visibility the visibility timeout with which jobs are taken
   public Worker(JobPort port, String queue, Duration visibility, Runner<X> runner, Retry retry) {
     this.port = port;
@@ -119,24 +124,24 @@ public final class Worker<X extends Exception> {
   /// @throws DcoreException if the queue refuses the worker's requests as invalid
   public void run(@Nullable Duration idle) throws X, DcoreException, InterruptedException {
     try (timer) {
-      long last = scheduler.nanoTime();
+      long idleSinceNanos = scheduler.nanoTime();
       while (!isClosed()) {
-        long left = idle == null ? WAIT.toMillis() : idle.toMillis() - millisSince(last);
+        long remainingMillis = idle == null ? WAIT.toMillis() : idle.toMillis() - millisSince(idleSinceNanos);
         long requestNanos = scheduler.nanoTime();
-        List<TakenJob> taken = take(Duration.ofMillis(Math.clamp(left, 1, WAIT.toMillis())));
+        List<TakenJob> taken = take(Duration.ofMillis(Math.clamp(remainingMillis, 1, WAIT.toMillis())));
         // Exit only if a request that began after the idle limit found no job. The clock alone is
         // not enough, because jobs may have arrived while this process was paused.
-        if (taken.isEmpty() && left <= 0) {
+        if (taken.isEmpty() && remainingMillis <= 0) {
           return;
         }
         for (TakenJob job : taken) {
           work(job, requestNanos);
-          workOnPolled();
-          last = scheduler.nanoTime();
+          workOnPrefetched();
+          idleSinceNanos = scheduler.nanoTime();
         }
       }
     } finally {
-      giveBackPolled();
+      giveBackPrefetched();
       ended.countDown();
     }
   }
@@ -172,7 +177,7 @@ public final class Worker<X extends Exception> {
   public void abandon() throws DcoreException, InterruptedException {
     TakenJob job = running;
     if (job != null) {
-      end(() -> port.giveBack(queue, job.receipt(), visibility));
+      endAttempt(() -> port.giveBack(queue, job.receipt(), visibility));
     }
   }
 
@@ -193,6 +198,7 @@ public final class Worker<X extends Exception> {
     }
     try {
       List<TakenJob> taken = retry.run(() -> port.take(queue, 1, visibility, wait));
+      // Null means that the node or client has been closed.
       if (taken == null) {
         close();
         return List.of();
@@ -215,19 +221,19 @@ public final class Worker<X extends Exception> {
 
   /// Runs one job, and reports its outcome to the queue.
   ///
-  /// @param askedNanos the time just before the job was requested
-  private void work(TakenJob job, long askedNanos) throws X, DcoreException, InterruptedException {
+  /// @param sentNanos the time just before the job was requested
+  private void work(TakenJob job, long sentNanos) throws X, DcoreException, InterruptedException {
     unsettled = job;
     Receipt receipt = job.receipt();
     Outcome outcome = Outcome.CUT_SHORT;
     try (JobLease lease =
         new JobLease(
             () -> port.extend(queue, receipt, visibility),
-            why -> runner.stop(job, why),
+            reason -> runner.stop(job, reason),
             () -> runner.isEnding(job),
             visibility,
             scheduler,
-            askedNanos)) {
+            sentNanos)) {
       timer.watch(lease);
       if (lease.begin(this::isClosed)) {
         running = job;
@@ -236,11 +242,11 @@ public final class Worker<X extends Exception> {
     } finally {
       running = null;
       switch (outcome) {
-        case Outcome.Done _ -> end(() -> ackAndPoll(receipt));
+        case Outcome.Done _ -> endAttempt(() -> ackAndPoll(receipt));
         case Outcome.Failed(String failure) ->
-            end(() -> port.release(queue, receipt, Job.delayAfter(job.attempt()), failure));
+            endAttempt(() -> port.release(queue, receipt, Job.delayAfter(job.attempt()), failure));
         case Outcome.Unreadable(String failure) -> endUnreadable(job, failure);
-        case Outcome.CutShort _ -> end(() -> port.giveBack(queue, receipt, Duration.ZERO));
+        case Outcome.CutShort _ -> endAttempt(() -> port.giveBack(queue, receipt, Duration.ZERO));
       }
     }
     unsettled = null;
@@ -250,45 +256,47 @@ public final class Worker<X extends Exception> {
       throws DcoreException, InterruptedException {
     // For a while, an unreadable job's last attempt is not counted, so that the job survives until
     // an upgraded worker can take it.
-    if (unreadable.spares(job, scheduler.nanoTime())) {
-      end(() -> port.giveBack(queue, job.receipt(), UnreadableBackoff.DELAY_MIN));
+    if (unreadable.shouldWaiveAttempt(job, scheduler.nanoTime())) {
+      endAttempt(() -> port.giveBack(queue, job.receipt(), UnreadableBackoff.DELAY_MIN));
     } else {
-      end(() -> port.release(queue, job.receipt(), UnreadableBackoff.delayAfter(job), failure));
+      endAttempt(() -> port.release(queue, job.receipt(), UnreadableBackoff.delayAfter(job), failure));
     }
   }
 
   /// Acknowledges a job and prefetches the next. If the acknowledgement is retried, it does not
   /// prefetch again, so a worker holds at most one extra job.
   private CompletableFuture<Boolean> ackAndPoll(Receipt receipt) {
-    if (next != null || isClosed()) {
+    if (prefetch != null || isClosed()) {
       return port.ack(queue, receipt);
     }
     long requestNanos = scheduler.nanoTime();
     JobPort.Polled polled = port.ackAndPoll(queue, receipt, visibility);
-    next = new Poll(requestNanos, polled.jobs().exceptionally(_ -> List.of()));
+    prefetch = new Prefetch(requestNanos, polled.jobs().exceptionally(_ -> List.of()));
     return polled.acked().thenApply(_ -> true);
   }
 
   /// Processes prefetched jobs. This runs even after [#close], so that [#work] gives them back.
-  private void workOnPolled() throws X, DcoreException, InterruptedException {
-    for (Poll poll = next; poll != null; poll = next) {
-      next = null;
-      for (TakenJob job : poll.jobs().join()) {
-        work(job, poll.askedNanos());
+  private void workOnPrefetched() throws X, DcoreException, InterruptedException {
+    for (Prefetch pending = prefetch; pending != null; pending = prefetch) {
+      prefetch = null;
+      for (TakenJob job : pending.jobs().join()) {
+        work(job, pending.sentNanos());
       }
     }
   }
 
-  /// Gives back a prefetched job without waiting, after the worker has given up on an
-  /// acknowledgement. If this fails too, the visibility timeout frees the job.
-  private void giveBackPolled() {
-    if (next != null) {
-      var _ = next.jobs().thenCompose(jobs -> Queues.giveBack(port, queue, jobs));
+  /// Returns a prefetched job to the queue, without waiting for the reply. Such a job is left over
+  /// if the worker exits because an acknowledgement failed. If this call fails too, the visibility
+  /// timeout frees the job.
+  private void giveBackPrefetched() {
+    if (prefetch != null) {
+      var _ = prefetch.jobs().thenCompose(jobs -> Queues.giveBack(port, queue, jobs));
     }
   }
 
-  /// Ends an attempt, with retries. This has no effect if the work has already ended it.
-  private void end(Supplier<CompletableFuture<Boolean>> call)
+  /// Sends the call that ends an attempt, with retries. The call has no effect if the job's own
+  /// code has already acknowledged or released the job.
+  private void endAttempt(Supplier<CompletableFuture<Boolean>> call)
       throws DcoreException, InterruptedException {
     var _ = retry.run(() -> Failures.join(call.get()));
   }

@@ -32,21 +32,21 @@ final class OwnCopies {
   static final String WRITE = "dcore-edits";
   static final String DELETIONS = "dcore-deletions";
 
-  /// The request for edits that delete keys. It is separate from [#WRITE] because release 0.2 would
-  /// misread a deletion as a write of an empty value.
+  /// The message name for edits that delete keys. It is separate from [#WRITE] because release 0.2
+  /// would misread a deletion as a write of an empty value.
   static final String DELETE = "dcore-deleting-edits";
 
-  private static final String SHARED = "it shares its keys with other members";
+  private static final String SHARED_STORE_ERROR = "the member uses a shared store";
   private static final int KEYS_MAX = 1_000;
 
   /// Estimated overhead per key in a message, in bytes.
-  private static final int KEY_BYTES = 100;
+  private static final int KEY_OVERHEAD_BYTES = 100;
 
   /// A request for one page of keys.
   ///
   /// @param after the last key of the previous page, or empty for the first page
   /// @param bytesMax the page's maximum size. A page with a single key may exceed it
-  record Question(byte[] prefix, byte[] after, int bytesMax) {}
+  record ReadRequest(byte[] prefix, byte[] after, int bytesMax) {}
 
   record Edits(List<Edit> edits) {}
 
@@ -55,14 +55,13 @@ final class OwnCopies {
   /// The deletion times of the requested [Keys], in the same order.
   ///
   /// @param millis for each key, the time of its confirmed deletion, or 0 if there is none
-  /// @param doubtfulMillis for each key, the time at which it may have been deleted, or 0 if there
-  ///   is no such time
+  /// @param doubtfulMillis for each key, the time of an unconfirmed deletion, or 0 if there is none
   record Deletions(List<Long> millis, List<Long> doubtfulMillis) {}
 
   /// The reply to a list of edits.
   ///
   /// @param failures for each edit, the reason why it failed, or an empty string if it succeeded
-  record Done(List<String> failures) {}
+  record EditResults(List<String> failures) {}
 
   private final StoreFeature store;
   private final KeyTimes times;
@@ -71,7 +70,7 @@ final class OwnCopies {
     this.store = store;
     this.times = store.ownWrites().times();
     JsonRecords json = JsonRecords.MESSAGES;
-    messages.onUnordered(READ, (body, _) -> json.encode(read(json.decode(body, Question.class))));
+    messages.onUnordered(READ, (body, _) -> json.encode(read(json.decode(body, ReadRequest.class))));
     for (String name : List.of(WRITE, DELETE)) {
       messages.onUnordered(name, (body, _) -> json.encode(write(json.decode(body, Edits.class))));
     }
@@ -80,12 +79,12 @@ final class OwnCopies {
   }
 
   static int bytes(byte[] key, byte[] value) {
-    return KEY_BYTES + key.length + value.length;
+    return KEY_OVERHEAD_BYTES + key.length + value.length;
   }
 
-  private Copies read(Question request) throws InterruptedException {
+  private Copies read(ReadRequest request) throws InterruptedException {
     if (store.sharesKeyValues()) {
-      return new Copies(List.of(), false, SHARED);
+      return new Copies(List.of(), false, SHARED_STORE_ERROR);
     }
     if (store.replica().isEmpty()) {
       return new Copies(List.of(), false, ""); // A read must not create a store.
@@ -118,11 +117,11 @@ final class OwnCopies {
 
   private Deletions deletions(Keys request) throws IOException, InterruptedException {
     if (store.sharesKeyValues()) {
-      throw new IllegalStateException(SHARED);
+      throw new IllegalStateException(SHARED_STORE_ERROR);
     }
     if (store.replica().isEmpty()) {
-      List<Long> never = Collections.nCopies(request.keys().size(), 0L);
-      return new Deletions(never, never);
+      List<Long> zeros = Collections.nCopies(request.keys().size(), 0L);
+      return new Deletions(zeros, zeros);
     }
     List<Long> millis = new ArrayList<>();
     try (StateView state = store.homeReplica().snapshot()) {
@@ -134,9 +133,9 @@ final class OwnCopies {
     return new Deletions(millis, store.ownWrites().deletions().millis(request.keys()));
   }
 
-  private Done write(Edits request) {
+  private EditResults write(Edits request) {
     if (store.sharesKeyValues()) {
-      throw new IllegalStateException(SHARED);
+      throw new IllegalStateException(SHARED_STORE_ERROR);
     }
     List<CompletableFuture<Refusal>> pending = new ArrayList<>();
     for (Edit edit : request.edits()) {
@@ -146,7 +145,7 @@ final class OwnCopies {
               .transact(edit.mutation())
               .handle((decided, failure) -> outcome(edit, decided, failure)));
     }
-    return new Done(pending.stream().map(each -> each.join().sentence()).toList());
+    return new EditResults(pending.stream().map(each -> each.join().sentence()).toList());
   }
 
   private Refusal outcome(
@@ -158,10 +157,10 @@ final class OwnCopies {
               ErrorCode.of(failure), String.valueOf(Failures.causeOf(failure).getMessage()));
     }
     if (!decided.succeeded()) {
-      return new Refusal(ErrorCode.CONFLICT, "it was changed concurrently");
+      return new Refusal(ErrorCode.CONFLICT, "the key was changed concurrently");
     }
-    // Keep the original write time, because copying a value does not make it newer. A deletion
-    // carries its time negated.
+    // Keep the original write time, because copying a value does not make it newer. An edit marks a
+    // deletion with a negative timestamp, so use the absolute value.
     times.written(decided.revision(), Math.abs(edit.writtenMillis()));
     return Refusal.NONE;
   }

@@ -38,6 +38,7 @@ public final class ReconciliationApi {
 
   private ReconciliationApi() {}
 
+  /// A request to compare one page of keys. `rule` decides how differing copies are merged.
   public record Reconcile(
       @Param("Only keys with this prefix.") byte @Nullable [] prefix,
       @Param("The `next` value of the previous response.") byte @Nullable [] after,
@@ -53,8 +54,8 @@ public final class ReconciliationApi {
   public record Comparison(
       @Field("The keys that differ.") List<Difference> keys,
       @Field("The number of keys that are the same on all agents.") long agreed,
-      @Field("Why agents could not be queried, by agent name.") Map<String, String> silent,
-      @Field(value = "Empty on the last page.", encoding = "nextEncoding") byte[] next) {
+      @Field("The error for each agent that could not be queried, by agent name.") Map<String, String> silent,
+      @Field(value = "The cursor for the next page. It is empty on the last page.", encoding = "nextEncoding") byte[] next) {
     static Comparison of(Reconciled step) {
       return new Comparison(
           step.decisions().stream().map(each -> Difference.of(each, step.failures())).toList(),
@@ -64,11 +65,12 @@ public final class ReconciliationApi {
     }
   }
 
+  /// A key whose copies differ between agents.
   public record Difference(
       @Field(encoding = "keyEncoding") byte[] key,
       List<KeyCopy> copies,
       @Field(
-              value = "Why the key is not merged. If set, the fields after it are absent.",
+              value = "Why the key is not merged. If set, the merge result is absent.",
               optional = true)
           String refusal,
       @Field(flat = true) @Nullable Merged merged) {
@@ -94,15 +96,16 @@ public final class ReconciliationApi {
     }
   }
 
+  /// The result of merging the copies of one key.
   public record Merged(
       byte[] value,
-      @Field(value = "Whether the key is deleted instead.", since = "0.3") boolean deleted,
+      @Field(value = "Whether the merge deletes the key.", since = "0.3") boolean deleted,
       @Field("The agents that receive the result, or would receive it.") List<String> members,
-      @Field("Why other agents did not receive the result, by agent name.")
+      @Field("The error for each agent that did not receive the result, by agent name.")
           Map<String, String> failures) {
-    static Merged of(Decision decision, List<Reconciled.Failure> all) {
+    static Merged of(Decision decision, List<Reconciled.Failure> allFailures) {
       Map<String, String> failures = new LinkedHashMap<>();
-      for (Reconciled.Failure each : all) {
+      for (Reconciled.Failure each : allFailures) {
         if (Arrays.equals(each.key(), decision.key())) {
           failures.put(each.member(), each.reason());
         }

@@ -60,20 +60,20 @@ public final class ReconciliationFeature implements Feature, Served {
 
   @Override
   public void serve(Server server) {
-    server.serve(ReconciliationApi.PREVIEW, (asked, request) -> answer(asked, request, false));
-    server.serve(ReconciliationApi.MERGE, (asked, request) -> answer(asked, request, true));
+    server.serve(ReconciliationApi.PREVIEW, (params, request) -> handle(params, request, false));
+    server.serve(ReconciliationApi.MERGE, (params, request) -> handle(params, request, true));
   }
 
-  private Step answer(Reconcile asked, Request request, boolean write)
+  private Step handle(Reconcile params, Request request, boolean write)
       throws RequestRefused, InterruptedException {
     if (store.sharesKeyValues()) {
       return new Step(store.origin(), null);
     }
     request.expectAnswer(Reconciled.STEP_BYTES);
-    byte[] prefix = Objects.requireNonNullElse(asked.prefix(), new byte[0]);
-    byte[] after = Objects.requireNonNullElse(asked.after(), new byte[0]);
+    byte[] prefix = Objects.requireNonNullElse(params.prefix(), new byte[0]);
+    byte[] after = Objects.requireNonNullElse(params.after(), new byte[0]);
     return new Step(
-        store.origin(), Comparison.of(Routes.await(step(prefix, after, asked.rule(), write))));
+        store.origin(), Comparison.of(Routes.await(step(prefix, after, params.rule(), write))));
   }
 
   /// Reconciles one page of keys.
@@ -86,31 +86,31 @@ public final class ReconciliationFeature implements Feature, Served {
           new IllegalStateException("all agents share one store, so nothing can diverge"));
     }
     return CompletableFuture.supplyAsync(
-        () -> stepNow(prefix, after, rule, write), context.scheduler());
+        () -> reconcilePage(prefix, after, rule, write), context.scheduler());
   }
 
-  private Reconciled stepNow(byte[] prefix, byte[] after, Rule rule, boolean write) {
+  private Reconciled reconcilePage(byte[] prefix, byte[] after, Rule rule, boolean write) {
     Map<String, String> skippedMembers = new TreeMap<>();
-    Map<String, String> ids = new TreeMap<>();
+    Map<String, String> idsByName = new TreeMap<>();
     for (Member member : context.members()) {
       if (member.state().participates()) {
         // Several members can temporarily have the same name, so list duplicates under their ids.
         String id = member.id().toString();
-        ids.put(ids.containsKey(member.name()) ? id : member.name(), id);
+        idsByName.put(idsByName.containsKey(member.name()) ? id : member.name(), id);
       } else if (member.state() == MemberState.DEAD) {
         skippedMembers.put(member.name(), "it is dead");
       }
     }
-    OwnCopies.Question question =
-        new OwnCopies.Question(
-            prefix, after, Math.min(MESSAGE_BYTES_MAX, Reconciled.STEP_BYTES / ids.size()));
-    Map<String, CompletableFuture<Copies>> asked = new TreeMap<>();
-    ids.forEach((name, id) -> asked.put(name, ask(id, OwnCopies.READ, question, Copies.class)));
+    OwnCopies.ReadRequest request =
+        new OwnCopies.ReadRequest(
+            prefix, after, Math.min(MESSAGE_BYTES_MAX, Reconciled.STEP_BYTES / idsByName.size()));
+    Map<String, CompletableFuture<Copies>> repliesByMember = new TreeMap<>();
+    idsByName.forEach((name, id) -> repliesByMember.put(name, callMember(id, OwnCopies.READ, request, Copies.class)));
     SortedMap<String, Copies> copies = new TreeMap<>();
-    asked.forEach(
-        (name, answer) -> {
+    repliesByMember.forEach(
+        (name, reply) -> {
           try {
-            Copies page = answer.join();
+            Copies page = reply.join();
             if (page.refusal().isEmpty()) {
               copies.put(name, page);
             } else {
@@ -121,33 +121,33 @@ public final class ReconciliationFeature implements Feature, Served {
           }
         });
     Reconciliation plan = Reconciliation.of(copies, rule);
-    ids.keySet().retainAll(copies.keySet());
-    List<Decision> decisions = withDeletions(plan.decisions(), ids);
-    List<Reconciled.Failure> failures = write ? write(decisions, ids) : List.of();
+    idsByName.keySet().retainAll(copies.keySet());
+    List<Decision> decisions = withDeletions(plan.decisions(), idsByName);
+    List<Reconciled.Failure> failures = write ? write(decisions, idsByName) : List.of();
     return new Reconciled(decisions, plan.agreed(), plan.next(), skippedMembers, failures);
   }
 
   /// Updates the decisions to account for deletions. A member that lacks a key may have deleted it
   /// or may never have had it, so each member is asked about its missing keys.
-  private List<Decision> withDeletions(List<Decision> decisions, Map<String, String> ids) {
-    Map<String, CompletableFuture<Map<byte[], Deletion>>> asked = new TreeMap<>();
-    ids.forEach((name, id) -> asked.put(name, deletions(id, lacking(name, decisions))));
-    return decisions.stream().map(decision -> withDeletions(decision, asked)).toList();
+  private List<Decision> withDeletions(List<Decision> decisions, Map<String, String> idsByName) {
+    Map<String, CompletableFuture<Map<byte[], Deletion>>> repliesByMember = new TreeMap<>();
+    idsByName.forEach((name, id) -> repliesByMember.put(name, deletions(id, keysMissingOn(name, decisions))));
+    return decisions.stream().map(decision -> withDeletions(decision, repliesByMember)).toList();
   }
 
-  /// One key's entry in [OwnCopies.Deletions].
+  /// What one member knows about the deletion of one key.
   ///
-  /// @param millis when the key is known to have been deleted, or 0
-  /// @param doubtfulMillis when the key may have been deleted, or 0
-  private record Deletion(long millis, long doubtfulMillis) {
+  /// @param confirmedMillis the time of a confirmed deletion, or 0 if there is none
+  /// @param doubtfulMillis the time of an unconfirmed deletion, or 0 if there is none
+  private record Deletion(long confirmedMillis, long doubtfulMillis) {
     static final Deletion NONE = new Deletion(0, 0);
   }
 
   private static Decision withDeletions(
-      Decision decision, Map<String, CompletableFuture<Map<byte[], Deletion>>> asked) {
-    long millis = 0;
-    String doubt = "";
-    for (var each : asked.entrySet()) {
+      Decision decision, Map<String, CompletableFuture<Map<byte[], Deletion>>> repliesByMember) {
+    long confirmedMillis = 0;
+    String ambiguity = "";
+    for (var each : repliesByMember.entrySet()) {
       String member = each.getKey();
       if (decision.copies().containsKey(member)) {
         continue;
@@ -156,24 +156,26 @@ public final class ReconciliationFeature implements Feature, Served {
       try {
         deletion = each.getValue().join().getOrDefault(decision.key(), Deletion.NONE);
       } catch (CompletionException e) {
-        String why = Failures.lineOf(Failures.causeOf(e));
-        return refused(decision, member + " does not say whether it has deleted it: " + why);
+        String reason = Failures.lineOf(Failures.causeOf(e));
+        return skipKey(decision, "cannot ask " + member + " whether it deleted the key: " + reason);
       }
-      millis = Math.max(millis, deletion.millis());
+      confirmedMillis = Math.max(confirmedMillis, deletion.confirmedMillis());
+      // If an unconfirmed deletion would win over the remaining copies, leave the choice to the
+      // user, unless a confirmed deletion wins anyway.
       if (decision.deletedAt(deletion.doubtfulMillis()).deletes()) {
-        doubt =
-            member + " may have deleted it since: delete it on the other agents, or write it again";
+        ambiguity =
+            member + " may have deleted the key; delete it on the other agents, or write it again";
       }
     }
-    Decision decided = decision.deletedAt(millis);
-    return doubt.isEmpty() || decided.deletes() ? decided : refused(decision, doubt);
+    Decision decided = decision.deletedAt(confirmedMillis);
+    return ambiguity.isEmpty() || decided.deletes() ? decided : skipKey(decision, ambiguity);
   }
 
-  private static Decision refused(Decision decision, String why) {
-    return new Decision(decision.key(), decision.copies(), new byte[0], why, new TreeMap<>());
+  private static Decision skipKey(Decision decision, String reason) {
+    return new Decision(decision.key(), decision.copies(), new byte[0], reason, new TreeMap<>());
   }
 
-  private static List<byte[]> lacking(String member, List<Decision> decisions) {
+  private static List<byte[]> keysMissingOn(String member, List<Decision> decisions) {
     return decisions.stream()
         .filter(each -> !each.copies().containsKey(member))
         .map(Decision::key)
@@ -187,7 +189,7 @@ public final class ReconciliationFeature implements Feature, Served {
     if (keys.isEmpty()) {
       return CompletableFuture.completedFuture(times);
     }
-    return ask(id, OwnCopies.DELETIONS, new OwnCopies.Keys(keys), OwnCopies.Deletions.class)
+    return callMember(id, OwnCopies.DELETIONS, new OwnCopies.Keys(keys), OwnCopies.Deletions.class)
         .handle(
             (found, failure) -> {
               if (failure == null) {
@@ -203,7 +205,7 @@ public final class ReconciliationFeature implements Feature, Served {
             });
   }
 
-  private List<Reconciled.Failure> write(List<Decision> decisions, Map<String, String> ids) {
+  private List<Reconciled.Failure> write(List<Decision> decisions, Map<String, String> idsByName) {
     Map<String, List<Edit>> edits = new TreeMap<>();
     for (Decision decision : decisions) {
       decision
@@ -212,10 +214,10 @@ public final class ReconciliationFeature implements Feature, Served {
     }
     List<CompletableFuture<List<Reconciled.Failure>>> pending = new ArrayList<>();
     edits.forEach(
-        (name, all) -> {
-          String id = ids.getOrDefault(name, name);
+        (name, memberEdits) -> {
+          String id = idsByName.getOrDefault(name, name);
           for (List<Edit> sameKind :
-              all.stream().collect(Collectors.partitioningBy(Edit::deletes)).values()) {
+              memberEdits.stream().collect(Collectors.partitioningBy(Edit::deletes)).values()) {
             pending.add(
                 CompletableFuture.supplyAsync(
                     () -> write(name, id, sameKind), context.scheduler()));
@@ -242,10 +244,10 @@ public final class ReconciliationFeature implements Feature, Served {
       List<String> outcomes;
       try {
         outcomes =
-            ask(id, request, new OwnCopies.Edits(batch), OwnCopies.Done.class).join().failures();
+            callMember(id, request, new OwnCopies.Edits(batch), OwnCopies.EditResults.class).join().failures();
       } catch (CompletionException e) {
-        String why = String.valueOf(Failures.causeOf(e).getMessage());
-        outcomes = batch.stream().map(_ -> why).toList();
+        String reason = String.valueOf(Failures.causeOf(e).getMessage());
+        outcomes = batch.stream().map(_ -> reason).toList();
       }
       for (int i = 0; i < batch.size(); i++) {
         if (!outcomes.get(i).isEmpty()) {
@@ -261,14 +263,14 @@ public final class ReconciliationFeature implements Feature, Served {
     return OwnCopies.bytes(edit.key(), edit.value());
   }
 
-  private <T> CompletableFuture<T> ask(String id, String name, Object question, Class<T> type) {
+  private <T> CompletableFuture<T> callMember(String id, String name, Object request, Class<T> type) {
     try {
       return messages
-          .request(id, name, JsonRecords.MESSAGES.encode(question), byte[].class, TIMEOUT)
+          .request(id, name, JsonRecords.MESSAGES.encode(request), byte[].class, TIMEOUT)
           .thenApply(
-              answer -> {
+              reply -> {
                 try {
-                  return JsonRecords.MESSAGES.decode(answer, type);
+                  return JsonRecords.MESSAGES.decode(reply, type);
                 } catch (IOException e) {
                   throw new CompletionException(e);
                 }

@@ -21,10 +21,11 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the agent for a one-off call, such as that of a CLI command. A long-lived client learns
-/// from its earlier calls which agent works (see [Failover]). A command has no such history, and
-/// must not risk sending its only write to a frozen agent. So it first probes (*greets*) the agents
-/// with a status request. Not thread-safe.
+/// Chooses the agent (server) for a one-off call, such as a CLI command. Not thread-safe.
+///
+/// A long-lived client learns from its earlier calls which agent works (see [Failover]). A command
+/// has no such history, and must not risk sending its only write to a frozen agent. This class
+/// therefore probes the agents with a status request first.
 ///
 /// An agent counts as *outside* the cluster if it is leaving, and therefore refuses writes, or if
 /// the cluster has locked it out. Such an agent is chosen only if no other agent responds.
@@ -39,7 +40,7 @@ public final class AgentChoice {
 
   /// The timeout when no other agent is left to try. It is long because a busy machine can delay a
   /// healthy agent for seconds.
-  private static final Duration LAST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration LAST_RESORT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int UNAUTHORIZED = 401;
 
@@ -52,15 +53,15 @@ public final class AgentChoice {
   }
 
   /// The agents on which the current call has already failed.
-  private final Set<Address> passedOver = new HashSet<>();
+  private final Set<Address> failedAgents = new HashSet<>();
 
   /// Requests an agent's status with a long timeout. Use it when there is no other agent to fall
   /// back on.
   public static AgentStatus greet(AdminClient agent) throws IOException {
-    return greet(agent, LAST_TIMEOUT);
+    return probe(agent, LAST_RESORT_TIMEOUT);
   }
 
-  private static AgentStatus greet(AdminClient agent, Duration timeout) throws IOException {
+  private static AgentStatus probe(AdminClient agent, Duration timeout) throws IOException {
     return Caller.of(agent.within(timeout)).call(MembersApi.STATUS);
   }
 
@@ -75,7 +76,7 @@ public final class AgentChoice {
         (a, b) -> Boolean.compare(a.name().equals(lastChoice), b.name().equals(lastChoice)));
     AdminClient outside = null;
     for (AdminClient agent : inOrder) {
-      AgentStatus status = greetLocal(agent, LOCAL_TIMEOUT);
+      AgentStatus status = probeLocal(agent, LOCAL_TIMEOUT);
       if (status != null && status.isOutside()) {
         outside = agent;
       } else if (status != null) {
@@ -86,14 +87,14 @@ public final class AgentChoice {
       return Optional.ofNullable(outside);
     }
     AdminClient first = inOrder.getFirst();
-    return greetLocal(first, LAST_TIMEOUT) == null ? Optional.empty() : Optional.of(first);
+    return probeLocal(first, LAST_RESORT_TIMEOUT) == null ? Optional.empty() : Optional.of(first);
   }
 
-  /// @return null if the agent does not answer
-  private static @Nullable AgentStatus greetLocal(AdminClient agent, Duration timeout)
+  /// Probes an agent on this machine. Returns its status, or null if it does not respond.
+  private static @Nullable AgentStatus probeLocal(AdminClient agent, Duration timeout)
       throws Refused {
     try {
-      return greet(agent, timeout);
+      return probe(agent, timeout);
     } catch (IOException e) {
       if (e instanceof Refused refused && refused.status() == UNAUTHORIZED) {
         throw new Refused(
@@ -111,7 +112,7 @@ public final class AgentChoice {
   public Optional<AdminClient> amongListed(
       List<AdminClient> agents, String lastChoice, BiConsumer<AdminClient, IOException> onFailure) {
     List<AdminClient> candidates =
-        agents.stream().filter(agent -> !passedOver.contains(agent.address())).toList();
+        agents.stream().filter(agent -> !failedAgents.contains(agent.address())).toList();
     List<AdminClient> slow = new ArrayList<>();
     BiConsumer<AdminClient, IOException> noteSlow =
         (agent, failure) -> {
@@ -121,7 +122,7 @@ public final class AgentChoice {
         };
     Optional<AdminClient> best =
         best(candidates, lastChoice, LISTED_TIMEOUT, onFailure.andThen(noteSlow));
-    return best.isPresent() ? best : best(slow, lastChoice, LAST_TIMEOUT, onFailure);
+    return best.isPresent() ? best : best(slow, lastChoice, LAST_RESORT_TIMEOUT, onFailure);
   }
 
   private static Optional<AdminClient> best(
@@ -132,7 +133,7 @@ public final class AgentChoice {
     Map<Rank, AdminClient> first = new EnumMap<>(Rank.class);
     for (AdminClient agent : agents) {
       try {
-        first.putIfAbsent(rank(agent, greet(agent, timeout), lastChoice), agent);
+        first.putIfAbsent(rank(agent, probe(agent, timeout), lastChoice), agent);
       } catch (IOException e) {
         onFailure.accept(agent, e);
       }
@@ -160,15 +161,15 @@ public final class AgentChoice {
 
   /// Records that the current call has failed on an agent, so that a retry skips that agent.
   ///
-  /// @return whether to retry on another agent. That requires that the call had no effect or is
-  ///   idempotent, and that it had not already failed on this agent
+  /// @return true if the caller should retry on another agent. A retry is safe only if the call had
+  ///   no effect or is idempotent. A second failure on the same agent also ends the retries
   public boolean passOver(AdminClient agent, ErrorCode failure, boolean idempotent) {
     boolean safe = failure == ErrorCode.UNAVAILABLE || (idempotent && failure.indeterminate());
-    return safe && passedOver.add(agent.address());
+    return safe && failedAgents.add(agent.address());
   }
 
   /// Ends the current call, so that the next may go to any agent.
   public void endCall() {
-    passedOver.clear();
+    failedAgents.clear();
   }
 }

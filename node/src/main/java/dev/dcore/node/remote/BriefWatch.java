@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// A client-side watch that is expected to end after a few updates, for example while the client
 /// waits for a lock. Thread-safe.
 ///
-/// It fetches the first updates by long polling over the existing [CallPipeline]. A stream would
-/// need a new connection, and opening one takes several times as long as handing over a lock. The
-/// watch switches to a stream when a poll returns nothing, or after [#CALLS_MAX] polls.
+/// A normal watch streams its updates over a new connection, and opening that connection takes
+/// several times as long as a lock handover. This watch avoids the cost by long polling over the
+/// existing [CallPipeline]. It switches to a stream when a poll returns nothing, or after
+/// [#CALLS_MAX] polls.
 final class BriefWatch implements KvStore.Batches<KvUpdate> {
   /// How long the agent holds a poll open. The time is short because failover and graceful shutdown
   /// wait for open polls. A longer poll would also gain little: compared with a wait of this
@@ -41,8 +42,8 @@ final class BriefWatch implements KvStore.Batches<KvUpdate> {
 
   // The watch request for the next poll, which starts at the first undelivered revision. This field
   // and those below are guarded by this.
-  private KvWatch remaining;
-  private int callsLeft = CALLS_MAX;
+  private KvWatch nextRequest;
+  private int pollsLeft = CALLS_MAX;
   private boolean ended;
   private @Nullable CompletableFuture<KvStore.Batches<KvUpdate>> stream;
 
@@ -56,7 +57,7 @@ final class BriefWatch implements KvStore.Batches<KvUpdate> {
       Function<byte[], CompletableFuture<byte[]>> call,
       Function<KvWatch, CompletableFuture<KvStore.Batches<KvUpdate>>> open) {
     this.position = watch.from() - 1;
-    this.remaining = watch;
+    this.nextRequest = watch;
     this.call = call;
     this.open = open;
   }
@@ -71,14 +72,14 @@ final class BriefWatch implements KvStore.Batches<KvUpdate> {
     return scheduler
         .timeout(opened.thenCompose(KvStore.Batches::next), WAIT)
         .handle(
-            (notices, failure) -> {
+            (updates, failure) -> {
               var _ = opened.thenAccept(KvStore.Batches::end);
               // On a failure or revoked access, return no update. The client then opens a stream,
               // and gets the error from the stream if the problem persists.
               return failure != null || !pass.isValid(scheduler)
                   ? NO_UPDATE
-                  : notices.stream()
-                      .flatMap(each -> Stream.ofNullable(keys.allowed(each)))
+                  : updates.stream()
+                      .flatMap(update -> Stream.ofNullable(keys.allowed(update)))
                       .findFirst()
                       .map(WatchMessages.UPDATES::encode)
                       .orElse(NO_UPDATE);
@@ -95,14 +96,14 @@ final class BriefWatch implements KvStore.Batches<KvUpdate> {
     if (ended) {
       return CompletableFuture.failedFuture(new IllegalStateException("the watch has ended"));
     }
-    if (callsLeft > 0) {
-      callsLeft--;
-      return call.apply(WatchMessages.WATCHES.encode(remaining))
+    if (pollsLeft > 0) {
+      pollsLeft--;
+      return call.apply(WatchMessages.WATCHES.encode(nextRequest))
           .exceptionally(_ -> NO_UPDATE)
           .thenCompose(this::onReply);
     }
     if (stream == null) {
-      stream = open.apply(remaining);
+      stream = open.apply(nextRequest);
     }
     return stream.thenCompose(KvStore.Batches::next);
   }
@@ -112,16 +113,16 @@ final class BriefWatch implements KvStore.Batches<KvUpdate> {
       return switchToStream();
     }
     try {
-      KvUpdate notice = WatchMessages.UPDATES.decode(reply);
-      remaining = new KvWatch(remaining.range(), notice.revision() + 1);
-      return CompletableFuture.completedFuture(List.of(notice));
+      KvUpdate update = WatchMessages.UPDATES.decode(reply);
+      nextRequest = new KvWatch(nextRequest.range(), update.revision() + 1);
+      return CompletableFuture.completedFuture(List.of(update));
     } catch (MalformedFrame _) {
       return switchToStream();
     }
   }
 
   private CompletableFuture<List<KvUpdate>> switchToStream() {
-    callsLeft = 0;
+    pollsLeft = 0;
     return next();
   }
 

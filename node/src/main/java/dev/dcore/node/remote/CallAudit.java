@@ -41,7 +41,7 @@ final class CallAudit {
 
   /// Maps each lease revocation in flight to its unfinished audit entry. Two calls never collide as
   /// keys, because `Call.equals` compares the body arrays by identity.
-  private final Map<Call, AuditEntry> revoking = new ConcurrentHashMap<>();
+  private final Map<Call, AuditEntry> pendingRevocations = new ConcurrentHashMap<>();
 
   CallAudit(AuditLog log, Actor actor) {
     this.log = log;
@@ -50,16 +50,16 @@ final class CallAudit {
 
   /// Remembers which keys a lease revocation is about to delete; see [AuditEntry#revokes].
   void onRevoking(Call call, @Nullable List<byte[]> keys) {
-    revoking.put(call, new AuditEntry("write", true).revokes(keys));
+    pendingRevocations.put(call, new AuditEntry("write", true).revokes(keys));
   }
 
   /// Records a finished call if it was a write, or if it was a read that was denied.
   void onEnded(Call call, Reply reply) {
-    AuditEntry revocationEntry = revoking.isEmpty() ? null : revoking.remove(call);
+    AuditEntry revocationEntry = pendingRevocations.isEmpty() ? null : pendingRevocations.remove(call);
     ErrorCode failure = reply.code();
     boolean writes = call.kind().writes();
-    // The log can be set to only count successful writes. In that case, `countsClientWrite` counts
-    // this one and returns true.
+    // Skip reads unless they were denied. Also skip a successful write if the log is configured to
+    // count such writes instead of recording them. `countsClientWrite` does that counting.
     if (writes ? failure == null && log.countsClientWrite() : !AuditEntry.isDenial(failure)) {
       return;
     }
@@ -102,7 +102,7 @@ final class CallAudit {
       throws MalformedFrame {
     byte[] body = call.body();
     switch (call.kind()) {
-      case EXECUTE -> mutation(entry, KvMessages.MUTATIONS.decode(body), ofKeys(answer));
+      case EXECUTE -> mutation(entry, KvMessages.MUTATIONS.decode(body), decodeKvAnswer(answer));
       case ADD -> {
         entry.operation("kv.add").name(KvMessages.ADDITIONS.decode(body).key());
         if (answer != null && answer.length == 0) {
@@ -111,13 +111,13 @@ final class CallAudit {
       }
       case QUERY -> query(entry, KvMessages.QUERIES.decode(body));
       case NOTICE -> entry.operation("kv.watch").name(WatchMessages.WATCHES.decode(body).range());
-      case SUBMIT -> command(entry, call.machine(), body, answer);
-      case ASK, ASK_LEADER -> question(entry, call.machine(), body);
+      case SUBMIT -> describeCommand(entry, call.machine(), body, answer);
+      case ASK, ASK_LEADER -> describeMachineQuery(entry, call.machine(), body);
       case UNKNOWN -> {}
     }
   }
 
-  private static @Nullable KvAnswer ofKeys(byte @Nullable [] answer) throws MalformedFrame {
+  private static @Nullable KvAnswer decodeKvAnswer(byte @Nullable [] answer) throws MalformedFrame {
     return answer == null ? null : KvMessages.ANSWERS.decode(answer);
   }
 
@@ -135,17 +135,17 @@ final class CallAudit {
       case KvMutation.PutForTime put -> entry.operation("kv.put").name(put.key());
       case KvOp.Delete delete -> entry.operation("kv.delete").name(delete.range());
       case KvMutation.DeletePart part -> entry.operation("kv.delete").name(part.range());
-      case KvMutation.Txn txn -> transaction(entry, txn, answer, false);
+      case KvMutation.Txn txn -> describeTransaction(entry, txn, answer, false);
       case KvMutation.GrantLease grant ->
-          lease(entry, "grant", answer instanceof KvAnswer.Granted it ? it.lease() : grant.lease());
-      case KvMutation.RevokeLease revoke -> lease(entry, "revoke", revoke.lease());
-      case KvMutation.ExpireLease expire -> lease(entry, "revoke", expire.lease());
-      case KvMutation.EndLeasePart part -> lease(entry, "revoke", part.lease());
+          describeLease(entry, "grant", answer instanceof KvAnswer.Granted granted ? granted.lease() : grant.lease());
+      case KvMutation.RevokeLease revoke -> describeLease(entry, "revoke", revoke.lease());
+      case KvMutation.ExpireLease expire -> describeLease(entry, "revoke", expire.lease());
+      case KvMutation.EndLeasePart part -> describeLease(entry, "revoke", part.lease());
       case KvMutation.Compact _ -> entry.operation("kv.compact");
     }
   }
 
-  private static void lease(AuditEntry entry, String verb, long lease) {
+  private static void describeLease(AuditEntry entry, String verb, long lease) {
     entry.operation("lease." + verb).name(Long.toString(lease));
   }
 
@@ -154,25 +154,25 @@ final class CallAudit {
   ///
   /// @param hasSteps whether the transaction includes commands for other state machines, such as
   ///   queues. These run only if its comparisons hold.
-  private static void transaction(
+  private static void describeTransaction(
       AuditEntry entry, KvMutation.Txn txn, @Nullable KvAnswer answer, boolean hasSteps) {
     entry.operation("kv.txn");
     if (answer instanceof KvAnswer.Decided decided) {
       List<KvOp> writes =
           (decided.succeeded() ? txn.then() : txn.otherwise())
               .stream().filter(KvMutation.class::isInstance).toList();
-      writes.forEach(step -> step(entry, step));
+      writes.forEach(step -> describeStep(entry, step));
       if (writes.isEmpty() && !(hasSteps && decided.succeeded())) {
         entry.unchanged();
       }
     } else {
-      txn.then().forEach(step -> step(entry, step));
-      txn.otherwise().forEach(step -> step(entry, step));
+      txn.then().forEach(step -> describeStep(entry, step));
+      txn.otherwise().forEach(step -> describeStep(entry, step));
       txn.compares().forEach(compare -> entry.name(compare.key()));
     }
   }
 
-  private static void step(AuditEntry entry, KvOp step) {
+  private static void describeStep(AuditEntry entry, KvOp step) {
     switch (step) {
       case KvOp.Put put -> entry.name(put.key()).lease(put.lease());
       case KvOp.Delete delete -> entry.name(delete.range());
@@ -190,27 +190,27 @@ final class CallAudit {
     }
   }
 
-  private static void command(
-      AuditEntry entry, String machine, byte[] body, byte @Nullable [] answer)
+  private static void describeCommand(AuditEntry entry, String machine, byte[] body, byte @Nullable [] answer)
       throws MalformedFrame {
     if (machine.equals(StorePort.KEYS)) {
-      StoreTransaction all = KvMessages.TRANSACTIONS.decode(body);
-      KvAnswer decision = ofKeys(answer);
+      StoreTransaction storeTxn = KvMessages.TRANSACTIONS.decode(body);
+      KvAnswer decision = decodeKvAnswer(answer);
       if (decision instanceof KvAnswer.Failed failed) {
         entry.failed(failed.failure().code());
       }
-      transaction(entry, all.keys(), decision, !all.steps().isEmpty());
+      describeTransaction(entry, storeTxn.keys(), decision, !storeTxn.steps().isEmpty());
       if (!(decision instanceof KvAnswer.Decided decided) || decided.succeeded()) {
-        for (StoreTransaction.Step step : all.steps()) {
+        for (StoreTransaction.Step step : storeTxn.steps()) {
+          // Split the step into the target state machine's name and its command.
           var request = NamedMachines.addressee(step.command());
           if (!request.getKey().equals(StorePort.KEYS)) {
-            command(entry, request.getKey(), request.getValue(), null);
+            describeCommand(entry, request.getKey(), request.getValue(), null);
           }
         }
         entry.operation("kv.txn");
       }
     } else if (machine.equals(QueueMachine.NAME)) {
-      queue(entry, body, answer);
+      describeQueueCommand(entry, body, answer);
     } else if (machine.equals(TopicMachine.NAME)) {
       TopicCommand command = TopicMessages.COMMANDS.decode(body);
       entry.operation(operation("topic.", command)).name(command.topic());
@@ -219,7 +219,7 @@ final class CallAudit {
     }
   }
 
-  private static void queue(AuditEntry entry, byte[] body, byte @Nullable [] answer)
+  private static void describeQueueCommand(AuditEntry entry, byte[] body, byte @Nullable [] answer)
       throws MalformedFrame {
     if (CallRights.isCancellation(body)) {
       QueueCancellation cancellation = QueueMessages.CANCELLATIONS.decode(body);
@@ -238,7 +238,7 @@ final class CallAudit {
     }
   }
 
-  private static void question(AuditEntry entry, String machine, byte[] body)
+  private static void describeMachineQuery(AuditEntry entry, String machine, byte[] body)
       throws MalformedFrame {
     if (machine.equals(QueueMachine.NAME)) {
       entry.operation("queue.read");

@@ -32,14 +32,14 @@ public final class CallFrames {
   /// The largest command that a client sends.
   static final int BODY_BYTES_MAX = LargePut.COMMAND_BYTES_MAX;
 
-  private static final int CALL_HEAD_BYTES = 7;
-  private static final int CALL_BYTES_MAX = CALL_HEAD_BYTES + 255 + BODY_BYTES_MAX;
-  private static final int REPLY_HEAD_BYTES = 5;
+  private static final int CALL_HEADER_BYTES = 7;
+  private static final int CALL_BYTES_MAX = CALL_HEADER_BYTES + 255 + BODY_BYTES_MAX;
+  private static final int REPLY_HEADER_BYTES = 5;
 
   /// The maximum size of a reply, the same as for any other response from an agent.
   static final int REPLY_BYTES_MAX = 64 << 20;
 
-  /// A kind or level is encoded as its index in these lists, so add new ones at the end.
+  /// Kinds and read levels are encoded as their indexes in these lists, so append new ones.
   private static final List<Kind> KINDS =
       List.of(
           Kind.EXECUTE, Kind.ADD, Kind.QUERY, Kind.SUBMIT, Kind.ASK, Kind.ASK_LEADER, Kind.NOTICE);
@@ -50,11 +50,17 @@ public final class CallFrames {
   /// The operation that a call requests. The agent passes key-value calls to its `KvStore`, and
   /// state machine calls to its `StorePort`.
   public enum Kind {
+    /// A key-value write.
     EXECUTE,
+    /// An addition to a counter key.
     ADD,
+    /// A key-value read.
     QUERY,
+    /// A command for a state machine.
     SUBMIT,
+    /// A query to a state machine.
     ASK,
+    /// A query that only the leader can answer.
     ASK_LEADER,
 
     /// A long poll for the next update of a [BriefWatch].
@@ -74,7 +80,7 @@ public final class CallFrames {
 
   /// One request from a client.
   ///
-  /// @param machine the state machine's name; empty in a call to the key-value store
+  /// @param machine the name of the target state machine, or empty for the key-value store
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   public record Call(Kind kind, ReadLevel level, String machine, byte[] body) {
     Call(Kind kind, String machine, byte[] body) {
@@ -82,6 +88,7 @@ public final class CallFrames {
     }
   }
 
+  /// A call together with the id that its reply must carry.
   record Numbered(int id, Call call) {}
 
   /// The reply to the call with the same id.
@@ -89,14 +96,16 @@ public final class CallFrames {
   /// @param code the error, or null if the call succeeded
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Reply(int id, @Nullable ErrorCode code, byte[] body) {
-    Reply(int id, ErrorCode code, String sentence) {
-      this(id, code, sentence.getBytes(StandardCharsets.UTF_8));
+    Reply(int id, ErrorCode code, String message) {
+      this(id, code, message.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Creates a heartbeat or an end frame.
     static Reply signal(int id) {
       return new Reply(id, null, new byte[0]);
     }
 
+    /// Returns the message of an error reply.
     String sentence() {
       return new String(body, StandardCharsets.UTF_8);
     }
@@ -113,12 +122,12 @@ public final class CallFrames {
 
   /// Returns the size of a call's frame.
   static int size(Call call) {
-    return Integer.BYTES + CALL_HEAD_BYTES + call.machine.length() + call.body.length;
+    return Integer.BYTES + CALL_HEADER_BYTES + call.machine.length() + call.body.length;
   }
 
   static byte[] encode(int id, Call call) {
     byte[] name = call.machine.getBytes(StandardCharsets.US_ASCII);
-    return frame(CALL_HEAD_BYTES + name.length + call.body.length, id)
+    return frame(CALL_HEADER_BYTES + name.length + call.body.length, id)
         .put((byte) KINDS.indexOf(call.kind))
         .put((byte) LEVELS.indexOf(call.level))
         .put((byte) name.length)
@@ -128,7 +137,7 @@ public final class CallFrames {
   }
 
   static byte[] encode(Reply reply) {
-    return frame(REPLY_HEAD_BYTES + reply.body.length, reply.id)
+    return frame(REPLY_HEADER_BYTES + reply.body.length, reply.id)
         .put((byte) (reply.code == null ? 0 : reply.code.number()))
         .put(reply.body)
         .array();
@@ -140,14 +149,14 @@ public final class CallFrames {
 
   /// Reads the length of a call, so that the agent can reserve memory before it reads the rest.
   static int callLength(DataInputStream in) throws IOException {
-    return requireInRange(in.readInt(), CALL_HEAD_BYTES, CALL_BYTES_MAX);
+    return requireInRange(in.readInt(), CALL_HEADER_BYTES, CALL_BYTES_MAX);
   }
 
   static Numbered call(DataInputStream in, int length) throws IOException {
     int id = requireInRange(in.readInt(), 1, Integer.MAX_VALUE);
     int kind = in.readUnsignedByte();
     int level = in.readUnsignedByte();
-    int rest = length - CALL_HEAD_BYTES;
+    int rest = length - CALL_HEADER_BYTES;
     byte[] name = bytes(in, requireInRange(in.readUnsignedByte(), 0, rest));
     byte[] body = bytes(in, rest - name.length);
     String machine = new String(name, StandardCharsets.US_ASCII);
@@ -159,13 +168,13 @@ public final class CallFrames {
   }
 
   static Reply reply(DataInputStream in) throws IOException {
-    int length = requireInRange(in.readInt(), REPLY_HEAD_BYTES, REPLY_BYTES_MAX);
+    int length = requireInRange(in.readInt(), REPLY_HEADER_BYTES, REPLY_BYTES_MAX);
     int id = in.readInt();
     int code = in.readUnsignedByte();
     return new Reply(
         id,
         code == 0 ? null : ErrorCode.numbered(code).orElse(ErrorCode.INDETERMINATE),
-        bytes(in, length - REPLY_HEAD_BYTES));
+        bytes(in, length - REPLY_HEADER_BYTES));
   }
 
   private static byte[] bytes(DataInputStream in, int count) throws IOException {
@@ -174,8 +183,8 @@ public final class CallFrames {
     return bytes;
   }
 
-  private static int requireInRange(int number, int least, int most) throws IOException {
-    if (number < least || number > most) {
+  private static int requireInRange(int number, int min, int max) throws IOException {
+    if (number < min || number > max) {
       throw new IOException("a frame is malformed");
     }
     return number;

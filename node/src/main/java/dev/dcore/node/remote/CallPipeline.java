@@ -72,7 +72,7 @@ final class CallPipeline implements AutoCloseable {
   private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
 
   /// How long to wait before rechecking whether an agent of release 0.2 has been upgraded.
-  private static final long LEGACY_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long LEGACY_RECHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
   /// How long [#close] waits for pending calls.
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -84,10 +84,10 @@ final class CallPipeline implements AutoCloseable {
 
   private static final ScopedValue<Boolean> INLINE = ScopedValue.newInstance();
 
-  private static final class Pending {
+  private static final class PendingCall {
     final Call call;
     final Duration timeout;
-    final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    final CompletableFuture<byte[]> future = new CompletableFuture<>();
 
     /// Whether a successful reply completes the future directly on the receiving thread.
     final boolean inline = INLINE.isBound();
@@ -97,7 +97,7 @@ final class CallPipeline implements AutoCloseable {
 
     int attempts;
 
-    Pending(Call call, Duration timeout, long nowNanos) {
+    PendingCall(Call call, Duration timeout, long nowNanos) {
       this.call = call;
       this.timeout = timeout;
       this.sinceNanos = nowNanos;
@@ -110,16 +110,16 @@ final class CallPipeline implements AutoCloseable {
 
   /// An agent that runs release 0.2, which lacks the [RemoteApi#CALLS] route.
   ///
-  /// @param alone true if there is no newer agent to switch to, because all other agents of the
-  ///   same store lack that route too
-  private record Legacy(AdminClient agent, long foundNanos, boolean alone) {}
+  /// @param noNewerAgent true if the store's other agents lack that route too, so failing over
+  ///   would not help
+  private record LegacyAgent(AdminClient agent, long detectedNanos, boolean noNewerAgent) {}
 
   private final Failover failover;
   private final Scheduler scheduler;
   private final int waitingMax;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition sendable = lock.newCondition();
-  private volatile @Nullable Legacy legacy;
+  private volatile @Nullable LegacyAgent legacy;
 
   /// The agents that are reached through a proxy that buffers requests instead of streaming them.
   /// They are remembered because detecting such a proxy takes a second. Confined to the sending
@@ -127,13 +127,15 @@ final class CallPipeline implements AutoCloseable {
   private final Set<Address> behindBufferingProxy = new LinkedHashSet<>();
 
   // The calls that are queued for sending. Guarded by the lock, as is the state of each link.
-  private final Deque<Pending> waiting = new ArrayDeque<>();
+  private final Deque<PendingCall> waiting = new ArrayDeque<>();
   private @Nullable Link link;
   private boolean closed;
 
   /// Completes when the sending thread has exited.
   private CompletableFuture<Boolean> stopped = CompletableFuture.completedFuture(true);
 
+  /// Creates a pipeline, which connects when the first call is sent.
+  ///
   /// @param waitingMax the limit on queued calls; further calls fail with [TooManyRequests]
   CallPipeline(Failover failover, Scheduler scheduler, int waitingMax) {
     this.failover = failover;
@@ -155,12 +157,12 @@ final class CallPipeline implements AutoCloseable {
   ///   release 0.2
   CompletableFuture<byte[]> send(Call call, Duration timeout) {
     if (call.body().length > CallFrames.BODY_BYTES_MAX) {
-      String sentence =
+      String message =
           "the request has %s bytes; no request may exceed %s, and values have a lower limit"
               .formatted(call.body().length, CallFrames.BODY_BYTES_MAX);
-      return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.LIMIT_EXCEEDED, sentence));
+      return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.LIMIT_EXCEEDED, message));
     }
-    Pending pending = new Pending(call, timeout, scheduler.nanoTime());
+    PendingCall pending = new PendingCall(call, timeout, scheduler.nanoTime());
     if (isKnownUnsupported(call, pending.sinceNanos)) {
       return CompletableFuture.failedFuture(unsupported());
     }
@@ -175,7 +177,7 @@ final class CallPipeline implements AutoCloseable {
         stopped = new CompletableFuture<>();
         Thread _ = scheduler.start("dcore-client-sender", this::run);
       }
-      if (link != null && link.isIdleFor(pending)) {
+      if (link != null && link.canWriteDirectly(pending)) {
         write = link.takeDirectly();
       } else {
         sendable.signal();
@@ -184,26 +186,26 @@ final class CallPipeline implements AutoCloseable {
       lock.unlock();
     }
     write.run();
-    return pending.answer;
+    return pending.future;
   }
 
   private boolean isKnownUnsupported(Call call, long nowNanos) {
-    Legacy known = legacy;
+    LegacyAgent known = legacy;
     return known != null
-        && (known.alone || call.kind().isForKeys())
-        && nowNanos - known.foundNanos < LEGACY_NANOS
+        && (known.noNewerAgent || call.kind().isForKeys())
+        && nowNanos - known.detectedNanos < LEGACY_RECHECK_NANOS
         && failover.isAt(known.agent);
   }
 
   private static GroupFailed unsupported() {
     return new GroupFailed(
         ErrorCode.UNSUPPORTED,
-        "agents of release 0.2 do not offer this to a client: upgrade the agents");
+        "agents of release 0.2 do not support this client operation; upgrade the agents");
   }
 
   /// The sending thread. It runs one connection after another, until no calls are queued.
   private void run() {
-    for (List<Pending> first = waitingOrStop(); !first.isEmpty(); first = waitingOrStop()) {
+    for (List<PendingCall> first = queuedCallsOrStop(); !first.isEmpty(); first = queuedCallsOrStop()) {
       try {
         open(first).run();
       } catch (GroupFailed | RuntimeException e) {
@@ -215,7 +217,8 @@ final class CallPipeline implements AutoCloseable {
     }
   }
 
-  private List<Pending> waitingOrStop() {
+  /// Returns the queued calls. If there are none, marks the sending thread as stopped.
+  private List<PendingCall> queuedCallsOrStop() {
     lock.lock();
     try {
       link = null;
@@ -228,7 +231,7 @@ final class CallPipeline implements AutoCloseable {
     }
   }
 
-  private Link open(List<Pending> calls) throws GroupFailed {
+  private Link open(List<PendingCall> calls) throws GroupFailed {
     boolean onlyKeys = calls.stream().allMatch(each -> each.call.kind().isForKeys());
     List<AdminClient> legacyAgents = new ArrayList<>();
     try {
@@ -250,7 +253,7 @@ final class CallPipeline implements AutoCloseable {
     } catch (IOException e) {
       if (!legacyAgents.isEmpty()) {
         failover.prefer(legacyAgents.getFirst());
-        legacy = new Legacy(legacyAgents.getFirst(), scheduler.nanoTime(), !onlyKeys);
+        legacy = new LegacyAgent(legacyAgents.getFirst(), scheduler.nanoTime(), !onlyKeys);
         throw unsupported();
       }
       // No call has been sent yet, so the failure is never indeterminate.
@@ -269,15 +272,15 @@ final class CallPipeline implements AutoCloseable {
     return socket;
   }
 
-  private void failWaiting(int count, Exception why) {
+  private void failWaiting(int count, Exception reason) {
     for (int i = 0; i < count && !waiting.isEmpty(); i++) {
-      fail(waiting.remove(), why);
+      fail(waiting.remove(), reason);
     }
   }
 
   /// Fails a call on another thread, because the caller's callbacks may block.
-  private void fail(Pending pending, Exception why) {
-    scheduler.execute(() -> pending.answer.completeExceptionally(why));
+  private void fail(PendingCall pending, Exception reason) {
+    scheduler.execute(() -> pending.future.completeExceptionally(reason));
   }
 
   private void locked(Runnable step) {
@@ -319,17 +322,18 @@ final class CallPipeline implements AutoCloseable {
     private final CallSocket socket;
 
     /// The calls that await a reply, by ID, in the order in which they were sent.
-    private final Map<Integer, Pending> inFlight = new LinkedHashMap<>();
+    private final Map<Integer, PendingCall> inFlight = new LinkedHashMap<>();
 
     /// The calls to resend on the next connection.
-    private final List<Pending> toResend = new ArrayList<>();
+    private final List<PendingCall> toResend = new ArrayList<>();
 
     private final long openedNanos = scheduler.nanoTime();
     private long lastReplyNanos = openedNanos;
     private long lastSendNanos = openedNanos;
 
-    /// The time from which [#GRACE_NANOS] is measured. It keeps advancing while this agent is the
-    /// client's current agent, or is shutting down gracefully (draining).
+    /// When the [#GRACE_NANOS] period began. Each tick resets this to the current time until the
+    /// client fails over to another agent. Ticks also keep resetting it while this agent is
+    /// draining, so that a graceful shutdown can finish the calls in flight.
     private long graceStartNanos = openedNanos;
 
     private int lastId;
@@ -380,9 +384,9 @@ final class CallPipeline implements AutoCloseable {
 
     /// Returns whether the caller's thread can write this call directly, without waking the sending
     /// thread. All earlier calls must have been answered, so that the socket's buffer is empty. The
-    /// thread must not be interrupted, because its write would then close a channel-based socket,
-    /// such as a simulated one.
-    boolean isIdleFor(Pending next) {
+    /// thread's interrupt flag must also be clear, because a channel-based socket closes when an
+    /// interrupted thread writes to it.
+    boolean canWriteDirectly(PendingCall next) {
       return inFlight.isEmpty()
           && waiting.size() == 1
           && !callerWrites
@@ -443,7 +447,7 @@ final class CallPipeline implements AutoCloseable {
 
     /// Whether a call fits into the current HTTP request. The first call always does, because the
     /// proxy's real limit may be higher than assumed.
-    private boolean fits(Pending next) {
+    private boolean fits(PendingCall next) {
       return requestBytes == 0
           || requestBytes + CallFrames.size(next.call) <= socket.requestBytesMax();
     }
@@ -452,7 +456,7 @@ final class CallPipeline implements AutoCloseable {
     /// proxy. Such a proxy allows only one batch at a time, so the poll would hold up all later
     /// calls. The pipeline fails the call, which makes its [BriefWatch] open a separate stream
     /// instead.
-    private boolean blocksOtherCalls(Pending next) {
+    private boolean blocksOtherCalls(PendingCall next) {
       return socket.isBuffered() && next.call.kind() == CallFrames.Kind.NOTICE;
     }
 
@@ -464,7 +468,7 @@ final class CallPipeline implements AutoCloseable {
           && batch.size() < BATCH_BYTES
           && fits(waiting.element())
           && !blocksOtherCalls(waiting.element())) {
-        Pending next = waiting.remove();
+        PendingCall next = waiting.remove();
         requestBytes += CallFrames.size(next.call);
         next.sinceNanos = lastSendNanos;
         next.attempts++;
@@ -489,13 +493,13 @@ final class CallPipeline implements AutoCloseable {
       } catch (Refused e) {
         locked(() -> onRefused(e));
       } catch (IOException e) {
-        String why = e instanceof EOFException ? "it closed the connection" : e.getMessage();
-        locked(() -> abandon(why));
+        String reason = e instanceof EOFException ? "it closed the connection" : e.getMessage();
+        locked(() -> abandon(reason));
       }
     }
 
     private void deliver(Reply reply) {
-      Pending answered;
+      PendingCall answered;
       lock.lock();
       try {
         answered = onReply(reply);
@@ -506,18 +510,18 @@ final class CallPipeline implements AutoCloseable {
         return;
       }
       if (answered.inline) {
-        answered.answer.complete(reply.body());
+        answered.future.complete(reply.body());
       } else {
-        scheduler.execute(() -> answered.answer.complete(reply.body()));
+        scheduler.execute(() -> answered.future.complete(reply.body()));
       }
     }
 
     /// Matches a reply to its call, and handles an error reply.
     ///
     /// @return the call if it has succeeded, and otherwise null
-    private @Nullable Pending onReply(Reply reply) {
+    private @Nullable PendingCall onReply(Reply reply) {
       lastReplyNanos = scheduler.nanoTime();
-      Pending pending = inFlight.remove(reply.id());
+      PendingCall pending = inFlight.remove(reply.id());
       if (pending == null) {
         return null; // A heartbeat, or a reply that came too late.
       }
@@ -531,11 +535,13 @@ final class CallPipeline implements AutoCloseable {
       return code == null ? pending : null;
     }
 
-    private void onFailed(Pending pending, ErrorCode code, Reply reply) {
+    private void onFailed(PendingCall pending, ErrorCode code, Reply reply) {
       if (code.indeterminate() && mayRetry(pending, 0)) {
-        leave();
+        failOver();
         toResend.add(pending);
       } else if (failover.suggestsLeaving(code)) {
+        // Report the error only after the failover decision, so that the caller's retry goes to the
+        // right agent.
         if (failoverCheck.isDone()) {
           failoverCheck = scheduler.supply(() -> failover.leaveAfter(code, agent));
         }
@@ -559,11 +565,11 @@ final class CallPipeline implements AutoCloseable {
 
     private void onRefused(Refused refused) {
       if (refused.status() == TOO_LARGE) {
-        String sentence =
+        String message =
             "a proxy refuses requests of %s bytes: raise its limit".formatted(requestBytes);
         inFlight
             .values()
-            .forEach(each -> fail(each, new GroupFailed(ErrorCode.LIMIT_EXCEEDED, sentence)));
+            .forEach(each -> fail(each, new GroupFailed(ErrorCode.LIMIT_EXCEEDED, message)));
         inFlight.clear();
       }
       if (refused.status() < SERVER_ERROR || refused.status() == UNAVAILABLE) {
@@ -577,7 +583,7 @@ final class CallPipeline implements AutoCloseable {
     /// so they can be resent. If the agent is shutting down, it will refuse the next connection,
     /// and the client then fails over.
     private void onEnd() {
-      for (Pending each : inFlight.values()) {
+      for (PendingCall each : inFlight.values()) {
         if (each.attempts <= 2 * failover.agentCount()) {
           toResend.add(each);
         } else {
@@ -592,38 +598,38 @@ final class CallPipeline implements AutoCloseable {
     }
 
     /// Gives up on all calls in flight.
-    void abandon(@Nullable String why) {
+    void abandon(@Nullable String reason) {
       if (!inFlight.isEmpty()) {
         failover.leave(agent);
       }
-      inFlight.values().forEach(each -> giveUp(each, 1, why));
+      inFlight.values().forEach(each -> resendOrFail(each, 1, reason));
       inFlight.clear();
       retired = true;
       sendable.signal();
       scheduler.execute(socket::close); // Unblocks a sender that is stuck on a full buffer.
     }
 
-    private void giveUp(Pending pending, int extra, @Nullable String why) {
-      if (mayRetry(pending, extra)) {
+    private void resendOrFail(PendingCall pending, int extraAttempts, @Nullable String reason) {
+      if (mayRetry(pending, extraAttempts)) {
         toResend.add(pending);
         return;
       }
       ErrorCode code =
           pending.call.kind().writes() ? ErrorCode.INDETERMINATE : ErrorCode.UNAVAILABLE;
       fail(
-          pending, new GroupFailed(code, "the agent " + agent.name() + " does not answer: " + why));
+          pending, new GroupFailed(code, "the agent " + agent.name() + " does not answer: " + reason));
     }
 
     /// Returns whether a call may be resent. Only reads are retried, once per agent.
     ///
-    /// @param extra the number of additional attempts to allow. It is 1 after a broken connection,
+    /// @param extraAttempts the number of additional attempts to allow. It is 1 after a broken connection,
     ///   because the same agent may have restarted and is worth trying again
-    private boolean mayRetry(Pending pending, int extra) {
+    private boolean mayRetry(PendingCall pending, int extraAttempts) {
       boolean read = !pending.call.kind().writes();
-      return read && !closed && pending.attempts < failover.agentCount() + extra;
+      return read && !closed && pending.attempts < failover.agentCount() + extraAttempts;
     }
 
-    private void leave() {
+    private void failOver() {
       failover.leave(agent);
       retired = true;
     }
@@ -650,11 +656,11 @@ final class CallPipeline implements AutoCloseable {
 
     private void checkDeadlines(long now) {
       for (var each = inFlight.values().iterator(); each.hasNext(); ) {
-        Pending pending = each.next();
+        PendingCall pending = each.next();
         if (pending.isOverdue(now)) {
           each.remove();
-          leave();
-          giveUp(pending, 0, "the call timed out");
+          failOver();
+          resendOrFail(pending, 0, "the call timed out");
         }
       }
       while (!waiting.isEmpty()
@@ -670,6 +676,8 @@ final class CallPipeline implements AutoCloseable {
       }
       boolean delaysNewCalls =
           now - graceStartNanos > GRACE_NANOS && !(waiting.isEmpty() && toResend.isEmpty());
+      // Close a retired connection once it is empty. Abandon calls in flight only if they have held
+      // up other calls for the whole grace period.
       if (inFlight.isEmpty() ? retired : delaysNewCalls) {
         abandon("the client has failed over to another agent");
       }

@@ -36,12 +36,12 @@ import java.util.function.Function;
 /// does not compile until its required right is defined.
 ///
 /// @param pass the authenticated caller
-/// @param current a function that reads a key linearizably, and may block; see [#keepsLease]
-record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
+/// @param readKey a function that reads a key linearizably, and may block; see [#keepsLease]
+record CallRights(Pass pass, Function<byte[], KvAnswer> readKey) {
   /// The key ranges that hold all settings and all services. Clients always list and watch these
   /// ranges in full. Any caller may therefore request them, and the result is filtered by the
   /// caller's rights.
-  private static final List<KeyRange> DIRECTORIES =
+  private static final List<KeyRange> ALWAYS_LISTABLE_RANGES =
       List.of(ConfigurationKeys.ALL, CatalogueKeys.ALL);
 
   // ----------------------------------------------------------------------------------------- keys
@@ -66,7 +66,7 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
 
   /// Checks both branches, because the store decides later which one runs.
   private Refusal transactionRefusal(KvMutation.Txn txn) {
-    Refusal refusal = logRefusal();
+    Refusal refusal = readOnlyCallerRefusal();
     for (int i = 0; i < txn.then().size() && refusal.isEmpty(); i++) {
       refusal = stepRefusal(txn.then().get(i), txn.compares());
     }
@@ -80,9 +80,10 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
     return refusal;
   }
 
-  /// Requires the right to write something, because even a command that changes nothing uses space
-  /// in the log.
-  private Refusal logRefusal() {
+  /// Denies a caller that has no write rights at all. Even a command that changes nothing takes up
+  /// space in the replicated log. `allowsLeases` serves as the test because any write right grants
+  /// it.
+  private Refusal readOnlyCallerRefusal() {
     return pass.rights().allowsLeases() ? Refusal.NONE : pass.lacks(WRITE, "anything");
   }
 
@@ -107,13 +108,14 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
     };
   }
 
-  /// Returns whether a put merely keeps the key's existing lease. Such a put is allowed even if the
-  /// caller does not own the lease. Without this exception, a compare-and-set would fail on a key
-  /// with a time to live: it repeats the key's current lease, which does not belong to the caller.
+  /// Returns whether a put keeps the lease that the key already has. Such a put is allowed even if
+  /// the caller does not own the lease. A compare-and-set on a key with a time to live depends on
+  /// this, because it writes the key back with its current lease.
   ///
-  /// This method reads the key to find its lease. The key could change after that read, so the put
-  /// must be conditional on a revision that already exists. It then applies to the version that was
-  /// read, or not at all.
+  /// This method reads the key to find its lease, but the key could change before the put runs. The
+  /// transaction must therefore compare the key's revision with a revision that the store has
+  /// already reached. If the key changes after the read, that comparison fails and the put does not
+  /// run.
   private boolean keepsLease(KvOp.Put put, List<KvCompare> preconditions) {
     long requiredRevision =
         preconditions.stream()
@@ -124,7 +126,7 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
             .findFirst()
             .orElse(0);
     if (requiredRevision <= 0
-        || !(current.apply(put.key())
+        || !(readKey.apply(put.key())
             instanceof KvAnswer.Found(long storeRevision, List<KvItem> items, _))) {
       return false;
     }
@@ -151,12 +153,12 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
     boolean allowed =
         pass.rights().allows(READ, range)
             || !pass.rights().readable(Kind.KEYS, range).isEmpty()
-            || DIRECTORIES.stream().anyMatch(each -> isSame(each, range));
+            || ALWAYS_LISTABLE_RANGES.stream().anyMatch(each -> isSameRange(each, range));
     return allowed ? Refusal.NONE : pass.lacksAny(range);
   }
 
-  private static boolean isSame(KeyRange one, KeyRange other) {
-    return Arrays.equals(one.from(), other.from()) && Arrays.equals(one.to(), other.to());
+  private static boolean isSameRange(KeyRange range, KeyRange other) {
+    return Arrays.equals(range.from(), other.from()) && Arrays.equals(range.to(), other.to());
   }
 
   // ------------------------------------------------------------------------------- state machines
@@ -166,6 +168,7 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
       return Refusal.NONE;
     }
     for (StoreTransaction.Step step : transaction.steps()) {
+      // Split the step into the target state machine's name and its command.
       var request = NamedMachines.addressee(step.command());
       Refusal refusal = commandRefusal(StoreCalls.machine(request.getKey()), request.getValue());
       if (!refusal.isEmpty()) {
@@ -179,7 +182,7 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
     if (pass.rights().allowsAll(WRITE)) {
       return Refusal.NONE;
     }
-    Refusal logDenial = logRefusal();
+    Refusal logDenial = readOnlyCallerRefusal();
     if (!logDenial.isEmpty()) {
       return logDenial;
     }
@@ -215,12 +218,12 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
       case QueueMachine.NAME ->
           switch (QueueMessages.QUESTIONS.decode(question)) {
             case QueueQuestion.Jobs jobs -> pass.refusal(READ, Kind.QUEUES, jobs.queue());
-            case QueueQuestion.Failures of -> pass.refusal(READ, Kind.QUEUES, of.queue());
+            case QueueQuestion.Failures query -> pass.refusal(READ, Kind.QUEUES, query.queue());
             case QueueQuestion.Queues _ -> pass.refusal(Role.READ);
           };
       case TopicMachine.NAME ->
           switch (TopicMessages.QUESTIONS.decode(question)) {
-            case TopicQuestion.Messages of -> pass.refusal(READ, Kind.TOPICS, of.topic());
+            case TopicQuestion.Messages query -> pass.refusal(READ, Kind.TOPICS, query.topic());
             case TopicQuestion.Find find -> pass.refusal(READ, Kind.TOPICS, find.topic());
             case TopicQuestion.Topics _ -> pass.refusal(Role.READ);
           };
@@ -228,9 +231,10 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> current) {
     };
   }
 
-  /// Authorizes a query to a state machine's companion, its unreplicated state on the leader. Such
-  /// a query counts as a write, because it may change that state, as a keep-alive does. Queries to
-  /// the queues' companion count as reads, because they only list jobs and queues.
+  /// Authorizes a query to a state machine's *companion*: the unreplicated state that the machine
+  /// keeps on the leader. Such a query needs write rights, because it may change that state. A
+  /// keep-alive is an example. The queues are an exception, because their queries only list jobs
+  /// and queues.
   Refusal leaderRefusal(String machine, byte[] question) throws MalformedFrame {
     return switch (machine) {
       case QueueMachine.NAME -> questionRefusal(machine, question);

@@ -5,14 +5,15 @@ import dev.dcore.io.retry.Uninterruptibly;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
-/// Limits the memory used by large calls and their replies. All [CallStream]s of an agent share
-/// this budget. Reservations also count against [ClientMemory]. Thread-safe.
+/// A memory budget for large client calls and their replies. All [CallStream]s of a server share
+/// it. Reservations also count against [ClientMemory], the overall limit on memory used for
+/// clients. Thread-safe.
 final class CallRoom {
   /// The size of the budget. It equals the HTTP server's budget for large requests.
   private static final int BYTES_MAX = 32 << 20;
 
-  /// The factor by which a reservation is multiplied for [ClientMemory], to account for copies. A
-  /// call is copied into a store command. A reply is copied into a frame, and then into a batch of
+  /// The number of copies of a call or reply that can be in memory at once. [ClientMemory] is
+  /// charged for all of them. For example, a reply is copied into a frame, and then into a batch of
   /// frames.
   private static final int COPIES = 3;
 

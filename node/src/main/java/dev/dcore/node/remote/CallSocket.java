@@ -67,17 +67,17 @@ final class CallSocket implements AutoCloseable {
   /// Connects, and waits until the agent has accepted the HTTP request. No call is sent before
   /// that, so a failure here cannot leave a call's outcome unknown.
   ///
-  /// @param buffered whether the last socket to this address [was buffered][#isBuffered]
+  /// @param buffered whether the previous connection to this address found a buffering proxy
   /// @throws Refused if the agent does not accept calls
   static CallSocket open(AdminClient agent, boolean buffered) throws IOException {
-    long halfMillis = Math.max(1, agent.timeout().toMillis() / 2);
-    CallSocket first = begin(agent, buffered ? 0 : Math.min(halfMillis, BUFFERING_WAIT.toMillis()));
+    long halfTimeoutMillis = Math.max(1, agent.timeout().toMillis() / 2);
+    CallSocket first = begin(agent, buffered ? 0 : Math.min(halfTimeoutMillis, BUFFERING_WAIT.toMillis()));
     if (!first.buffered || first.reusable) {
       return first;
     }
     first.close();
     if (!first.proxied) {
-      return begin(agent, Long.MAX_VALUE); // The agent was only slow.
+      return begin(agent, Long.MAX_VALUE); // There is no proxy; the agent was just slow.
     }
     // The proxy allows only one request per connection, and the handshake used it up. Open a new
     // connection without a handshake.
@@ -105,14 +105,14 @@ final class CallSocket implements AutoCloseable {
   }
 
   private void handshake(long waitMillis) throws IOException {
-    socket.getOutputStream().write(head("Transfer-Encoding: chunked"));
+    socket.getOutputStream().write(requestHeaders("Transfer-Encoding: chunked"));
     buffered = waitMillis == 0 || (waitMillis != Long.MAX_VALUE && !respondsWithin(waitMillis));
     if (buffered) {
       socket.getOutputStream().write(LAST_CHUNK);
     }
     Response first = beginResponse();
-    // Detect a proxy by the response's headers. An agent never "signs" a response with `Server` or
-    // `Via`, and always sends `Connection: close` here.
+    // Detect a proxy by the response's headers. An agent never sends a `Server` or `Via` header,
+    // and always sends `Connection: close` on this endpoint.
     proxied = first.viaProxy() || !first.announcesClose();
     if (buffered) {
       reusable = endResponse();
@@ -136,7 +136,7 @@ final class CallSocket implements AutoCloseable {
     }
   }
 
-  private byte[] head(String framing) {
+  private byte[] requestHeaders(String framing) {
     return ascii(
         "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n%s\r\n\r\n"
             .formatted(RemoteApi.CALLS.target(None.NONE), agent.address(), agent.token(), framing));
@@ -177,11 +177,13 @@ final class CallSocket implements AutoCloseable {
         .getOutputStream()
         .write(
             buffered
-                ? Bytes.joined(head("Content-Length: " + frames.length), frames)
+                ? Bytes.joined(requestHeaders("Content-Length: " + frames.length), frames)
                 : Bytes.joined(
                     ascii(Integer.toHexString(frames.length)), LINE_END, frames, LINE_END));
   }
 
+  /// Blocks until the next reply frame arrives.
+  ///
   /// @throws Refused if a buffered request gets an error response
   Reply receive() throws IOException {
     if (response == null) {

@@ -33,34 +33,36 @@ import org.jspecify.annotations.Nullable;
 /// The server's end of one client's [CallPipeline]. It submits the client's calls to the store in
 /// order, without waiting for their results, and writes the replies in batches.
 ///
-/// Small calls are handled entirely on the HTTP port's event loop. Work that may block goes to a
+/// Small calls are handled entirely on the HTTP server's event loop. Work that may block goes to a
 /// reader thread and a writer thread. The event loop submits calls only while the reader thread has
 /// none left to submit, so calls are never reordered.
 ///
-/// A large call must first reserve memory, called *room*, from the [CallRoom] that all streams
-/// share. For backpressure, reading pauses while there is no room or the client has [#CALLS_MAX]
-/// calls pending. The client's access token is checked again for each batch of calls.
+/// A large call must first reserve memory from a budget that all streams share ([CallRoom]). For
+/// backpressure, reading pauses while that budget is exhausted or the client has [#CALLS_MAX] calls
+/// pending. The client's access token is checked again for each batch of calls.
 final class CallStream {
   /// The maximum number of pending calls per stream. It exceeds the client's own in-flight limit,
   /// because the agent counts a call until the write of its reply has completed.
   static final int CALLS_MAX = 2 * CallPipeline.IN_FLIGHT_MAX;
 
-  /// A call needs no room if the call and its expected reply together have at most this size.
+  /// A call needs no memory reservation if the call and its expected reply together fit in this
+  /// size.
   private static final int SMALL_BYTES = 16 << 10;
 
-  /// The most room that one stream may hold, so that a client that stops reading cannot delay
-  /// others.
+  /// The most memory that one stream may reserve. The quota keeps a client that stops reading from
+  /// starving other clients.
   private static final int STREAM_QUOTA_BYTES = 4 << 20;
 
-  /// A stream is *backlogged* when its unwritten replies exceed this size. It then stops buffering
-  /// results that are much larger than the room reserved for them. If such a result comes from a
-  /// read, it is discarded, and the read runs again once it has enough room. A write must not run
-  /// twice, so its result is charged to an emergency budget (`overdraft`), or dropped if that
-  /// budget is exhausted.
+  /// A stream is *backlogged* when its unwritten replies exceed this size. It then treats a result
+  /// that is much larger than its memory reservation as follows:
+  ///
+  /// - A read's result is discarded. The read runs again once enough memory has been reserved.
+  /// - A write must not run twice, so its result is charged to an emergency budget (`overdraft`).
+  ///   If that budget is exhausted, the client gets an error instead of the result.
   private static final int BACKLOG_BYTES = 2 << 20;
 
   /// The initial estimate of a reply's size, which assumes a large value.
-  private static final int FIRST_ANSWER_BYTES = 256 << 10;
+  private static final int INITIAL_REPLY_BYTES = 256 << 10;
 
   /// The maximum number of bytes that the event loop writes at once. It is small because the socket
   /// copies the bytes, and no memory budget covers that copy.
@@ -73,13 +75,13 @@ final class CallStream {
   private final BodyParts body;
   private final Pass pass;
   private final CallAudit audit;
-  private final CallRoom room;
+  private final CallRoom memoryBudget;
   private final CallRoom overdraft;
   private final Semaphore streamQuota = new Semaphore(STREAM_QUOTA_BYTES, true);
   private final CountDownLatch ended = new CountDownLatch(1);
 
   /// Runs the completion callbacks on the event loop, for the calls that the event loop submitted.
-  private final CallbackQueue loopAnswers = new CallbackQueue(this::completeOnLoop);
+  private final CallbackQueue loopCallbacks = new CallbackQueue(this::completeOnLoop);
 
   /// The bytes that the reader has received and not yet submitted. Confined to the reader.
   private int unsubmittedBytes;
@@ -95,10 +97,10 @@ final class CallStream {
   private int running;
 
   /// The number of pending calls: those in `running`, plus those whose replies are not written yet.
-  private int held;
+  private int pendingCalls;
 
   /// The estimated size of the next reply: a decaying maximum of recent sizes.
-  private int estimatedReplyBytes = FIRST_ANSWER_BYTES;
+  private int estimatedReplyBytes = INITIAL_REPLY_BYTES;
 
   private boolean ending;
 
@@ -110,20 +112,20 @@ final class CallStream {
   private static final class Replies {
     final ByteArrayOutputStream frames = new ByteArrayOutputStream();
     int calls;
-    int roomBytes;
+    int reservedBytes;
     int overdraftBytes;
   }
 
   /// Authenticates the client, and creates its stream.
   ///
-  /// @param room the shared budget for large calls
+  /// @param memoryBudget the shared budget for large calls
   /// @param overdraft the shared emergency budget for unexpectedly large replies to writes
   CallStream(
       NodeContext context,
       StoreCalls calls,
       Server server,
       Request request,
-      CallRoom room,
+      CallRoom memoryBudget,
       CallRoom overdraft,
       AuditLog log)
       throws RequestRefused {
@@ -132,7 +134,7 @@ final class CallStream {
     this.server = server;
     this.request = request;
     this.body = request.bodyParts();
-    this.room = room;
+    this.memoryBudget = memoryBudget;
     this.overdraft = overdraft;
     this.pass = server.authenticate(request).pass();
     this.audit = new CallAudit(log, Actor.of(request, Actor.Via.CLIENT, pass.name(), pass.role()));
@@ -141,7 +143,9 @@ final class CallStream {
   /// Writes replies until the stream has ended, or the client is gone.
   void run(OutputStream out) throws IOException, InterruptedException {
     try {
-      out.flush(); // First, because a stream that the port refuses must execute no call.
+      // Start the response before reading any calls. The HTTP server can still reject the stream at
+      // this point, and a rejected stream must not have executed anything.
+      out.flush();
       Thread _ = context.scheduler().start("dcore-calls", this::read);
       context.scheduler().after(RemoteApi.HEARTBEAT).execute(this::sendHeartbeat);
       while (write(out)) {
@@ -181,7 +185,7 @@ final class CallStream {
   private void read() {
     DataInputStream in = CallFrames.joined(this::nextBatch);
     try {
-      while (take(in)) {
+      while (readAndSubmit(in)) {
         // One call at a time.
       }
     } catch (IOException _) {
@@ -193,7 +197,7 @@ final class CallStream {
 
   private byte[] nextBatch() throws IOException {
     try {
-      byte[] batch = unsubmittedBytes == 0 ? body.take(this::takeOnLoop) : body.take();
+      byte[] batch = unsubmittedBytes == 0 ? body.take(this::submitOnLoop) : body.take();
       requireSamePass();
       unsubmittedBytes += batch.length;
       return batch;
@@ -219,7 +223,7 @@ final class CallStream {
   /// block.
   ///
   /// @return the number of bytes consumed from the batch
-  private int takeOnLoop(byte[] batch) {
+  private int submitOnLoop(byte[] batch) {
     StoreCalls nonBlocking = calls.nonBlocking();
     if (nonBlocking == null) {
       return 0;
@@ -242,11 +246,11 @@ final class CallStream {
   }
 
   private boolean trySubmit(StoreCalls nonBlocking, Numbered next) {
-    if (needsRoom(next.call()) || !admit()) {
+    if (mayHaveToWait(next.call()) || !admit()) {
       return false;
     }
     try {
-      loopAnswers.run(() -> submit(nonBlocking, next.id(), next.call(), 0));
+      loopCallbacks.run(() -> submit(nonBlocking, next.id(), next.call(), 0));
       return true;
     } catch (StoreCalls.WouldBlock _) {
       undoAdmission();
@@ -254,10 +258,10 @@ final class CallStream {
     }
   }
 
-  private boolean needsRoom(Call call) {
+  private boolean mayHaveToWait(Call call) {
     lock.lock();
     try {
-      return held >= CALLS_MAX || CallFrames.size(call) + estimatedReplyBytes > SMALL_BYTES;
+      return pendingCalls >= CALLS_MAX || CallFrames.size(call) + estimatedReplyBytes > SMALL_BYTES;
     } finally {
       lock.unlock();
     }
@@ -266,43 +270,43 @@ final class CallStream {
   /// Runs completion callbacks on the event loop. Requests that the callbacks start, such as the
   /// next step of a watch, also complete on the loop. Once the HTTP port has closed, the callbacks
   /// run on another thread instead, because writes must still be audited.
-  private void completeOnLoop(Runnable answers) {
-    if (!body.later(() -> loopAnswers.run(answers))) {
-      context.scheduler().execute(answers);
+  private void completeOnLoop(Runnable callbacks) {
+    if (!body.later(() -> loopCallbacks.run(callbacks))) {
+      context.scheduler().execute(callbacks);
     }
   }
 
   /// Reads and submits one call.
   ///
   /// @return false if the stream accepts no more calls
-  private boolean take(DataInputStream in) throws IOException {
+  private boolean readAndSubmit(DataInputStream in) throws IOException {
     int length = CallFrames.callLength(in);
-    int roomBytes = awaitRoom(length);
+    int reservedBytes = awaitCapacity(length);
     Numbered next = null;
     try {
       Numbered read = CallFrames.call(in, length);
       next = admit() ? read : null;
     } finally {
       if (next == null) {
-        free(roomBytes);
+        free(reservedBytes);
       }
     }
     if (next != null) {
-      submit(calls, next.id(), next.call(), roomBytes);
+      submit(calls, next.id(), next.call(), reservedBytes);
       unsubmittedBytes -= Integer.BYTES + length;
     }
     return next != null;
   }
 
-  /// Waits until the stream may accept a call of this length, and reserves room if the call is
+  /// Waits until the stream may accept a call of this length, and reserves memory if the call is
   /// large.
   ///
   /// @return the number of bytes reserved for the call
-  private int awaitRoom(int length) {
+  private int awaitCapacity(int length) {
     int bytes;
     lock.lock();
     try {
-      while (held >= CALLS_MAX && !ending) {
+      while (pendingCalls >= CALLS_MAX && !ending) {
         readable.awaitUninterruptibly();
       }
       bytes = length + Math.min(estimatedReplyBytes, CallFrames.BODY_BYTES_MAX);
@@ -318,11 +322,11 @@ final class CallStream {
 
   private void reserve(int bytes) {
     streamQuota.acquireUninterruptibly(bytes);
-    room.acquire(bytes);
+    memoryBudget.acquire(bytes);
   }
 
   private void free(int bytes) {
-    room.release(bytes);
+    memoryBudget.release(bytes);
     streamQuota.release(bytes);
   }
 
@@ -335,7 +339,7 @@ final class CallStream {
         return false;
       }
       running++;
-      held++;
+      pendingCalls++;
       return true;
     } finally {
       lock.unlock();
@@ -346,41 +350,41 @@ final class CallStream {
     lock.lock();
     try {
       running--;
-      held--;
+      pendingCalls--;
       startWrite();
     } finally {
       lock.unlock();
     }
   }
 
-  private void submit(StoreCalls store, int id, Call call, int roomBytes) {
+  private void submit(StoreCalls store, int id, Call call, int reservedBytes) {
     if (call.kind() == CallFrames.Kind.NOTICE) {
-      // This call is a long poll for the next update of a watch. It must not hold room while it
-      // waits: the write that would cause the update may need that room, and the two would
-      // deadlock. If the update turns out to be large, the poll is rerun like any other read.
-      free(roomBytes);
+      // This call is a long poll for the next update of a watch. It must not hold a reservation
+      // while it waits. The write that would cause the update may need that memory, and the two
+      // would deadlock. If the update turns out to be large, the poll is rerun like any other read.
+      free(reservedBytes);
       execute(store, id, call, 0, true);
       return;
     }
-    execute(store, id, call, roomBytes, !call.kind().writes());
+    execute(store, id, call, reservedBytes, !call.kind().writes());
   }
 
-  private void execute(StoreCalls store, int id, Call call, int roomBytes, boolean mayDefer) {
+  private void execute(StoreCalls store, int id, Call call, int reservedBytes, boolean mayRerun) {
     var _ =
         store
             .submit(pass, call, keys -> audit.onRevoking(call, keys))
             .whenComplete(
                 (answer, failure) -> {
                   if (failure != null) {
-                    onEnded(call, replyTo(id, call, failure), roomBytes);
-                  } else if (answer.length <= roomBytes + SMALL_BYTES || !isBacklogged()) {
-                    onEnded(call, new Reply(id, null, answer), roomBytes);
+                    onEnded(call, replyTo(id, call, failure), reservedBytes);
+                  } else if (answer.length <= reservedBytes + SMALL_BYTES || !isBacklogged()) {
+                    onEnded(call, new Reply(id, null, answer), reservedBytes);
                   } else if (call.kind().writes()) {
-                    onLargeAnswer(id, call, answer, roomBytes);
-                  } else if (mayDefer) {
-                    defer(id, call, roomBytes, Math.min(answer.length, STREAM_QUOTA_BYTES));
+                    onLargeWriteResult(id, call, answer, reservedBytes);
+                  } else if (mayRerun) {
+                    rerunWithMoreMemory(id, call, reservedBytes, Math.min(answer.length, STREAM_QUOTA_BYTES));
                   } else {
-                    onEnded(call, new Reply(id, null, answer), roomBytes);
+                    onEnded(call, new Reply(id, null, answer), reservedBytes);
                   }
                 });
   }
@@ -403,20 +407,20 @@ final class CallStream {
     }
   }
 
-  private void onLargeAnswer(int id, Call call, byte[] answer, int roomBytes) {
+  private void onLargeWriteResult(int id, Call call, byte[] answer, int reservedBytes) {
     String reason = "too many large responses are waiting to be sent to clients";
     if (overdraft.tryAcquire(answer.length)) {
-      onEnded(call, new Reply(id, null, answer), roomBytes, answer.length);
-    } else if (StoreCalls.onlyRead(call, answer)) {
-      onEnded(call, new Reply(id, ErrorCode.OVERLOADED, reason + "; try again"), roomBytes);
+      onEnded(call, new Reply(id, null, answer), reservedBytes, answer.length);
+    } else if (StoreCalls.changedNothing(call, answer)) {
+      onEnded(call, new Reply(id, ErrorCode.OVERLOADED, reason + "; try again"), reservedBytes);
     } else {
-      String sentence = "the write was executed, but its answer was dropped: " + reason;
-      onEnded(call, new Reply(id, ErrorCode.INDETERMINATE, sentence), roomBytes);
+      String message = "the write was executed, but its answer was dropped: " + reason;
+      onEnded(call, new Reply(id, ErrorCode.INDETERMINATE, message), reservedBytes);
     }
     raiseSizeEstimate(answer);
   }
 
-  private void defer(int id, Call read, int heldBytes, int neededBytes) {
+  private void rerunWithMoreMemory(int id, Call read, int heldBytes, int neededBytes) {
     free(heldBytes);
     context
         .scheduler()
@@ -442,11 +446,11 @@ final class CallStream {
 
   // -------------------------------------------------------------------------------------- writing
 
-  private void onEnded(Call call, @Nullable Reply reply, int roomBytes) {
-    onEnded(call, reply, roomBytes, 0);
+  private void onEnded(Call call, @Nullable Reply reply, int reservedBytes) {
+    onEnded(call, reply, reservedBytes, 0);
   }
 
-  private void onEnded(Call call, @Nullable Reply reply, int roomBytes, int overdraftBytes) {
+  private void onEnded(Call call, @Nullable Reply reply, int reservedBytes, int overdraftBytes) {
     if (reply != null) {
       audit.onEnded(call, reply);
     }
@@ -458,7 +462,7 @@ final class CallStream {
       estimatedReplyBytes = Math.max(frame.length, estimatedReplyBytes / 2);
       replies.frames.writeBytes(frame);
       replies.calls++;
-      replies.roomBytes += roomBytes;
+      replies.reservedBytes += reservedBytes;
       replies.overdraftBytes += overdraftBytes;
       if (ended.getCount() == 0) {
         release(takeReplies());
@@ -565,11 +569,11 @@ final class CallStream {
   }
 
   private void release(Replies written) {
-    free(written.roomBytes);
+    free(written.reservedBytes);
     overdraft.release(written.overdraftBytes);
     lock.lock();
     try {
-      held -= written.calls;
+      pendingCalls -= written.calls;
       readable.signal();
     } finally {
       lock.unlock();

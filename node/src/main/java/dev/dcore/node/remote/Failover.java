@@ -23,8 +23,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Routes a client's calls to one of the cluster's agents (servers). The client keeps using the
-/// agent that responded last. It *leaves* that agent for the next one when the agent drains
-/// (prepares to stop), shuts down, fails or [may be partitioned][#leaveAfter]. Thread-safe.
+/// agent that responded last. It fails over to the next agent when the current one drains (prepares
+/// to stop), shuts down, fails or [may be partitioned][#leaveAfter]. In method names, to *leave* an
+/// agent means to fail over from it. Thread-safe.
 ///
 /// A call is retried only if it had no effect or is idempotent, and only once per agent.
 /// [dev.dcore.node.store.Retry] adds further rounds with backoff. Calls fail with [Refused] or
@@ -42,10 +43,10 @@ public final class Failover implements AutoCloseable {
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(2);
 
   static final int UNAUTHORIZED = 401;
-  private static final int FAILED = 500;
+  private static final int SERVER_ERROR = 500;
   private static final int UNAVAILABLE = 503;
 
-  /// One attempt at one agent.
+  /// Makes one attempt at a call, on the given agent.
   @FunctionalInterface
   public interface Attempt<T> {
     T at(AdminClient agent) throws IOException;
@@ -72,9 +73,9 @@ public final class Failover implements AutoCloseable {
     }
   }
 
-  /// Determines whether a call may be retried. `withdrawn` tells whether the caller has cancelled
+  /// Determines whether a call may be retried. `cancelled` tells whether the caller has cancelled
   /// it.
-  private record Policy(boolean idempotent, BooleanSupplier withdrawn) {}
+  private record RetryPolicy(boolean idempotent, BooleanSupplier cancelled) {}
 
   private final Directory directory;
   private final Scheduler scheduler;
@@ -109,24 +110,24 @@ public final class Failover implements AutoCloseable {
   ///
   /// @throws IOException if no agent is known, and discovery finds none
   public AdminClient current() throws IOException {
-    return known().agent();
+    return choiceOrDiscover().agent();
   }
 
   /// Returns the current choice of agent. If no agents are known yet, discovers them first.
-  private Choice known() throws IOException {
-    Choice known = choice;
-    if (known.agents.isEmpty()) {
+  private Choice choiceOrDiscover() throws IOException {
+    Choice current = choice;
+    if (current.agents.isEmpty()) {
       try {
-        known = new Choice(directory.agents());
+        current = new Choice(directory.agents());
       } catch (IOException e) {
         throw new NoAnswer(e);
       }
-      if (known.agents.isEmpty()) {
+      if (current.agents.isEmpty()) {
         throw new NoAnswer(new IOException("no agent is running"));
       }
-      choose(known);
+      choose(current);
     }
-    return known;
+    return current;
   }
 
   /// Sets the listener that runs whenever the current agent may have changed.
@@ -146,11 +147,11 @@ public final class Failover implements AutoCloseable {
     choose(choice.next());
   }
 
-  /// As [#leave()], unless another thread has already moved away from this agent.
+  /// Fails over from `agent`, unless another thread has already done so.
   void leave(AdminClient agent) {
-    Choice known = choice;
-    if (known.isAt(agent)) {
-      choose(known.next());
+    Choice current = choice;
+    if (current.isAt(agent)) {
+      choose(current.next());
     }
   }
 
@@ -166,12 +167,12 @@ public final class Failover implements AutoCloseable {
   ///
   /// @return whether the client failed over
   boolean leaveAfter(ErrorCode code, AdminClient agent) {
-    boolean leaves =
+    boolean failOver =
         suggestsLeaving(code) && isAt(agent) && (isReplaceable(agent) || isStale(agent));
-    if (leaves) {
+    if (failOver) {
       leave(agent);
     }
-    return leaves;
+    return failOver;
   }
 
   /// Sends the next call to this agent, if it is known.
@@ -203,22 +204,22 @@ public final class Failover implements AutoCloseable {
   ///
   /// @param timeout the response timeout per agent
   public <T> T ask(boolean idempotent, Duration timeout, Attempt<T> attempt) throws IOException {
-    return ask(new Policy(idempotent, () -> false), timeout, attempt);
+    return ask(new RetryPolicy(idempotent, () -> false), timeout, attempt);
   }
 
   /// Like [#ask(boolean, Duration, Attempt)], for a non-idempotent call that the caller can cancel
-  /// by completing `withdrawn`. A cancelled call gets no response, but that is not the agent's
+  /// by completing `cancelled`. A cancelled call gets no response, but that is not the agent's
   /// fault, so the client does not fail over.
-  <T> T ask(Future<?> withdrawn, Duration timeout, Attempt<T> attempt) throws IOException {
-    return ask(new Policy(false, withdrawn::isDone), timeout, attempt);
+  <T> T ask(Future<?> cancelled, Duration timeout, Attempt<T> attempt) throws IOException {
+    return ask(new RetryPolicy(false, cancelled::isDone), timeout, attempt);
   }
 
-  /// Like [#ask(boolean, Duration, Attempt)], for an attempt that only opens a stream.
+  /// Opens a stream, failing over as for an idempotent call.
   ///
-  /// The first round uses the short [#OPEN_TIMEOUT], to skip a frozen agent quickly. After a
-  /// timeout, it tries only agents that share the same keys and leases. If that round fails, a
-  /// second one uses the full timeout, because a busy machine can delay a healthy agent for
-  /// seconds.
+  /// There are up to two rounds. The first uses the short [#OPEN_TIMEOUT], to skip a frozen agent
+  /// quickly. Once an agent has timed out, that round tries only agents that share their keys and
+  /// leases with the others. If none succeeds, the second round uses the full timeout, because the
+  /// agent may only have been slow.
   <T> T open(Duration timeout, Attempt<T> attempt) throws IOException {
     List<AdminClient> slow = new ArrayList<>();
     Attempt<T> quick =
@@ -246,31 +247,31 @@ public final class Failover implements AutoCloseable {
     return ask(true, timeout, attempt);
   }
 
-  private <T> T ask(Policy policy, Duration timeout, Attempt<T> attempt) throws IOException {
+  private <T> T ask(RetryPolicy policy, Duration timeout, Attempt<T> attempt) throws IOException {
     if (closed) {
       throw closed();
     }
     if (timeout.compareTo(SHORT_TIMEOUT) > 0) {
       avoidDraining();
     }
-    Choice known = known();
+    Choice current = choiceOrDiscover();
     try {
-      return askEach(known, policy, timeout, attempt);
+      return tryEachAgent(current, policy, timeout, attempt);
     } catch (IOException e) {
       if (!mayFailOver(e, policy)) {
         throw e;
       }
-      List<AdminClient> now = discoverAgents(known.agents);
-      if (now.equals(known.agents)) {
+      List<AdminClient> discovered = discoverAgents(current.agents);
+      if (discovered.equals(current.agents)) {
         throw e;
       }
-      Choice found = new Choice(now);
+      Choice found = new Choice(discovered);
       choose(found);
-      return askEach(found, policy, timeout, attempt);
+      return tryEachAgent(found, policy, timeout, attempt);
     }
   }
 
-  private <T> T askEach(Choice first, Policy policy, Duration timeout, Attempt<T> attempt)
+  private <T> T tryEachAgent(Choice first, RetryPolicy policy, Duration timeout, Attempt<T> attempt)
       throws IOException {
     List<IOException> failures = new ArrayList<>();
     Choice next = first;
@@ -313,16 +314,16 @@ public final class Failover implements AutoCloseable {
     boolean tokenRejected =
         !reached.isEmpty()
             && reached.stream()
-                .allMatch(each -> each instanceof Refused it && it.status() == UNAUTHORIZED);
+                .allMatch(each -> each instanceof Refused refused && refused.status() == UNAUTHORIZED);
     return tokenRejected ? reached.getLast() : failures.getLast();
   }
 
   private <T> T send(AdminClient agent, Attempt<T> attempt) throws IOException {
-    return refusedTokens.unlessRefused(agent, it -> connections.use(() -> attempt.at(it)));
+    return refusedTokens.unlessRefused(agent, target -> connections.use(() -> attempt.at(target)));
   }
 
   /// Returns whether the call may be retried on another agent after this failure.
-  private boolean mayFailOver(IOException failure, Policy policy) {
+  private boolean mayFailOver(IOException failure, RetryPolicy policy) {
     if (isAborted(policy)) {
       return false;
     }
@@ -330,32 +331,32 @@ public final class Failover implements AutoCloseable {
     return failure instanceof Refused refused
         ? refused.status() == UNAVAILABLE
             || refused.status() == UNAUTHORIZED
-            || (idempotent && refused.status() == FAILED)
+            || (idempotent && refused.status() == SERVER_ERROR)
         : idempotent || !ErrorCode.of(failure).indeterminate();
   }
 
   /// Returns whether the client itself has aborted the call, so that the agent is not at fault.
-  private boolean isAborted(Policy policy) {
-    return closed || Thread.currentThread().isInterrupted() || policy.withdrawn.getAsBoolean();
+  private boolean isAborted(RetryPolicy policy) {
+    return closed || Thread.currentThread().isInterrupted() || policy.cancelled.getAsBoolean();
   }
 
   /// Fails over if the current agent is draining, so that no call is in flight when that agent
   /// stops. The client stays with the agent if no other agent has the same keys and leases.
   void avoidDraining() {
-    Choice known = choice;
+    Choice current = choice;
     long checked = drainCheckedNanos.get();
     long now = scheduler.nanoTime();
-    if (known.agents.size() < 2
+    if (current.agents.size() < 2
         || now - checked < DRAIN_CHECK.toNanos()
         || !drainCheckedNanos.compareAndSet(checked, now)
-        || !isInPhase("draining", known.agent())
-        || !isReplaceable(known.agent())) {
+        || !isInPhase("draining", current.agent())
+        || !isReplaceable(current.agent())) {
       return;
     }
-    List<AdminClient> running = discoverAgents(known.agents);
+    List<AdminClient> running = discoverAgents(current.agents);
     for (int i = 0; i < running.size(); i++) {
       if (isInPhase("up", running.get(i))) {
-        choose(new Choice(running, i, known.agent().address()));
+        choose(new Choice(running, i, current.agent().address()));
         return;
       }
     }
@@ -391,12 +392,12 @@ public final class Failover implements AutoCloseable {
     }
   }
 
-  private List<AdminClient> discoverAgents(List<AdminClient> known) {
+  private List<AdminClient> discoverAgents(List<AdminClient> current) {
     try {
       List<AdminClient> found = List.copyOf(directory.agents());
-      return found.isEmpty() ? known : found;
+      return found.isEmpty() ? current : found;
     } catch (IOException _) {
-      return known;
+      return current;
     }
   }
 
@@ -404,7 +405,7 @@ public final class Failover implements AutoCloseable {
     return new IllegalStateException("the client is closed");
   }
 
-  /// Closes the idle connections, and each of the others when its call has ended.
+  /// Closes idle connections now, and busy connections when their calls complete.
   @Override
   public void close() {
     closed = true;

@@ -16,10 +16,9 @@ public final class NoAnswer extends IOException implements Coded {
     this.code = cause instanceof Coded coded ? coded.code() : ErrorCode.UNAVAILABLE;
   }
 
-  /// Creates the exception for the case that no agent could be found. `lookup` is the error from
-  /// that search.
-  NoAnswer(IOException lookup) {
-    super(lookup.getMessage(), lookup);
+  /// Reports that no agent could be discovered.
+  NoAnswer(IOException discoveryFailure) {
+    super(discoveryFailure.getMessage(), discoveryFailure);
     this.code = ErrorCode.UNAVAILABLE;
   }
 

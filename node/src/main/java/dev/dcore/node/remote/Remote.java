@@ -27,7 +27,9 @@ public final class Remote implements AutoCloseable {
   private final CallPipeline pipeline;
   private final Set<RemoteKvStore> stores = new OrderedSet<>();
 
-  /// @param agents the currently known agents, in order of preference; may be empty
+  /// Creates the transport without connecting.
+  ///
+  /// @param agents the currently known agents (servers), in order of preference; may be empty
   /// @param directory discovers agents when none of the known ones responds
   public Remote(List<AdminClient> agents, Directory directory, Scheduler scheduler) {
     this.failover = new Failover(agents, directory, scheduler);
@@ -35,7 +37,7 @@ public final class Remote implements AutoCloseable {
     this.pipeline = new CallPipeline(failover, scheduler, TooManyRequests.REQUESTS_MAX);
     // If the new agent does not share a store with the old one, the watches on the old one must
     // end.
-    failover.onChoice(() -> stores.forEach(RemoteKvStore::endStrayWatches));
+    failover.onChoice(() -> stores.forEach(RemoteKvStore::endWatchesOnOldAgent));
   }
 
   /// Returns the object that chooses the current agent. Its [Failover#caller] can call any endpoint

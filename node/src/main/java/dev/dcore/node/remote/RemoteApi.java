@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Declares the HTTP operations that the Java client ([Remote]) uses to reach the store. Commands,
 /// queries and answers use the store's binary encoding, [dev.dcore.kernel.store.KvMessages]. For
 /// other programs, `/v1/kv` is simpler.
-@SuppressWarnings("ArrayRecordComponent") // They are sent, and never compared.
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared or hashed.
 public final class RemoteApi {
   /// The maximum size of an encoded command or query. It equals the store's limit for a command.
   static final int BODY_BYTES_MAX = 768 << 10;
@@ -72,7 +72,7 @@ public final class RemoteApi {
       Endpoint.post(
               "/v1/calls",
               "Carries the Java client's calls to keys and state machines, as binary "
-                  + "frames in both directions. Each call needs its own role or right.")
+                  + "frames in both directions. Each call is authorized separately.")
           .returnsMedia("application/octet-stream")
           .needs(Need.anyToken())
           .streamsBody()
@@ -88,6 +88,8 @@ public final class RemoteApi {
     public static final Describe UNCHECKED = new Describe(null);
   }
 
+  /// Describes the *coordinator*, the system that stores the keys, such as the built-in store, etcd
+  /// or ZooKeeper. The fields from `reads` to `durability` hold its `Guarantees`.
   public record Coordinator(
       @Field("The agent's name.") String name,
       String coordinator,
@@ -106,28 +108,30 @@ public final class RemoteApi {
       @Field(value = "True if the keys replicate by gossip too.", optional = true)
           @Nullable Boolean gossipsKeys,
       @Field(flat = true) @Nullable Check check) {
-    /// Builds the description in a form that clients of release 0.3 can parse. Those clients reject
-    /// unknown values of `reads` and `durability`, and know nothing of keys that replicate by
-    /// gossip. For such keys, the fields therefore have the values of a standalone store, and newer
-    /// clients derive the real guarantees from `gossipsKeys`.
+    /// Builds a description that clients of release 0.3 can still parse.
+    ///
+    /// Those clients predate gossip-replicated keys, and would reject the `reads` and `durability`
+    /// values that describe such keys. With gossip, these two fields therefore report the values of
+    /// a standalone store. Newer clients see that `gossipsKeys` is set, and substitute the real
+    /// values in `guarantees()`.
     static Coordinator of(
         String name,
         String coordinator,
         boolean shared,
-        Guarantees all,
+        Guarantees guarantees,
         boolean gossips,
         @Nullable Check check) {
-      boolean eventual = all.reads() == Guarantees.Reads.EVENTUAL;
+      boolean eventual = guarantees.reads() == Guarantees.Reads.EVENTUAL;
       return new Coordinator(
           name,
           coordinator,
           shared && !eventual,
-          (eventual ? Guarantees.Reads.LINEARIZABLE : all.reads()).name(),
-          all.transactionStepsMax(),
-          all.readsInWrites(),
-          all.watches().name(),
-          all.leases().name(),
-          (eventual ? Guarantees.Durability.MAJORITY : all.durability()).name(),
+          (eventual ? Guarantees.Reads.LINEARIZABLE : guarantees.reads()).name(),
+          guarantees.transactionStepsMax(),
+          guarantees.readsInWrites(),
+          guarantees.watches().name(),
+          guarantees.leases().name(),
+          (eventual ? Guarantees.Durability.MAJORITY : guarantees.durability()).name(),
           gossips ? Boolean.TRUE : null,
           eventual ? Boolean.TRUE : null,
           check);
@@ -156,7 +160,7 @@ public final class RemoteApi {
   }
 
   public record Check(
-      @Field("With `check`: why the coordinator did not accept the write, or null.")
+      @Field("Why the test write requested by `check` failed, or null if it succeeded.")
           @Nullable String problem) {}
 
   public record Command(@Param(body = BODY_BYTES_MAX) byte[] command) {}
@@ -173,16 +177,19 @@ public final class RemoteApi {
           ReadLevel read,
       @Param(body = BODY_BYTES_MAX) byte[] query) {}
 
+  /// The encoded result of a query or a lease renewal.
   public record Answered(@Field(encoding = Field.BASE64) byte[] answer) {}
 
   public record Lease(
       @Param(min = 1, refusal = "lease must be the number of a lease") long lease) {}
 
+  /// A request to open a watch. It holds the encoded watch, and selects the updates to report.
   public record Watched(byte[] watch, KvApi.Reports reports) {}
 
+  /// One line of a watch stream: either the starting revision or an encoded update.
   public record Notice(
       @Field(
-              value = "On the first line: the revision at which the watch started.",
+              value = "The watch's starting revision. Only the first line has it.",
               alias = "position",
               optional = true)
           @Nullable Long revision,

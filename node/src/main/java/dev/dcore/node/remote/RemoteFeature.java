@@ -58,11 +58,13 @@ public final class RemoteFeature implements Feature, Served {
   private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
 
   /// The memory budget that all streams share for large calls and their replies.
-  private final CallRoom room = new CallRoom();
+  private final CallRoom memoryBudget = new CallRoom();
 
-  /// An emergency budget for unexpectedly large replies to writes, which cannot be run again.
+  /// An emergency budget for unexpectedly large replies to writes. Unlike a read, a write cannot be
+  /// rerun when more memory is available.
   private final CallRoom overdraft = new CallRoom();
 
+  /// Limits how many potentially large responses are built at once.
   private final LargeAnswers largeAnswers = new LargeAnswers();
 
   public RemoteFeature(NodeContext context, StoreFeature store, AuditLog audit) {
@@ -82,7 +84,7 @@ public final class RemoteFeature implements Feature, Served {
     server.stream(
         RemoteApi.WATCH,
         this::watch,
-        begun -> List.of(new Notice(begun.watch().revision(), null)),
+        updates -> List.of(new Notice(updates.watch().revision(), null)),
         update -> new Notice(null, WatchMessages.UPDATES.encode(update)));
     server.respond(RemoteApi.CALLS, (_, request) -> stream(server, request));
   }
@@ -109,7 +111,7 @@ public final class RemoteFeature implements Feature, Served {
     byte[] command = params.command();
     if (KvAddition.isIn(command)) {
       KvAddition addition =
-          KvMessages.ADDITIONS.decodeOrThrow(command, "the request", RemoteFeature::unreadable);
+          KvMessages.ADDITIONS.decodeOrThrow(command, "the request", RemoteFeature::badRequest);
       AuditEntry.CURRENT.get().operation("kv.add").name(addition.key());
       Server.require(Pass.current().refusal(Action.WRITE, addition.key()));
       OptionalLong sum = await(calls.keys().add(addition.key(), addition.amount()));
@@ -117,7 +119,7 @@ public final class RemoteFeature implements Feature, Served {
           new Executed(null, sum.isEmpty() ? null : Long.toString(sum.getAsLong())));
     }
     var mutation =
-        KvMessages.MUTATIONS.decodeOrThrow(command, "the request", RemoteFeature::unreadable);
+        KvMessages.MUTATIONS.decodeOrThrow(command, "the request", RemoteFeature::badRequest);
     return mutation instanceof KvMutation.Txn
         ? largeAnswers.inTurn(() -> execute(mutation))
         : execute(mutation);
@@ -130,7 +132,8 @@ public final class RemoteFeature implements Feature, Served {
       answer = await(calls.execute(mutation));
       return RemoteApi.EXECUTE.answer(new Executed(KvMessages.ANSWERS.encode(answer), null));
     } catch (CompletionException e) {
-      return await(CompletableFuture.failedFuture(e)); // The check could not read its key.
+      // The authorization check failed to read a key. Let await() convert that to an HTTP error.
+      return await(CompletableFuture.failedFuture(e));
     } finally {
       CallAudit.mutation(AuditEntry.CURRENT.get(), mutation, answer);
     }
@@ -143,7 +146,7 @@ public final class RemoteFeature implements Feature, Served {
 
   private Answered ask(RemoteApi.Query params) throws RequestRefused {
     var query =
-        KvMessages.QUERIES.decodeOrThrow(params.query(), "the request", RemoteFeature::unreadable);
+        KvMessages.QUERIES.decodeOrThrow(params.query(), "the request", RemoteFeature::badRequest);
     CallAudit.query(AuditEntry.CURRENT.get(), query);
     Server.require(calls.rights().refusal(query));
     return new Answered(KvMessages.ANSWERS.encode(await(calls.ask(query, params.read()))));
@@ -151,7 +154,7 @@ public final class RemoteFeature implements Feature, Served {
 
   private PacedUpdates watch(RemoteApi.Watched params, Request request) throws RequestRefused {
     KvWatch watch =
-        WatchMessages.WATCHES.decodeOrThrow(params.watch(), "the watch", RemoteFeature::unreadable);
+        WatchMessages.WATCHES.decodeOrThrow(params.watch(), "the watch", RemoteFeature::badRequest);
     AuditEntry.CURRENT.get().operation("kv.watch").name(watch.range());
     Server.require(calls.rights().listRefusal(watch.range()));
     AllowedKeys allowed = calls.allowedKeys();
@@ -160,20 +163,20 @@ public final class RemoteFeature implements Feature, Served {
     return new PacedUpdates(allowed.filtered(opened, context.scheduler()), request);
   }
 
-  private static RequestRefused unreadable(String sentence) {
-    return new RequestRefused(BAD_REQUEST, sentence);
+  private static RequestRefused badRequest(String message) {
+    return new RequestRefused(BAD_REQUEST, message);
   }
 
   /// Opens a [CallStream]. The node's graceful shutdown waits until the stream has ended.
   private Answer stream(Server server, Request request) throws RequestRefused {
-    CallStream stream = new CallStream(context, calls, server, request, room, overdraft, audit);
+    CallStream stream = new CallStream(context, calls, server, request, memoryBudget, overdraft, audit);
     if (!freeStreams.tryAcquire()) {
-      String sentence = STREAMS_MAX + " clients already use this agent's store; close one of them";
-      throw new RequestRefused(UNAVAILABLE, ErrorCode.OVERLOADED, sentence);
+      String message = STREAMS_MAX + " clients already use this agent's store; close one of them";
+      throw new RequestRefused(UNAVAILABLE, ErrorCode.OVERLOADED, message);
     }
-    Subscription finishing;
+    Subscription shutdownHook;
     try {
-      finishing = context.orderlyStop().add(OrderlyStop.Stage.WORK, stream::finish);
+      shutdownHook = context.orderlyStop().add(OrderlyStop.Stage.WORK, stream::finish);
     } catch (IllegalStateException _) {
       freeStreams.release();
       throw new RequestRefused(UNAVAILABLE, context.name() + " is leaving: ask another agent");
@@ -181,7 +184,7 @@ public final class RemoteFeature implements Feature, Served {
     return Answer.events(
         "application/octet-stream",
         out -> {
-          try (finishing) {
+          try (shutdownHook) {
             stream.run(out);
           } finally {
             freeStreams.release();

@@ -59,12 +59,12 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
   private final Duration timeout;
   private final Duration keepAliveTimeout;
   private final KeyCalls calls;
-  private final Set<Streamed> streams = new OrderedSet<>();
+  private final Set<StreamingWatch> streams = new OrderedSet<>();
   private final Semaphore pollPermits = new Semaphore(POLLS_MAX);
   private volatile RemoteApi.@Nullable Coordinator coordinator;
   private volatile boolean closed;
 
-  private record Opened(AdminClient agent, Events<Notice> events) {}
+  private record AgentStream(AdminClient agent, Events<Notice> events) {}
 
   private interface Decoder<T> {
     T decode(byte[] answer) throws MalformedFrame;
@@ -103,6 +103,8 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
     return cached;
   }
 
+  /// Like [#describe], but throws an unchecked exception.
+  ///
   /// @throws IllegalStateException if the guarantees are not cached yet, and no agent responds
   @Override
   public Guarantees guarantees() {
@@ -177,7 +179,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
             // then silently receive nothing.
             failover.leave();
             calls.onAgentLeft();
-            streams.forEach(Streamed::end);
+            streams.forEach(StreamingWatch::end);
             throw e;
           }
         });
@@ -216,14 +218,14 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
         new RemoteApi.Watched(WatchMessages.WATCHES.encode(watch), KvApi.Reports.of(options));
     return run(
         () -> {
-          Opened opened = failover.ask(true, timeout, agent -> watchAt(agent, request));
+          AgentStream opened = failover.ask(true, timeout, agent -> openWatchOn(agent, request));
           try {
-            Streamed newStream = new Streamed(opened);
+            StreamingWatch newStream = new StreamingWatch(opened);
             streams.add(newStream);
             if (closed) {
               throw closed();
             }
-            endIfStray(newStream);
+            endIfOnOldAgent(newStream);
             return newStream;
           } catch (IOException | RuntimeException e) {
             opened.events.close();
@@ -234,9 +236,9 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
 
   /// Opens a watch stream on an agent. An agent whose replica has stopped still forwards calls, but
   /// cannot serve a watch. Its refusal is converted to status 503, so that the client fails over.
-  private Opened watchAt(AdminClient agent, RemoteApi.Watched request) throws IOException {
+  private AgentStream openWatchOn(AdminClient agent, RemoteApi.Watched request) throws IOException {
     try {
-      return new Opened(agent, Caller.of(agent).stream(RemoteApi.WATCH, request));
+      return new AgentStream(agent, Caller.of(agent).stream(RemoteApi.WATCH, request));
     } catch (AdminClient.Refused e) {
       if (LocalStorePort.meansNoReplica(e.code()) && failover.isReplaceable(agent)) {
         throw new AdminClient.Refused(
@@ -249,11 +251,11 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
   /// Ends the watches that are still on the old agent after a failover, unless the agents share a
   /// store. Such watches could miss the client's writes, and their revisions cannot be compared
   /// with the new agent's. Does not block.
-  void endStrayWatches() {
-    streams.forEach(this::endIfStray);
+  void endWatchesOnOldAgent() {
+    streams.forEach(this::endIfOnOldAgent);
   }
 
-  private void endIfStray(Streamed stream) {
+  private void endIfOnOldAgent(StreamingWatch stream) {
     if (!failover.isAt(stream.agent)) {
       scheduler.execute(
           () -> {
@@ -268,21 +270,21 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
   @Override
   public void close() {
     closed = true;
-    streams.forEach(Streamed::end);
+    streams.forEach(StreamingWatch::end);
     remote.forget(this);
   }
 
   /// A watch that receives its updates as a stream from one agent.
-  private final class Streamed implements Batches<KvUpdate> {
+  private final class StreamingWatch implements Batches<KvUpdate> {
     private final AdminClient agent;
     private final Events<Notice> events;
     private final long position;
 
     /// Blocks until the stream's first line arrives, which has the watch's starting revision.
-    Streamed(Opened opened) throws IOException {
+    StreamingWatch(AgentStream opened) throws IOException {
       this.agent = opened.agent;
       this.events = opened.events;
-      this.position = present(line(events).revision());
+      this.position = present(readNotice(events).revision());
     }
 
     @Override
@@ -295,7 +297,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
       return run(
           () -> {
             try {
-              return List.of(WatchMessages.UPDATES.decode(present(line(events).notice())));
+              return List.of(WatchMessages.UPDATES.decode(present(readNotice(events).notice())));
             } catch (IOException e) {
               throw closed ? closed() : e;
             }
@@ -309,9 +311,9 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
     }
   }
 
-  private static Notice line(Events<Notice> events) throws IOException {
+  private static Notice readNotice(Events<Notice> events) throws IOException {
     try {
-      return Objects.requireNonNull(events.next(Long.MAX_VALUE), "it has no deadline");
+      return Objects.requireNonNull(events.next(Long.MAX_VALUE), "a read without a deadline timed out");
     } catch (IOException e) {
       throw new IOException("the watch lost its connection to the agent: " + e.getMessage(), e);
     }

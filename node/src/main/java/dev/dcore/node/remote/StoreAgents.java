@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 /// @param timeout how long to wait for a response from each agent
 public record StoreAgents(Failover failover, Duration timeout, Scheduler scheduler) {
   /// Returns a copy with another timeout.
-  public StoreAgents within(Duration other) {
-    return new StoreAgents(failover, other, scheduler);
+  public StoreAgents within(Duration newTimeout) {
+    return new StoreAgents(failover, newTimeout, scheduler);
   }
 
   /// Returns a copy whose timeout is extended by the duration of a long poll.
@@ -34,12 +34,12 @@ public record StoreAgents(Failover failover, Duration timeout, Scheduler schedul
     }
   }
 
-  /// Calls a long-polling endpoint. Completing `withdrawn` cancels the wait. See
+  /// Calls a long-polling endpoint. Completing `cancellation` cancels the wait. See
   /// [Caller#call(Endpoint, Object, CompletableFuture)].
-  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> withdrawn)
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> cancellation)
       throws DcoreException {
     try {
-      return failover.caller(timeout).call(endpoint, request, withdrawn);
+      return failover.caller(timeout).call(endpoint, request, cancellation);
     } catch (IOException e) {
       throw failed(e);
     }

@@ -33,11 +33,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Executes a remote client's calls on the agent. Each call is checked with [CallRights] against
-/// the caller's access rights (its *pass*), and then handed to this node's store.
+/// Executes a remote client's calls on the agent (server). [CallRights] checks each call against
+/// the caller's `Pass`, which holds its identity and rights. The call then goes to this node's
+/// store.
 ///
-/// Submitting a call blocks only if authorization or auditing has to read keys first. Blocking then
-/// keeps the client's later writes from overtaking the call.
+/// Submitting a call blocks only if authorization or auditing has to read keys first. That read is
+/// synchronous so that the client's later writes cannot overtake the call.
 ///
 /// Key-value commands are decoded instead of being forwarded as raw bytes. This keeps a client from
 /// submitting internal commands that only a leader may propose.
@@ -68,13 +69,13 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
 
   /// A callback that receives a lease's keys just before the lease is revoked, so that the audit
   /// log can record them. The list is null if the keys are unknown.
-  interface Revoking {
+  interface RevocationListener {
     void onKeys(@Nullable List<byte[]> keys);
   }
 
   /// Returns whether the answer shows that a write changed nothing, as when a compare-and-set
   /// fails.
-  static boolean onlyRead(Call write, byte[] answer) {
+  static boolean changedNothing(Call write, byte[] answer) {
     try {
       return write.kind() == Kind.EXECUTE
           && KvMessages.ANSWERS.decode(answer) instanceof KvAnswer.Decided decided
@@ -84,11 +85,11 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
     }
   }
 
-  CompletableFuture<byte[]> submit(Pass pass, Call call, Revoking revoking) {
+  CompletableFuture<byte[]> submit(Pass pass, Call call, RevocationListener listener) {
     return pass.call(
         () -> {
           try {
-            return dispatch(rights(), call, revoking);
+            return dispatch(rights(), call, listener);
           } catch (MalformedFrame e) {
             return refuse(ErrorCode.INVALID_ARGUMENT, "the request cannot be read: " + e.reason());
           } catch (IllegalArgumentException e) {
@@ -101,13 +102,13 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
         });
   }
 
-  private CompletableFuture<byte[]> dispatch(CallRights rights, Call call, Revoking revoking)
+  private CompletableFuture<byte[]> dispatch(CallRights rights, Call call, RevocationListener listener)
       throws MalformedFrame, DcoreException {
     byte[] body = call.body();
     return switch (call.kind()) {
       case EXECUTE -> {
         KvMutation mutation = KvMessages.MUTATIONS.decode(body);
-        require(refusal(mutation, revoking));
+        require(refusal(mutation, listener));
         yield execute(mutation).thenApply(KvMessages.ANSWERS::encode);
       }
       case ADD -> {
@@ -125,6 +126,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
             call.machine().equals(StorePort.KEYS)
                 ? rights.refusal(KvMessages.TRANSACTIONS.decode(body))
                 : rights.commandRefusal(machine(call.machine()), body));
+        // Mark a combined acknowledge-and-take command as audited by this agent.
         boolean toQueue = call.machine().equals(QueueMachine.NAME);
         yield store.port().submit(call.machine(), toQueue ? AckAndTake.audited(body) : body);
       }
@@ -168,7 +170,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
 
   /// Checks whether the current caller ([Pass#current]) may run a command, and returns an empty
   /// refusal if so. If the command revokes a lease, this method blocks to read the lease's keys.
-  Refusal refusal(KvMutation mutation, Revoking revoking) {
+  Refusal refusal(KvMutation mutation, RevocationListener listener) {
     Refusal refusal = rights().refusal(mutation);
     long revoked = revokedLease(mutation);
     if (!refusal.isEmpty() || revoked == 0) {
@@ -176,7 +178,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
     }
     var checked = await(() -> allowedKeys().checkRevocation(revoked, scheduler));
     if (checked.refusal().isEmpty()) {
-      revoking.onKeys(checked.keys());
+      listener.onKeys(checked.keys());
     }
     return checked.refusal();
   }
@@ -188,14 +190,16 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
         : mutation instanceof KvMutation.EndLeasePart part ? part.lease() : 0;
   }
 
-  /// Executes a command that has already been authorized. If a caller with restricted rights
-  /// requests a new lease, the lease gets an id that marks it as that caller's ([Pass#current]).
-  /// Otherwise the id stays 0, which lets the store choose it.
+  /// Executes a command that has already been authorized.
+  ///
+  /// A lease grant with id 0 normally lets the store choose the id. If the caller ([Pass#current])
+  /// has restricted rights, this method chooses the id instead, because the id encodes who owns the
+  /// lease.
   CompletableFuture<KvAnswer> execute(KvMutation mutation) {
     if (mutation instanceof KvMutation.GrantLease(long lease, long ttlNanos) && lease == 0) {
       Rights rights = Pass.current().rights();
-      long own = rights.allowsAll(Action.WRITE) ? 0 : rights.newLease(scheduler.random().nextInt());
-      return keys().execute(new KvMutation.GrantLease(own, ttlNanos));
+      long leaseId = rights.allowsAll(Action.WRITE) ? 0 : rights.newLease(scheduler.random().nextInt());
+      return keys().execute(new KvMutation.GrantLease(leaseId, ttlNanos));
     }
     return keys().execute(mutation);
   }
@@ -234,16 +238,18 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
                     : ByteBuffer.allocate(Long.BYTES).putLong(sum.getAsLong()).array());
   }
 
-  /// Checks that clients may address this state machine, and returns its name.
+  /// Checks that clients may address this state machine, and returns its name. Apart from queues
+  /// and topics, only user-defined machines are allowed, whose names follow the rules for member
+  /// names.
   ///
-  /// @throws IllegalArgumentException if they may not, as for the machine that stores access rights
+  /// @throws IllegalArgumentException for any other name, such as that of an internal machine
   static String machine(String name) {
     return name.equals(QueueMachine.NAME) || name.equals(TopicMachine.NAME)
         ? name
         : MemberName.require("the name of a state machine", name);
   }
 
-  private static CompletableFuture<byte[]> refuse(ErrorCode code, String sentence) {
-    return CompletableFuture.failedFuture(new DcoreException(code, sentence));
+  private static CompletableFuture<byte[]> refuse(ErrorCode code, String message) {
+    return CompletableFuture.failedFuture(new DcoreException(code, message));
   }
 }

@@ -4,7 +4,8 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.node.OwnedResource;
 
-/// The [OwnedResource] that a handler receives. It delegates to an [Ownership].
+/// The [OwnedResource] that is passed to an application's resource handler. It exposes only the
+/// public operations of the node's internal [Ownership] state.
 public final class HeldResource extends OwnedResource {
   private final Ownership ownership;
 
@@ -38,7 +39,7 @@ public final class HeldResource extends OwnedResource {
   }
 
   @Override
-  public void giveUp(String why) {
-    ownership.giveUp(why);
+  public void giveUp(String reason) {
+    ownership.giveUp(reason);
   }
 }

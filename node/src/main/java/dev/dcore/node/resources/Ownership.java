@@ -43,7 +43,7 @@ public final class Ownership {
   private final Set<Thread> requests = new LinkedHashSet<>();
   private boolean open;
   private boolean ended;
-  private boolean cutShort;
+  private boolean requestsInterrupted;
 
   /// The revision of the saved state, or -1 while it is not known. Guarded by [#saving].
   long savedRevision = -1;
@@ -54,8 +54,10 @@ public final class Ownership {
   /// Serializes saves of the state.
   final ReentrantLock saving = new ReentrantLock();
 
-  /// @param owner this node's host id in the session that acquired the resource; empty while the
-  ///   resource is only being prepared
+  /// Creates an ownership that does not admit requests yet.
+  ///
+  /// @param owner the id under which this node acquired the resource. The id is valid for one store
+  ///   session. It is empty while the resource is only being prepared
   Ownership(
       Scheduler scheduler,
       ResourceHost host,
@@ -87,25 +89,27 @@ public final class Ownership {
     return fencingToken;
   }
 
+  /// Returns whether the resource has not been stopped, and the session that acquired it is alive.
   public boolean held() {
-    return !stopped && host.lasts(owner);
+    return !stopped && host.isSessionValid(owner);
   }
 
   public void save(byte[] state) throws KvStoreFailed, InterruptedException {
     host.save(this, state);
   }
 
-  public void giveUp(String why) {
-    host.giveUp(name, why);
+  public void giveUp(String reason) {
+    host.giveUp(name, reason);
   }
 
+  /// Starts admitting requests.
   synchronized void open() {
     open = true;
     notifyAll();
   }
 
   /// Whether the resource is only being prepared here, and is not owned yet.
-  boolean isAwaited() {
+  boolean isPreparing() {
     return fencingToken == 0;
   }
 
@@ -125,10 +129,10 @@ public final class Ownership {
   synchronized boolean exit() {
     requests.remove(Thread.currentThread());
     notifyAll();
-    if (cutShort) {
+    if (requestsInterrupted) {
       boolean _ = Thread.interrupted();
     }
-    return !cutShort && held();
+    return !requestsInterrupted && held();
   }
 
   /// Stops admitting requests.
@@ -142,37 +146,37 @@ public final class Ownership {
   /// interrupted, this method interrupts the request threads and waits once more.
   ///
   /// @return false if the resource was not running, or is already being stopped
-  synchronized boolean drain(OrderlyStop times) {
+  synchronized boolean drain(OrderlyStop shutdown) {
     boolean wasRunning = open;
     end();
-    if (!awaitWhileHeld(scheduler, handle, this, times.timeoutNanos(), requests::isEmpty)) {
-      cutShort = true;
+    if (!awaitWhileHeld(scheduler, handle, this, shutdown.timeoutNanos(), requests::isEmpty)) {
+      requestsInterrupted = true;
       requests.forEach(Thread::interrupt);
-      if (!awaitWhileHeld(scheduler, handle, this, times.interruptedNanos(), requests::isEmpty)) {
-        LOG.warn("the resource {} stops while a request ignores its interrupt", name);
+      if (!awaitWhileHeld(scheduler, handle, this, shutdown.interruptedNanos(), requests::isEmpty)) {
+        LOG.warn("stopping the resource {} although an interrupted request is still running", name);
       }
     }
     return wasRunning;
   }
 
-  /// Waits on a monitor until work on a resource has ended.
+  /// Waits on `monitor` until `done` is true. If this node loses the resource meanwhile, the wait
+  /// continues for at most [#LOST_NANOS].
   ///
-  /// @return false if the timeout expired, the resource was lost, or the thread was interrupted.
-  ///   The interrupt is cleared
+  /// @return false if the wait timed out or was interrupted. The interrupt flag is cleared
   public static boolean awaitWhileHeld(
       Scheduler scheduler,
       OwnedResource resource,
       Object monitor,
       long nanos,
       BooleanSupplier done) {
-    long begun = scheduler.nanoTime();
+    long startNanos = scheduler.nanoTime();
     try {
       while (resource.held()) {
-        long left = nanos - (scheduler.nanoTime() - begun);
-        if (scheduler.await(monitor, Math.min(left, POLL_NANOS), done)) {
+        long remainingNanos = nanos - (scheduler.nanoTime() - startNanos);
+        if (scheduler.await(monitor, Math.min(remainingNanos, POLL_NANOS), done)) {
           return true;
         }
-        if (left <= POLL_NANOS) {
+        if (remainingNanos <= POLL_NANOS) {
           return false;
         }
       }

@@ -53,7 +53,7 @@ public final class PlacedResources extends Resources {
   private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(10);
 
   /// How long a move waits for the target member to announce that it accepts the resource's type.
-  private static final long OFFER_NANOS = 3_000_000_000L;
+  private static final long HOST_WAIT_NANOS = 3_000_000_000L;
 
   /// Caps the wait for a move, so that the reply comes before an admin API client times out.
   private static final Duration MOVE_MAX = Duration.ofSeconds(45);
@@ -107,6 +107,7 @@ public final class PlacedResources extends Resources {
     // Also wait for the resource itself to appear. A watch that coalesces changes can reach the
     // revision before it has reported the new resource.
     directory.awaitUntil(() -> directory.get(name) != null, PLACEMENT_TIMEOUT);
+    // Wait until the resource has started on an owner, or the planner has recorded why it has none.
     Kept placed =
         await(
             name,
@@ -127,14 +128,15 @@ public final class PlacedResources extends Resources {
       Inventory.KeptType type = queryInventory(inventory -> inventory.keptType(spec.type()));
       long revision =
           type.type().quota() > 0
-              ? insertCounted(name, spec)
+              ? insertWithinQuota(name, spec)
               : host.execute(Orders.create(name, spec, type));
       if (revision > 0) {
         return revision;
       }
       if (StoreCalls.get(store, ResourceKeys.resource(name)).isPresent()) {
-        throw new KvStoreFailed(ErrorCode.CONFLICT, "there is a resource " + name + " already");
+        throw new KvStoreFailed(ErrorCode.CONFLICT, "the resource " + name + " already exists");
       }
+      // The type's settings changed concurrently. Let the directory catch up, and retry.
       Optional<KvItem> current = StoreCalls.get(store, ResourceKeys.type(spec.type()));
       directory.awaitReached(current.map(KvItem::revision).orElse(0L));
     }
@@ -143,7 +145,7 @@ public final class PlacedResources extends Resources {
   /// Creates a resource whose type has a quota.
   ///
   /// @return the revision, or 0 if the name is taken or the type has changed
-  private long insertCounted(String name, ResourceSpec spec)
+  private long insertWithinQuota(String name, ResourceSpec spec)
       throws KvStoreFailed, InterruptedException {
     quotaLock.lockInterruptibly();
     try {
@@ -176,15 +178,16 @@ public final class PlacedResources extends Resources {
   @Override
   public void delete(String name) throws KvStoreFailed, InterruptedException {
     long revision = change(name, stored -> Orders.delete(name, stored));
-    Kept left = await(name, stopTime(), current -> current.created() > revision);
-    if (left != null && left.created() < revision) {
-      String owner = Host.nameOf(left.resource().owner());
-      throw new KvStoreFailed(ErrorCode.INDETERMINATE, owner + " has not stopped it yet");
+    // Wait until the record is gone, or belongs to a new resource with the same name.
+    Kept remaining = await(name, handoverTimeout(), current -> current.created() > revision);
+    if (remaining != null && remaining.created() < revision) {
+      String owner = Host.nameOf(remaining.resource().owner());
+      throw new KvStoreFailed(ErrorCode.INDETERMINATE, owner + " has not stopped the resource yet");
     }
   }
 
   /// Returns the time allowed for an owner to stop a resource and for the next to start it.
-  private Duration stopTime() {
+  private Duration handoverTimeout() {
     Duration time = PLACEMENT_TIMEOUT.plusNanos(context.orderlyStop().timeoutNanos());
     return time.compareTo(MOVE_MAX) < 0 ? time : MOVE_MAX;
   }
@@ -214,12 +217,12 @@ public final class PlacedResources extends Resources {
     Kept moved =
         await(
             name,
-            stopTime(),
+            handoverTimeout(),
             current -> current.resource().target().isEmpty() && isStarted(name, current));
     if (moved == null) {
       throw new KvStoreFailed(ErrorCode.CONFLICT, "the resource was deleted during the move");
     }
-    return arrived(view(name, moved), member);
+    return requireMovedTo(view(name, moved), member);
   }
 
   private boolean isOlder(String name, long revision) {
@@ -227,31 +230,31 @@ public final class PlacedResources extends Resources {
     return current != null && current.revision() < revision;
   }
 
-  private static ResourceView arrived(ResourceView current, String member) throws KvStoreFailed {
+  private static ResourceView requireMovedTo(ResourceView current, String member) throws KvStoreFailed {
     if (current.target().equals(member)) {
       throw new KvStoreFailed(
           ErrorCode.INDETERMINATE,
-          "it is still moving from %s to %s: a handler or a request has not ended yet"
+          "the resource is still moving from %s to %s: a handler or request is still running"
               .formatted(current.owner(), member));
     }
     if (!current.owner().equals(member)) {
       String place =
-          current.owner().isEmpty() ? "it has no node now" : "it is on " + current.owner();
+          current.owner().isEmpty() ? "the resource has no owner" : "the resource is on " + current.owner();
       throw new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, place + ": " + current.reason());
     }
     return current;
   }
 
-  /// Returns the record in which a member announces that it accepts a type. Waits briefly for it,
-  /// because the member may have only just registered its handler.
+  /// Returns the member's registration as a host for this resource type. Waits briefly for the
+  /// registration to appear, because the member may have only just added its handler.
   private Host awaitHost(String type, String member) throws KvStoreFailed, InterruptedException {
-    long end = scheduler.nanoTime() + OFFER_NANOS;
+    long deadlineNanos = scheduler.nanoTime() + HOST_WAIT_NANOS;
     while (true) {
       Optional<Host> found = queryInventory(inventory -> inventory.newestHost(type, member));
       if (found.isPresent()) {
         return found.get();
       }
-      if (scheduler.nanoTime() > end) {
+      if (scheduler.nanoTime() > deadlineNanos) {
         throw new KvStoreFailed(
             ErrorCode.FAILED_PRECONDITION, member + " takes no resources of type " + type);
       }
@@ -266,11 +269,11 @@ public final class PlacedResources extends Resources {
   }
 
   /// Applies a change, retrying on conflicts, and returns the revision of the write.
-  private long change(String name, Function<Kept, KvMutation.Txn> order)
+  private long change(String name, Function<Kept, KvMutation.Txn> toTransaction)
       throws KvStoreFailed, InterruptedException {
     while (true) {
       Kept current = requireResource(name);
-      long revision = host.execute(order.apply(current));
+      long revision = host.execute(toTransaction.apply(current));
       if (revision > 0) {
         return revision;
       }
@@ -372,9 +375,9 @@ public final class PlacedResources extends Resources {
     return stored;
   }
 
-  private <T> T queryInventory(Function<Inventory, T> question)
+  private <T> T queryInventory(Function<Inventory, T> query)
       throws KvStoreFailed, InterruptedException {
-    return directory.query(duty -> question.apply(duty.inventory()));
+    return directory.query(duty -> query.apply(duty.inventory()));
   }
 
   /// Waits until a resource meets a condition, or the timeout expires.
@@ -382,10 +385,10 @@ public final class PlacedResources extends Resources {
   /// @return its latest record, or null if it was deleted
   private @Nullable Kept await(String name, Duration maxWait, Predicate<Kept> condition)
       throws InterruptedException {
-    long end = scheduler.nanoTime() + maxWait.toNanos();
+    long deadlineNanos = scheduler.nanoTime() + maxWait.toNanos();
     while (true) {
       Kept current = directory.get(name);
-      if (current == null || condition.test(current) || scheduler.nanoTime() - end > 0) {
+      if (current == null || condition.test(current) || scheduler.nanoTime() - deadlineNanos > 0) {
         return current;
       }
       directory.awaitChange(name, current, ResourceDirectory.RECHECK);
@@ -400,6 +403,7 @@ public final class PlacedResources extends Resources {
 
   @Override
   public void requireFresh() throws KvStoreFailed, InterruptedException {
+    // A linearizable read of an arbitrary key proves that the store is reachable.
     KvQuery any = new KvQuery.Get(ResourceKeys.type("any"), 0);
     var _ = directory.await(store.ask(any, ReadLevel.LINEARIZABLE));
   }

@@ -5,7 +5,7 @@ package dev.dcore.node.resources;
 public final class RequestUnhandled extends Exception {
   private static final long serialVersionUID = 1;
 
-  public RequestUnhandled(String why) {
-    super(why);
+  public RequestUnhandled(String reason) {
+    super(reason);
   }
 }

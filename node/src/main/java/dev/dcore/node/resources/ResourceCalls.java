@@ -26,7 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Routes requests to resources, and serves the requests for resources that run on this node. A
-/// *resource* is a unit of sharding, such as a key range, that one member owns at a time.
+/// *resource* is a unit of sharding, such as a key range, that one member owns at a time. Its
+/// stored record (`Kept`) names the owner and, during a move, the target. Either is empty if there
+/// is none.
 ///
 /// A request goes to the last known owner. If that member has not started the resource yet, or has
 /// already stopped it, it answers *away*, and the request is retried.
@@ -48,7 +50,7 @@ public final class ResourceCalls {
   /// next owner. A ping is always safe to retry.
   private static final long FRESH_NANOS = 1_000_000_000L;
 
-  /// The body of a ping that the next owner answers only once it has started the resource.
+  /// A ping with this body asks the receiver to delay its reply until the resource has started.
   private static final byte[] WHEN_STARTED = {1};
 
   private final NodeContext context;
@@ -59,7 +61,7 @@ public final class ResourceCalls {
   private final ResourceRuns runs;
 
   /// When each member last replied, by name.
-  private final Map<String, Long> answered = new ConcurrentHashMap<>();
+  private final Map<String, Long> lastReplyNanos = new ConcurrentHashMap<>();
 
   /// The members that are about to take over a resource and have not yet answered their warm-up
   /// ping.
@@ -95,7 +97,7 @@ public final class ResourceCalls {
       ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
     return scheduler.supply(
         () -> {
-          long end = scheduler.nanoTime() + MessageBus.nanos(timeout);
+          long deadlineNanos = scheduler.nanoTime() + MessageBus.nanos(timeout);
           try {
             String resource = target.resource();
             if (resource == null) {
@@ -103,10 +105,10 @@ public final class ResourceCalls {
                   nameOf(
                       Objects.requireNonNull(target.type()),
                       Objects.requireNonNull(target.key()),
-                      end);
+                      deadlineNanos);
             }
             return ask(
-                new Call(resource, name, body), Duration.ofNanos(end - scheduler.nanoTime()));
+                new Call(resource, name, body), Duration.ofNanos(deadlineNanos - scheduler.nanoTime()));
           } catch (KvStoreFailed e) {
             throw unreachable(name, e);
           }
@@ -117,7 +119,7 @@ public final class ResourceCalls {
   /// another node may have just created it.
   private String nameOf(String type, String key, long endNanos)
       throws KvStoreFailed, InterruptedException {
-    var _ = directory.all();
+    var _ = directory.all(); // Wait for the initial load.
     Duration lag = Duration.ofNanos(Math.min(LAG_NANOS, endNanos - scheduler.nanoTime()));
     directory.awaitUntil(() -> directory.nameOf(type, key).isPresent(), lag);
     return directory
@@ -129,33 +131,33 @@ public final class ResourceCalls {
                     "no resource of type " + type + " has the key \"" + key + "\""));
   }
 
-  private static MessageFailed unreachable(String name, KvStoreFailed why) {
+  private static MessageFailed unreachable(String name, KvStoreFailed cause) {
     return new MessageFailed(
-        ErrorCode.UNAVAILABLE, "\"" + name + "\" cannot be sent: " + why.sentence());
+        ErrorCode.UNAVAILABLE, "\"" + name + "\" cannot be sent: " + cause.sentence());
   }
 
   private byte[] ask(Call call, Duration timeout) throws KvStoreFailed, InterruptedException {
     String name = call.resource();
-    long began = scheduler.nanoTime();
-    long end = began + MessageBus.nanos(timeout);
+    long startNanos = scheduler.nanoTime();
+    long deadlineNanos = startNanos + MessageBus.nanos(timeout);
     Backoff backoff = scheduler.backoff(BACKOFF_FIRST, BACKOFF_MAX);
     while (true) {
-      Kept kept = directory.all().get(name);
+      Kept stored = directory.all().get(name);
       long now = scheduler.nanoTime();
-      if (now - began > LAG_NANOS) {
-        requireServable(name, kept);
+      if (now - startNanos > LAG_NANOS) {
+        requireServable(name, stored);
       }
-      if (now >= end) {
+      if (now >= deadlineNanos) {
         throw MessageBus.failed(
             ErrorCode.TIMEOUT, name + " did not answer in time: it is moving or starting");
       }
-      if (kept != null && !kept.resource().target().isEmpty()) {
-        warmUp(name, Host.nameOf(kept.resource().target()));
+      if (stored != null && !stored.resource().target().isEmpty()) {
+        warmUp(name, Host.nameOf(stored.resource().target()));
       }
-      if (kept != null && !kept.resource().owner().isEmpty()) {
-        Answer answer = ask(kept.resource().owner(), call, end - now);
+      if (stored != null && !stored.resource().owner().isEmpty()) {
+        Answer answer = ask(stored.resource().owner(), call, deadlineNanos - now);
         if (answer != null && answer.away()) {
-          answer = askNext(call, end);
+          answer = tryNextOwner(call, deadlineNanos);
         }
         if (answer != null && !answer.away()) {
           if (!answer.failure().isEmpty()) {
@@ -166,8 +168,8 @@ public final class ResourceCalls {
           return answer.body();
         }
       }
-      directory.awaitChange(name, kept, backoff.next());
-      if (ResourceDirectory.revisionOf(directory.get(name)) != ResourceDirectory.revisionOf(kept)) {
+      directory.awaitChange(name, stored, backoff.next());
+      if (ResourceDirectory.revisionOf(directory.get(name)) != ResourceDirectory.revisionOf(stored)) {
         backoff.reset();
       }
     }
@@ -177,13 +179,13 @@ public final class ResourceCalls {
   /// resource has started. This is faster than waiting for the store to report the new owner.
   ///
   /// @return null if the request was definitely not handled
-  private @Nullable Answer askNext(Call call, long endNanos) {
-    Kept kept = directory.get(call.resource());
-    if (kept == null) {
+  private @Nullable Answer tryNextOwner(Call call, long endNanos) {
+    Kept stored = directory.get(call.resource());
+    if (stored == null) {
       return null;
     }
-    String target = kept.resource().target();
-    String next = target.isEmpty() ? kept.resource().owner() : target;
+    String target = stored.resource().target();
+    String next = target.isEmpty() ? stored.resource().owner() : target;
     Call ping = new Call(call.resource(), ResourceMessages.PING, WHEN_STARTED);
     // Leave half of the time for the request itself.
     long wait = Math.min(PING_NANOS, (endNanos - scheduler.nanoTime()) / 2);
@@ -206,14 +208,14 @@ public final class ResourceCalls {
             .whenComplete(
                 (answer, _) -> {
                   if (answer != null) {
-                    answered.put(next, scheduler.nanoTime());
+                    lastReplyNanos.put(next, scheduler.nanoTime());
                   }
                   warmingUp.remove(next);
                 });
   }
 
   private boolean repliedRecently(String member) {
-    Long last = answered.get(member);
+    Long last = lastReplyNanos.get(member);
     return last != null && scheduler.nanoTime() - last <= FRESH_NANOS;
   }
 
@@ -235,15 +237,15 @@ public final class ResourceCalls {
     }
   }
 
-  private static void requireServable(String name, @Nullable Kept kept) {
-    if (kept == null) {
+  private static void requireServable(String name, @Nullable Kept stored) {
+    if (stored == null) {
       throw MessageBus.failed(ErrorCode.NOT_FOUND, "there is no resource " + name);
     }
-    if (!kept.resource().owner().isEmpty() && !kept.resource().runs()) {
-      String type = kept.resource().spec().type();
+    if (!stored.resource().owner().isEmpty() && !stored.resource().runs()) {
+      String type = stored.resource().spec().type();
       throw MessageBus.failed(
           ErrorCode.FAILED_PRECONDITION,
-          "no program runs resources of type " + type + ", so none answers");
+          "no program runs resources of type " + type + ", so the request cannot be handled");
     }
   }
 
@@ -264,7 +266,7 @@ public final class ResourceCalls {
       Duration left = Duration.ofNanos(nanos);
       byte[] answer =
           messages.request(owner, ResourceMessages.NAME, body, byte[].class, left).join();
-      answered.put(owner, scheduler.nanoTime());
+      lastReplyNanos.put(owner, scheduler.nanoTime());
       return Payloads.read(Answer.CODEC, answer);
     } catch (CompletionException e) {
       if (e.getCause() instanceof MessageFailed failed && !failed.indeterminate()) {
@@ -285,14 +287,15 @@ public final class ResourceCalls {
   private @Nullable Ownership enter(Call call) {
     try {
       Ownership resource = runs.owned(call.resource());
-      // A ping with a body asks to wait until the resource has started. An "awaited" resource is
-      // being prepared on this node, but is not owned by it yet.
+      // A ping with a body (WHEN_STARTED) waits for a resource that is still being prepared here.
       boolean waits = call.name().equals(ResourceMessages.PING) && call.body().length > 0;
-      if (resource != null && resource.isAwaited() && waits) {
-        boolean _ = resource.enter(); // Starting the resource replaces this object.
+      if (resource != null && resource.isPreparing() && waits) {
+        // Wait for the preparation to end. Starting the resource creates a new Ownership, so look
+        // it up again.
+        boolean _ = resource.enter();
         resource = runs.owned(call.resource());
       }
-      return resource != null && !resource.isAwaited() && resource.enter() ? resource : null;
+      return resource != null && !resource.isPreparing() && resource.enter() ? resource : null;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return null;

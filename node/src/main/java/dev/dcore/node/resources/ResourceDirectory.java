@@ -27,10 +27,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// This node's view of all resources, such as shards, that the cluster assigns to owners. The view
-/// is kept current by the *duty*, a [ResourceDuty] that processes the store's changes on a single
-/// thread. This class runs the duty, and lets other threads read the resources and wait for
-/// changes. Thread-safe.
+/// This node's view of all resources, such as shards, that the cluster assigns to owners. Each
+/// resource is represented by a `Kept`: its stored record together with its revisions. Thread-safe.
+///
+/// A single-threaded controller, the [ResourceDuty], updates the view from the store's changes.
+/// This class runs that controller, and lets other threads read the view and wait for changes.
 public final class ResourceDirectory {
   /// How long to wait for the store to answer, or for a change to arrive here.
   public static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -40,53 +41,55 @@ public final class ResourceDirectory {
 
   private final Scheduler scheduler;
   private final Consumer<ResourceEffect> effects;
-  private final ResourceDuty duty = new ResourceDuty(this::onEffect);
+  private final ResourceDuty controller = new ResourceDuty(this::onEffect);
   private final CompletableFuture<Boolean> initialLoad = new CompletableFuture<>();
-  private final SortedMap<String, Kept> all = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, Kept> resources = new ConcurrentSkipListMap<>();
   private final Control control;
 
   /// An action to run once, as soon as any resource exists.
-  private final AtomicReference<@Nullable Runnable> whenUsed = new AtomicReference<>();
+  private final AtomicReference<@Nullable Runnable> onFirstResource = new AtomicReference<>();
 
   /// The monitor on which threads wait for changes.
   private final Object changes = new Object();
 
-  /// The revision of the store that the duty has reached.
-  private volatile long reached;
+  /// The latest store revision that this view reflects.
+  private volatile long appliedRevision;
 
   /// Whether a resource has changed since waiting threads were last woken. Comparing revisions is
   /// not enough, because a paged read can report changes without advancing the revision. Confined
-  /// to the duty's thread.
+  /// to the controller's thread.
   private boolean changed;
 
   /// Starts watching the store.
   ///
-  /// @param effects a callback for the duty's effects. It runs on the duty's thread.
+  /// @param effects receives the controller's outputs, such as a resource change, on the
+  ///   controller's thread
   ResourceDirectory(
       LinearizableStore session, Scheduler scheduler, Consumer<ResourceEffect> effects) {
     this.scheduler = scheduler;
     this.effects = effects;
-    this.control = session.control(ResourceKeys.ALL, following());
+    this.control = session.control(ResourceKeys.ALL, publishingController());
   }
 
-  private Duty following() {
+  /// Wraps the controller, so that waiting threads are woken after each batch of changes.
+  private Duty publishingController() {
     return new Duty() {
       @Override
       public void onKey(KvItem item) {
-        duty.onKey(item);
+        controller.onKey(item);
       }
 
       @Override
       public void onFailure(String subject, String reason, boolean unknown) {
-        duty.onFailure(subject, reason, unknown);
+        controller.onFailure(subject, reason, unknown);
       }
 
       @Override
       public void review(long nowNanos, Writes writes) {
-        duty.review(nowNanos, writes);
-        if (changed || reached != writes.revision()) {
+        controller.review(nowNanos, writes);
+        if (changed || appliedRevision != writes.revision()) {
           changed = false;
-          reached = writes.revision();
+          appliedRevision = writes.revision();
           wake();
         }
         initialLoad.complete(true);
@@ -95,15 +98,15 @@ public final class ResourceDirectory {
   }
 
   private void onEffect(ResourceEffect effect) {
-    if (effect instanceof ResourceEffect.Changed(String name, Kept kept)) {
+    if (effect instanceof ResourceEffect.Changed(String name, Kept stored)) {
       changed = true;
-      if (kept == null) {
-        all.remove(name);
+      if (stored == null) {
+        resources.remove(name);
       } else {
-        all.put(name, kept);
-        Runnable first = whenUsed.getAndSet(null);
-        if (first != null) {
-          scheduler.execute(first);
+        resources.put(name, stored);
+        Runnable action = onFirstResource.getAndSet(null);
+        if (action != null) {
+          scheduler.execute(action);
         }
       }
     }
@@ -122,34 +125,35 @@ public final class ResourceDirectory {
 
   /// Runs an action as soon as any resource exists.
   void whenUsed(Runnable action) {
-    whenUsed.set(action);
-    if (!all.isEmpty() && whenUsed.getAndSet(null) != null) {
+    onFirstResource.set(action);
+    if (!resources.isEmpty() && onFirstResource.getAndSet(null) != null) {
       action.run();
     }
   }
 
-  /// Runs a step on the duty's thread.
+  /// Runs a task on the controller's thread.
   ///
-  /// @return false when the node is stopped
-  boolean run(Consumer<ResourceDuty> step) {
-    return control.run(() -> step.accept(duty));
+  /// @return false if the node has stopped
+  boolean run(Consumer<ResourceDuty> task) {
+    return control.run(() -> task.accept(controller));
   }
 
-  /// Runs a query on the duty's thread, once all resources have been loaded.
-  public <T> T query(Function<ResourceDuty, T> question)
+  /// Runs a query on the controller's thread, once all resources have been loaded.
+  public <T> T query(Function<ResourceDuty, T> query)
       throws KvStoreFailed, InterruptedException {
     CompletableFuture<T> answer = new CompletableFuture<>();
     var _ =
         initialLoad.thenAccept(
             _ -> {
-              if (!run(current -> answer.complete(question.apply(current)))) {
+              if (!run(current -> answer.complete(query.apply(current)))) {
                 answer.completeExceptionally(new IllegalStateException("the node is stopped"));
               }
             });
     return await(answer);
   }
 
-  /// Waits for an answer that depends on the store.
+  /// Waits up to [#TIMEOUT] for a result from the store. A timeout is reported with the watch's
+  /// current error, if any.
   public <T> T await(CompletableFuture<T> answer) throws KvStoreFailed, InterruptedException {
     return StoreCalls.await(answer, TIMEOUT, control::trouble);
   }
@@ -162,17 +166,17 @@ public final class ResourceDirectory {
   /// Waits for the initial load, and returns a live view of all resources by name.
   public SortedMap<String, Kept> all() throws KvStoreFailed, InterruptedException {
     boolean _ = await(initialLoad);
-    return Collections.unmodifiableSortedMap(all);
+    return Collections.unmodifiableSortedMap(resources);
   }
 
   /// Returns a resource's last known record, or null, without waiting.
   public @Nullable Kept get(String name) {
-    return all.get(name);
+    return resources.get(name);
   }
 
   /// Returns the name of the known resource of this type whose range contains the key.
   public Optional<String> nameOf(String type, String key) {
-    for (Map.Entry<String, Kept> each : all.entrySet()) {
+    for (Map.Entry<String, Kept> each : resources.entrySet()) {
       ResourceSpec spec = each.getValue().resource().spec();
       if (spec.type().equals(type) && spec.has(key)) {
         return Optional.of(each.getKey());
@@ -182,19 +186,19 @@ public final class ResourceDirectory {
   }
 
   long countOwnedBy(String member) {
-    return all.values().stream()
-        .filter(kept -> Host.nameOf(kept.resource().owner()).equals(member))
+    return resources.values().stream()
+        .filter(stored -> Host.nameOf(stored.resource().owner()).equals(member))
         .count();
   }
 
-  /// The revision of the store up to which changes have arrived.
+  /// Returns the latest store revision that this view reflects.
   public long reached() {
-    return reached;
+    return appliedRevision;
   }
 
   /// Waits until this view has reached a revision, so that the node reads its own writes.
   public void awaitReached(long revision) throws KvStoreFailed, InterruptedException {
-    require(() -> reached >= revision);
+    require(() -> appliedRevision >= revision);
   }
 
   /// Waits until this view reflects a change that is already committed.
@@ -216,7 +220,7 @@ public final class ResourceDirectory {
   /// Waits until a resource's record differs from `previous`, or the timeout expires.
   public void awaitChange(String name, @Nullable Kept previous, Duration timeout)
       throws InterruptedException {
-    awaitUntil(() -> revisionOf(all.get(name)) != revisionOf(previous), timeout);
+    awaitUntil(() -> revisionOf(resources.get(name)) != revisionOf(previous), timeout);
   }
 
   static long revisionOf(@Nullable Kept resource) {

@@ -38,7 +38,7 @@ public final class ResourceHost {
   /// The polling interval for conditions that should hold within milliseconds.
   private static final Duration RECHECK_SOON = Duration.ofMillis(5);
 
-  /// How long a shutdown keeps waiting while no further resource is taken over by another node.
+  /// A shutdown stops waiting for other nodes if they take over no resource for this long.
   private static final long STALL_NANOS = 3_000_000_000L;
 
   private static final Logger LOG = LoggerFactory.getLogger(Resources.class);
@@ -86,6 +86,7 @@ public final class ResourceHost {
     offer("", 0);
   }
 
+  /// Defers `offerAny` until the cluster has at least one resource.
   public void offerAnyWhenUsed() {
     directory.whenUsed(this::offerAny);
   }
@@ -100,12 +101,14 @@ public final class ResourceHost {
               duty.describe(context.name(), tags, draining);
               duty.offer(type, capacity);
             });
+    // Attach the duty to a store session. This returns true only the first time.
     if (directory.control().takePart()) {
       onFirstOffer.run();
     }
   }
 
   private Metadata tags() {
+    // The first member is always this node.
     return context.members().stream()
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("the node is stopped"))
@@ -116,12 +119,12 @@ public final class ResourceHost {
   /// instead.
   public void strategy(String type, Strategy strategy) {
     Strategy guarded =
-        question -> {
+        request -> {
           try {
-            return Objects.requireNonNull(strategy.choose(question), "it chose no member");
+            return Objects.requireNonNull(strategy.choose(request), "the strategy returned null");
           } catch (RuntimeException e) {
-            LOG.warn("the strategy for {} failed for {}", type, question.name(), e);
-            return Strategy.LEAST.choose(question);
+            LOG.warn("the strategy of type {} failed to place {}", type, request.name(), e);
+            return Strategy.LEAST.choose(request);
           }
         };
     boolean _ = directory.run(duty -> duty.strategy(type, guarded));
@@ -137,7 +140,7 @@ public final class ResourceHost {
   ///
   /// @param owner the id under which this node acquired the resource. It ends with the session's
   ///   lease id.
-  boolean lasts(String owner) {
+  boolean isSessionValid(String owner) {
     Control control = directory.control();
     return control.lasts() && owner.endsWith("~" + Long.toHexString(control.lease()));
   }
@@ -148,29 +151,30 @@ public final class ResourceHost {
     boolean _ = directory.run(duty -> duty.done(name, failure, state));
   }
 
-  void giveUp(String name, String why) {
+  void giveUp(String name, String reason) {
     boolean _ =
-        directory.run(duty -> duty.giveUp(name, why.isBlank() ? "no reason was given" : why));
+        directory.run(duty -> duty.giveUp(name, reason.isBlank() ? "no reason was given" : reason));
   }
 
+  /// Writes a resource's state to the store, provided that this node still owns the resource.
   void save(Ownership resource, byte[] state) throws KvStoreFailed, InterruptedException {
     String name = resource.name();
     byte[] stateKey = ResourceKeys.state(name);
     resource.saving.lockInterruptibly();
     try {
       while (true) {
-        Kept kept = directory.get(name);
-        if (kept == null || kept.fencingToken() != resource.fencingToken() || !resource.held()) {
+        Kept stored = directory.get(name);
+        if (stored == null || stored.fencingToken() != resource.fencingToken() || !resource.held()) {
           throw new KvStoreFailed(
               ErrorCode.FAILED_PRECONDITION, context.name() + " does not own " + name + " now");
         }
         if (resource.savedRevision < 0) {
-          KvItem last = runs.saved(name);
-          resource.savedRevision = last == null ? 0 : last.revision();
+          KvItem savedState = runs.readState(name);
+          resource.savedRevision = savedState == null ? 0 : savedState.revision();
         }
         List<KvCompare> unchanged =
             List.of(
-                KvCompare.revisionIs(ResourceKeys.resource(name), kept.revision()),
+                KvCompare.revisionIs(ResourceKeys.resource(name), stored.revision()),
                 // Guard on the state's revision, so that a delayed earlier save cannot overwrite
                 // this one.
                 KvCompare.revisionIs(stateKey, resource.savedRevision));
@@ -184,7 +188,7 @@ public final class ResourceHost {
           resource.unstored = null;
           return;
         }
-        directory.awaitChange(name, kept, ResourceDirectory.RECHECK);
+        directory.awaitChange(name, stored, ResourceDirectory.RECHECK);
       }
     } finally {
       resource.saving.unlock();
@@ -214,13 +218,13 @@ public final class ResourceHost {
         }
         stopping = stopping || directory.run(ResourceDuty::close);
         awaitReleased();
-        keepUnstored();
+        saveToLocalDisk();
         done = true;
       } catch (InterruptedException _) {
         LOG.warn(
             "{} has not handed all resources over in time: states may be lost", context.name());
         timedOut = true;
-        runs.cutShort();
+        runs.interruptHandlers();
       } catch (KvStoreFailed | IllegalStateException e) {
         LOG.debug("the node stopped before it handed over its resources", e);
         done = true;
@@ -232,26 +236,27 @@ public final class ResourceHost {
     }
   }
 
-  /// Whether [#handOver] would wait for the calling thread.
+  /// Returns whether the calling thread is running a resource handler's lifecycle method.
+  /// [#handOver] waits for such threads, so they must not call it.
   boolean awaitsCaller() {
-    return runs.runsCaller();
+    return runs.isHandlerThread();
   }
 
   /// Waits for other nodes to take over the resources, which keep serving requests in the meantime.
   /// Uses at most half of the remaining shutdown time, so that the other half is left for stopping
   /// the remaining resources.
   private void awaitTakenOver() throws KvStoreFailed, InterruptedException {
-    long last = scheduler.nanoTime();
-    long end = last + context.orderlyStop().nanosLeft() / 2;
+    long lastProgressNanos = scheduler.nanoTime();
+    long deadlineNanos = lastProgressNanos + context.orderlyStop().nanosLeft() / 2;
     int fewest = Integer.MAX_VALUE;
     while (true) {
       int remaining = directory.query(ResourceDuty::leaving);
       long now = scheduler.nanoTime();
       if (remaining < fewest) {
         fewest = remaining;
-        last = now;
+        lastProgressNanos = now;
       }
-      if (remaining == 0 || now - end > 0 || now - last > STALL_NANOS) {
+      if (remaining == 0 || now - deadlineNanos > 0 || now - lastProgressNanos > STALL_NANOS) {
         return;
       }
       scheduler.sleep(ResourceDirectory.RECHECK);
@@ -266,17 +271,17 @@ public final class ResourceHost {
     }
     if (waited && !directory.control().lasts()) {
       LOG.warn(
-          "{} stops without the store: resources resume from their saved states", context.name());
+          "{} lost its store session while stopping; resources will resume from their saved states", context.name());
     }
   }
 
   /// If the store refused to save some states, writes them to the local disk instead. This node
   /// still owns those resources, so no other node has stored a newer state.
-  private void keepUnstored() throws KvStoreFailed, InterruptedException {
+  private void saveToLocalDisk() throws KvStoreFailed, InterruptedException {
     for (Map.Entry<String, byte[]> state : directory.query(ResourceDuty::unstored).entrySet()) {
-      Kept kept = directory.get(state.getKey());
-      if (kept != null) {
-        runs.keepUnstored(state.getKey(), kept, state.getValue());
+      Kept stored = directory.get(state.getKey());
+      if (stored != null) {
+        runs.saveToLocalDisk(state.getKey(), stored, state.getValue());
       }
     }
   }

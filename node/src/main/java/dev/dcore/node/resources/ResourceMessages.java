@@ -42,8 +42,8 @@ final class ResourceMessages {
       return new Answer(false, "", body, false);
     }
 
-    static Answer failed(String why, boolean unhandled) {
-      return new Answer(false, why, new byte[0], unhandled);
+    static Answer failed(String reason, boolean unhandled) {
+      return new Answer(false, reason, new byte[0], unhandled);
     }
   }
 

@@ -146,15 +146,15 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
     List<ResourcesApi.Candidate> nodes =
         resources.options(name).stream()
             .map(
-                each ->
+                option ->
                     new ResourcesApi.Candidate(
-                        each.host().name(),
-                        each.weight(),
-                        each.host().capacity(),
-                        Json.orNull(each.refusal())))
+                        option.host().name(),
+                        option.weight(),
+                        option.host().capacity(),
+                        Json.orNull(option.refusal())))
             .toList();
     ResourceView view =
-        resources.find(name).orElseThrow(() -> new NoSuchElementException(name + " is deleted"));
+        resources.find(name).orElseThrow(() -> new NoSuchElementException(name + " was deleted"));
     return new ResourcesApi.Explained(info(view), nodes);
   }
 

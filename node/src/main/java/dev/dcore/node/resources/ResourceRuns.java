@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Executes [ResourceEffect]s by calling the `prepare`, `start`, `stop` and `release` methods of
-/// users' resource handlers, each call on its own thread.
+/// Runs the lifecycle of this node's resources (shards). It executes each [ResourceEffect] by
+/// calling the `prepare`, `start`, `stop` or `release` method of the user's handler on a separate
+/// thread. A `Kept` is a resource's stored record together with its revisions.
 final class ResourceRuns {
   private static final Logger LOG = LoggerFactory.getLogger(ResourceRuns.class);
 
@@ -41,7 +42,7 @@ final class ResourceRuns {
   private final Map<String, Ownership> owned = new ConcurrentHashMap<>();
 
   /// The threads that are in a handler's lifecycle method.
-  private final Set<Thread> working = new OrderedSet<>();
+  private final Set<Thread> handlerThreads = new OrderedSet<>();
 
   private final OrderlyStop shutdown;
   private final UnstoredStates unstored;
@@ -54,6 +55,8 @@ final class ResourceRuns {
     this.store = store;
   }
 
+  /// Registers the handler for a resource type.
+  ///
   /// @throws IllegalArgumentException if the type already has a handler
   void handle(String type, ResourceHandler handler) {
     if (handlers.putIfAbsent(type, handler) != null) {
@@ -67,13 +70,13 @@ final class ResourceRuns {
   }
 
   /// Whether the calling thread is in a handler's lifecycle method.
-  boolean runsCaller() {
-    return working.contains(Thread.currentThread());
+  boolean isHandlerThread() {
+    return handlerThreads.contains(Thread.currentThread());
   }
 
   /// Interrupts the lifecycle calls in progress.
-  void cutShort() {
-    working.forEach(Thread::interrupt);
+  void interruptHandlers() {
+    handlerThreads.forEach(Thread::interrupt);
   }
 
   ResourceHandler handlerOf(Ownership resource) {
@@ -84,14 +87,14 @@ final class ResourceRuns {
     return handler;
   }
 
-  private interface Work {
+  private interface LifecycleCall {
     byte @Nullable [] run() throws Exception;
   }
 
   void onEffect(ResourceEffect effect) {
     switch (effect) {
-      case ResourceEffect.Changed(String name, Kept kept) -> {
-        if (kept == null) {
+      case ResourceEffect.Changed(String name, Kept stored) -> {
+        if (stored == null) {
           scheduler.execute(() -> unstored.forget(name));
         }
       }
@@ -105,17 +108,17 @@ final class ResourceRuns {
                 handlerOf(ownership).prepare(ownership.handle());
                 return null;
               });
-      case ResourceEffect.Start(String name, Kept kept, byte[] state) ->
+      case ResourceEffect.Start(String name, Kept stored, byte[] state) ->
           run(
               name,
               () -> {
-                Ownership before = owned.get(name);
-                boolean handedOver = before != null && before.isAwaited();
-                Ownership ownership = put(name, kept);
+                Ownership previous = owned.get(name);
+                boolean handedOver = previous != null && previous.isPreparing();
+                Ownership ownership = put(name, stored);
                 handlerOf(ownership)
                     .start(
                         ownership.handle(),
-                        state == null ? initialState(ownership, kept, handedOver) : state);
+                        state == null ? initialState(ownership, stored, handedOver) : state);
                 ownership.open();
                 return null;
               });
@@ -124,11 +127,11 @@ final class ResourceRuns {
           run(
               name,
               () -> {
-                Ownership gone = owned.remove(name);
-                if (gone != null) {
-                  gone.end();
-                  gone.stopped();
-                  handlerOf(gone).release(gone.handle());
+                Ownership released = owned.remove(name);
+                if (released != null) {
+                  released.end();
+                  released.stopped();
+                  handlerOf(released).release(released.handle());
                 }
                 return null;
               });
@@ -138,35 +141,35 @@ final class ResourceRuns {
   /// Returns the state with which a resource starts. This is normally the state in the store. But
   /// if the store refused a newer state at this node's last shutdown, that state was saved on local
   /// disk, and is used instead.
-  private byte[] initialState(Ownership resource, Kept kept, boolean handedOver)
+  private byte[] initialState(Ownership resource, Kept stored, boolean handedOver)
       throws KvStoreFailed, IOException, InterruptedException {
     String name = resource.name();
-    KvItem saved = handedOver ? handedOverState(name, kept) : saved(name);
-    byte[] own = unstored.find(name, kept.created(), revisionOf(saved));
-    if (own == null) {
+    KvItem saved = handedOver ? handedOverState(name, stored) : readState(name);
+    byte[] localState = unstored.find(name, stored.created(), revisionOf(saved));
+    if (localState == null) {
       return saved == null ? new byte[0] : saved.value();
     }
-    resource.unstored = own.clone();
+    resource.unstored = localState.clone();
     try {
-      resource.save(own.clone());
+      resource.save(localState.clone());
       unstored.forget(name);
     } catch (KvStoreFailed e) {
       LOG.warn("{} starts with a state that only this node has: {}", name, e.getMessage());
     }
-    return own;
+    return localState;
   }
 
   /// Saves a resource's final state in the data directory, because the store has refused it. This
   /// node uses it after its next start.
-  void keepUnstored(String name, Kept kept, byte[] state) throws InterruptedException {
+  void saveToLocalDisk(String name, Kept stored, byte[] state) throws InterruptedException {
     try {
-      unstored.keep(name, kept.created(), revisionOf(saved(name)), state);
+      unstored.keep(name, stored.created(), revisionOf(readState(name)), state);
       LOG.warn(
-          "The store refuses the state of {}: it is kept in the data directory for the next start."
+          "The store rejected the state of {}, so it is kept in the data directory until restart."
               + " Another node that takes the resource starts from its last saved state",
           name);
     } catch (KvStoreFailed | IOException e) {
-      LOG.error("The store refuses the state of {}, and it is lost: {}", name, e.toString());
+      LOG.error("The state of {} is lost: both the store and the local fallback failed: {}", name, e.toString());
     }
   }
 
@@ -174,16 +177,16 @@ final class ResourceRuns {
     return state == null ? 0 : state.revision();
   }
 
-  private Ownership put(String name, Kept kept) {
-    Resource resource = kept.resource();
-    return put(name, resource.spec(), resource.owner(), kept.fencingToken());
+  private Ownership put(String name, Kept stored) {
+    Resource resource = stored.resource();
+    return put(name, resource.spec(), resource.owner(), stored.fencingToken());
   }
 
   private Ownership put(String name, ResourceSpec spec, String owner, long token) {
     Ownership ownership = new Ownership(scheduler, host, name, spec, owner, token);
-    Ownership before = owned.put(name, ownership);
-    if (before != null) {
-      before.end();
+    Ownership previous = owned.put(name, ownership);
+    if (previous != null) {
+      previous.end();
     }
     return ownership;
   }
@@ -208,24 +211,24 @@ final class ResourceRuns {
   }
 
   /// Returns the stored state, or null.
-  @Nullable KvItem saved(String name) throws KvStoreFailed, InterruptedException {
+  @Nullable KvItem readState(String name) throws KvStoreFailed, InterruptedException {
     return first(read(name, ReadLevel.LINEARIZABLE));
   }
 
   /// Returns the state of a resource that was just handed over, or null if it has none. Nobody has
   /// written the state since the move, so a local read is enough if the local replica has already
   /// applied the move.
-  private @Nullable KvItem handedOverState(String name, Kept kept)
+  private @Nullable KvItem handedOverState(String name, Kept stored)
       throws KvStoreFailed, InterruptedException {
     // Try a local read only on a store with linearizable reads. Other stores do not report the
     // exact revision that the check below needs.
     if (store.guarantees().reads() == Guarantees.Reads.LINEARIZABLE) {
       KvAnswer.Found local = read(name, ReadLevel.LOCAL);
-      if (local.revision() >= kept.revision()) {
+      if (local.revision() >= stored.revision()) {
         return first(local);
       }
     }
-    return saved(name);
+    return readState(name);
   }
 
   private KvAnswer.Found read(String name, ReadLevel level)
@@ -248,20 +251,21 @@ final class ResourceRuns {
     }
   }
 
-  private void run(String name, Work work) {
+  private void run(String name, LifecycleCall work) {
     scheduler.execute(
         () -> {
+          // In a simulation, this keeps a crashed node from running application code.
           Platform.current().enterProgram();
           String failure = "";
           byte[] state = null;
-          working.add(Thread.currentThread());
+          handlerThreads.add(Thread.currentThread());
           try {
             state = work.run();
           } catch (Throwable e) {
             LOG.warn("a handler failed for the resource {}", name, e);
             failure = Failures.lineOf(e);
           }
-          working.remove(Thread.currentThread());
+          handlerThreads.remove(Thread.currentThread());
           host.done(name, failure, state);
         });
   }

@@ -94,7 +94,7 @@ public final class ResourcesApi {
           .takes(Ask.class)
           .returns(Answered.class)
           .refuses(409, "The request was not handled; the code says why.")
-          .needs(Need.write(Kind.RESOURCES, ResourcesApi::addressee));
+          .needs(Need.write(Kind.RESOURCES, ResourcesApi::resourceOrTypeName));
 
   private ResourcesApi() {}
 
@@ -105,7 +105,7 @@ public final class ResourcesApi {
         .or(pass.refusal(Action.WRITE, Kind.RESOURCES, request.type()));
   }
 
-  private static String addressee(Ask request) {
+  private static String resourceOrTypeName(Ask request) {
     String resource = request.target().resource();
     return resource == null ? Objects.requireNonNull(request.target().type()) : resource;
   }
@@ -190,7 +190,7 @@ public final class ResourcesApi {
 
   public record Explained(
       @Field(flat = true) ResourceInfo resource,
-      @Field("The nodes that accept this resource type, with the next choice first.")
+      @Field("The nodes that accept this resource type, best candidate first.")
           List<Candidate> nodes) {}
 
   public record Candidate(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The feature that provides a node's [Resources]. It starts nothing until it is first used.
 public final class ResourcesFeature implements Feature, Served {
-  private record Opened(ResourceHost host, ResourceCalls calls, Resources resources) {}
+  private record Components(ResourceHost host, ResourceCalls calls, Resources resources) {}
 
   private final NodeContext context;
   private final StoreFeature store;
@@ -25,7 +25,7 @@ public final class ResourcesFeature implements Feature, Served {
   private final MessagingFeature messaging;
   private final MembersFeature members;
   private final AtomicBoolean handedOver = new AtomicBoolean();
-  private volatile @Nullable Opened opened;
+  private volatile @Nullable Components components;
 
   public ResourcesFeature(
       NodeContext context,
@@ -41,6 +41,8 @@ public final class ResourcesFeature implements Feature, Served {
     members.onSelfChange(this::describe);
   }
 
+  /// Returns the node's handle for resources, starting the feature if necessary.
+  ///
   /// @throws IllegalStateException if the nodes have no shared store to decide ownership
   public Resources resources() {
     return open().resources;
@@ -54,56 +56,57 @@ public final class ResourcesFeature implements Feature, Served {
 
   /// The number of resources that this node owns.
   public long owned() {
-    Opened current = opened;
+    Components current = components;
     return current == null ? 0 : current.host.directory().countOwnedBy(context.name());
   }
 
-  private Opened open() {
-    Opened current = opened;
+  private Components open() {
+    Components current = components;
     return current != null ? current : openOnce();
   }
 
-  private synchronized Opened openOnce() {
-    Opened current = opened;
+  private synchronized Components openOnce() {
+    Components current = components;
     if (current == null) {
       if (!store.sharesKeyValues()) {
-        var _ = store.replicated(); // Throws, with the reason.
+        var _ = store.replicated(); // Throws an error that explains why there is no store.
       }
       sessions.requireShared("resources");
       ResourceHost host =
-          new ResourceHost(context, sessions.get(Sessions.Purpose.INTERNAL), this::report);
+          new ResourceHost(context, sessions.get(Sessions.Purpose.INTERNAL), this::registerReport);
       ResourceCalls calls =
           new ResourceCalls(context, messaging.messages(), messaging.payloads(), host);
-      current = new Opened(host, calls, new PlacedResources(context, host, calls));
-      opened = current;
+      current = new Components(host, calls, new PlacedResources(context, host, calls));
+      components = current;
     }
     return current;
   }
 
   /// Adds this node's number of resources to the cluster overview.
-  private void report() {
+  private void registerReport() {
     var _ = members.reports().add("resources", this::owned);
   }
 
   /// Passes this node's current tags and draining state to the resource host.
   private void describe(Metadata tags, boolean draining) {
-    Opened current = opened;
+    Components current = components;
     if (current != null) {
       current.host.describe(tags, draining || context.orderlyStop().hasBegun());
     }
   }
 
-  /// Returns whether stopping this feature would wait for the calling thread.
+  /// Returns whether the calling thread is running a resource handler's lifecycle method. Stopping
+  /// the feature waits for such threads, so it would deadlock on this one.
   @Override
   public boolean awaitsCaller() {
-    Opened current = opened;
+    Components current = components;
     return current != null && current.host.awaitsCaller();
   }
 
   /// Transfers this node's resources to other nodes. Only the first call has an effect.
   @Override
   public void handOver() {
-    Opened current = opened;
+    Components current = components;
     if (current != null && handedOver.compareAndSet(false, true)) {
       current.host.handOver();
     }

@@ -23,27 +23,27 @@ public final class RoutedRequests extends Requests {
 
   @Override
   public <A> CompletableFuture<A> toMember(
-      String member, String name, Object message, Class<A> answer, Duration timeout) {
-    return send(members, member, name, message, answer, timeout);
+      String member, String name, Object message, Class<A> responseType, Duration timeout) {
+    return send(members, member, name, message, responseType, timeout);
   }
 
   @Override
   public <A> CompletableFuture<A> toResource(
-      String resource, String name, Object message, Class<A> answer, Duration timeout) {
-    return send(resources, Target.named(resource), name, message, answer, timeout);
+      String resource, String name, Object message, Class<A> responseType, Duration timeout) {
+    return send(resources, Target.named(resource), name, message, responseType, timeout);
   }
 
   @Override
   public <A> CompletableFuture<A> toKey(
-      String type, String key, String name, Object message, Class<A> answer, Duration timeout) {
-    return send(resources, Target.ofKey(type, key), name, message, answer, timeout);
+      String type, String key, String name, Object message, Class<A> responseType, Duration timeout) {
+    return send(resources, Target.ofKey(type, key), name, message, responseType, timeout);
   }
 
   private <T, A> CompletableFuture<A> send(
-      RequestPort<T> port, T target, String name, Object message, Class<A> answer, Duration time) {
+      RequestPort<T> port, T target, String name, Object message, Class<A> responseType, Duration timeout) {
     try {
-      return port.send(target, name, payloads.encode(message), time)
-          .thenApply(bytes -> payloads.decodeAnswer(bytes, answer));
+      return port.send(target, name, payloads.encode(message), timeout)
+          .thenApply(bytes -> payloads.decodeAnswer(bytes, responseType));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(Payloads.unsendable(name, e));
     } catch (IllegalStateException closed) {

@@ -73,7 +73,7 @@ final class UnstoredStates {
     }
     String header = header(createdRevision, storedRevision);
     if (!text.startsWith(header)) {
-      LOG.info("The state of {} in {} is dropped: the store has a later one", name, file);
+      LOG.info("Discarding the state of {} in {}, because the store has a newer one", name, file);
       forget(name);
       return null;
     }
@@ -85,7 +85,7 @@ final class UnstoredStates {
     try {
       Files.deleteIfExists(file(name));
     } catch (IOException e) {
-      LOG.debug("An outdated state of {} stays on the disk", name, e);
+      LOG.debug("Cannot delete the outdated state file of {}", name, e);
     }
   }
 

@@ -66,12 +66,13 @@ public final class Access {
       }
     }
     throw new RequestRefused(
-        401, "the token is missing or wrong: it is in the file token of the data directory");
+        401, "the token is missing or wrong: see the file `token` in the data directory");
   }
 
-  /// Checks that the current caller's access has not been revoked, even through another agent that
-  /// this one has not heard from yet. The check performs one linearizable read, which the store
-  /// rejects if the caller's [Pass] was revoked.
+  /// Checks with the store that the current caller's access has not been revoked. This catches a
+  /// revocation that was made on another agent and has not arrived here yet. The check is an
+  /// arbitrary linearizable read, which the store rejects if the caller's [Pass] was revoked. It
+  /// applies only to *guarded* passes, which are those that the store verifies on every request.
   public void confirm() throws RequestRefused {
     if (Pass.current().isGuarded()) {
       var _ =
@@ -84,12 +85,14 @@ public final class Access {
     return pass.isValid(clock);
   }
 
+  /// Rejects a caller whose token has expired or was revoked.
+  ///
   /// @throws RequestRefused unless the pass [is valid][#isValid]
   public void requireValid(Pass pass) throws RequestRefused {
     if (!isValid(pass)) {
       boolean expired = pass.ends() != null && pass.ends().isBefore(clock.now());
-      String why = expired ? " expired at " + pass.ends() : " was revoked";
-      throw new RequestRefused(401, "the token of " + pass.name() + why + ": get another");
+      String reason = expired ? " expired at " + pass.ends() : " was revoked";
+      throw new RequestRefused(401, "the token of " + pass.name() + reason + ": get a new one");
     }
   }
 

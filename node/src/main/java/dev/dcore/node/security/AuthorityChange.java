@@ -41,7 +41,7 @@ public final class AuthorityChange {
 
   /// The pause before the last step. Renewing certificates reopens all connections, and members
   /// need time to finish reading from the old ones.
-  private static final Duration DRAIN = Duration.ofMillis(500);
+  private static final Duration DRAIN_PAUSE = Duration.ofMillis(500);
 
   /// Maximum number of attempts at the last step, [#TRUST_NEW]. That step closes connections that
   /// still use an old certificate. A member of an earlier release may still be replying over such a
@@ -71,7 +71,7 @@ public final class AuthorityChange {
             .build(in -> new Step(in.text(1), in.text(2), in.text(3)));
 
     // Returns the bytes that a step's proof authenticates.
-    static byte[] proved(String action, String authority) {
+    static byte[] proofInput(String action, String authority) {
       return Bytes.utf8(SUBJECT + "\n" + action + "\n" + authority);
     }
   }
@@ -114,9 +114,9 @@ public final class AuthorityChange {
     var _ = messages.on(SUBJECT, byte[].class, this::onStep);
   }
 
-  /// Replaces the authority with one that this node creates.
+  /// Replaces the CA with one that this node generates.
   ///
-  /// @return the names of the members that have a certificate of the new authority
+  /// @return the names of the members that now have a certificate from the new CA
   public List<String> replace() throws NodeFailed {
     if (authority != null) {
       throw new NodeFailed(
@@ -127,7 +127,7 @@ public final class AuthorityChange {
     try {
       return replace(Authority.generate(cluster), false);
     } catch (IOException e) {
-      throw new NodeFailed("no authority can be created: " + e.getMessage(), e);
+      throw new NodeFailed("cannot create a CA: " + e.getMessage(), e);
     }
   }
 
@@ -135,50 +135,50 @@ public final class AuthorityChange {
   /// this again completes it.
   ///
   /// @param keepsOld whether to stop before the last step, so that clients have time to switch
-  List<String> replace(Authority next, boolean keepsOld) throws NodeFailed {
+  List<String> replace(Authority newCa, boolean keepsOld) throws NodeFailed {
     synchronized (changeLock) {
       Credentials oldCredentials = issuance.load();
-      requireSuitable(next, oldCredentials);
-      return runSteps(next, oldCredentials, keepsOld);
+      requireSuitable(newCa, oldCredentials);
+      return runSteps(newCa, oldCredentials, keepsOld);
     }
   }
 
-  private void requireSuitable(Authority next, Credentials credentials) throws NodeFailed {
-    if (!next.cluster().isEmpty() && !next.cluster().equals(cluster)) {
+  private void requireSuitable(Authority newCa, Credentials credentials) throws NodeFailed {
+    if (!newCa.cluster().isEmpty() && !newCa.cluster().equals(cluster)) {
       throw new NodeFailed(
           "the new CA is for the cluster %s: create one with `dcore certs init DIR --cluster %s`"
-              .formatted(next.cluster(), cluster));
+              .formatted(newCa.cluster(), cluster));
     }
-    if (AuthorityDirectory.isOlder(next, credentials)
-        || secrets.read().get(Authority.revocation(next.certificate())) != null) {
+    if (AuthorityDirectory.isOlder(newCa, credentials)
+        || secrets.read().get(Authority.revocation(newCa.certificate())) != null) {
       throw new NodeFailed(
           "the new CA is older than the current one, or was replaced before: create another with"
               + " `dcore certs init DIR`");
     }
-    if (next.certificate().getBasicConstraints() < 0) {
+    if (newCa.certificate().getBasicConstraints() < 0) {
       throw new NodeFailed("the new CA's certificate does not allow it to sign certificates");
     }
   }
 
-  private List<String> runSteps(Authority next, Credentials oldCredentials, boolean keepsOld)
+  private List<String> runSteps(Authority newCa, Credentials oldCredentials, boolean keepsOld)
       throws NodeFailed {
     List<String> members = liveMembers();
     try {
       prepareSecrets(oldCredentials);
-      runOnAll(members, TRUST_BOTH, next);
+      runOnAll(members, TRUST_BOTH, newCa);
       certificates.endJoinTokens();
-      issuance.signWith(next);
-      runOnAll(members, RENEW, next);
+      issuance.signWith(newCa);
+      runOnAll(members, RENEW, newCa);
       // Renew a second time, because a renewal also reopens the member's connections. In the first
       // round, some were reopened to peers that still had an old certificate.
-      runOnAll(members, RENEW, next);
+      runOnAll(members, RENEW, newCa);
       if (!members.containsAll(liveMembers())) {
-        throw new IOException("a member has joined meanwhile");
+        throw new IOException("a member joined during the replacement");
       }
       if (!keepsOld) {
-        context.scheduler().pause(DRAIN);
-        revokeAllBut(next, oldCredentials);
-        runOnAll(members, TRUST_NEW, next);
+        context.scheduler().pause(DRAIN_PAUSE);
+        revokeAllBut(newCa, oldCredentials);
+        runOnAll(members, TRUST_NEW, newCa);
       }
       return members;
     } catch (IOException e) {
@@ -194,17 +194,16 @@ public final class AuthorityChange {
   private void prepareSecrets(Credentials credentials) throws NodeFailed {
     Secrets currentSecrets = secrets.read();
     Map<String, byte[]> changes = new TreeMap<>();
-    // The cluster's datagram encryption keys are numbered, and the new CA's directory contains its
-    // own, different key number 1. A node that starts from that directory could overwrite the key
-    // that the cluster is using. To prevent that, write the current key 1 again, which raises its
-    // version.
+    // The cluster's datagram encryption keys are numbered and versioned. The new CA's directory
+    // contains a different key 1, and a node that starts from that directory could spread it to the
+    // cluster. Rewrite the current key 1 to raise its version, so that it wins that merge.
     byte[] first = currentSecrets.get(Secrets.key(1));
     if (first != null) {
       changes.put(Secrets.key(1), first);
     }
-    // Lift any revocation of the current CA, because members must trust it until the last step. The
-    // current CA can be marked as revoked if the cluster was restored from a backup onto machines
-    // that still use a CA that had been replaced.
+    // Members must trust the current CA until the last step, so lift any revocation of it. Such a
+    // revocation can come from a restored backup, if the backed-up cluster had already replaced the
+    // CA that these machines use.
     String current = Authority.revocation(AuthorityDirectory.issuerOf(credentials));
     if (currentSecrets.get(current) != null) {
       changes.put(current, SharedSecrets.NONE);
@@ -215,10 +214,10 @@ public final class AuthorityChange {
   /// Revokes the old CAs in the cluster's shared secrets, so that members that are down now also
   /// stop trusting them when they return. This must happen before the last step. That step removes
   /// the old CAs from this node's trust file, so a retry could no longer find them.
-  private void revokeAllBut(Authority next, Credentials oldCredentials) throws NodeFailed {
+  private void revokeAllBut(Authority newCa, Credentials oldCredentials) throws NodeFailed {
     Map<String, byte[]> changes = new TreeMap<>();
     oldCredentials.trusted().forEach(each -> changes.put(Authority.revocation(each), REPLACED));
-    changes.remove(Authority.revocation(next.certificate()));
+    changes.remove(Authority.revocation(newCa.certificate()));
     secrets.change(changes);
   }
 
@@ -230,16 +229,16 @@ public final class AuthorityChange {
         .toList();
   }
 
-  private void runOnAll(List<String> members, String action, Authority next)
+  private void runOnAll(List<String> members, String action, Authority newCa)
       throws IOException, NodeFailed {
-    String proof = Enrolment.proof(secrets.read(), Step.proved(action, next.pem()));
-    Step step = new Step(action, next.pem(), proof);
+    String proof = Enrolment.proof(secrets.read(), Step.proofInput(action, newCa.pem()));
+    Step step = new Step(action, newCa.pem(), proof);
     for (String member : members) {
       try {
         if (member.equals(context.name())) {
           perform(step, member);
         } else {
-          ask(member, step);
+          requestStep(member, step);
         }
       } catch (IOException | NodeFailed e) {
         throw new IOException(member + " failed (" + e.getMessage() + ")", e);
@@ -247,7 +246,7 @@ public final class AuthorityChange {
     }
   }
 
-  private void ask(String member, Step step) throws IOException {
+  private void requestStep(String member, Step step) throws IOException {
     byte[] body = Step.CODEC.encode(step);
     Backoff backoff = context.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
     int attemptsMax = step.action().equals(TRUST_NEW) ? ATTEMPTS : 1;
@@ -272,8 +271,8 @@ public final class AuthorityChange {
   private byte[] onStep(byte[] bytes, Member from) {
     try {
       Step step = Step.CODEC.decode(bytes);
-      byte[] proved = Step.proved(step.action(), step.authority());
-      if (!Enrolment.isProof(step.proof(), secrets.read(), proved)) {
+      byte[] proofInput = Step.proofInput(step.action(), step.authority());
+      if (!Enrolment.isProof(step.proof(), secrets.read(), proofInput)) {
         throw new NodeFailed("only a member can replace the authority");
       }
       perform(step, from.name());
@@ -291,25 +290,27 @@ public final class AuthorityChange {
   private synchronized void perform(Step step, String issuer) throws IOException, NodeFailed {
     issuance.requireComplete();
     if (step.action().equals(TRUST_BOTH)) {
-      // A certificate is bound to a cluster name only if dcore issued it.
+      // dcore can replace only certificates that it issued. Those are "bound": they name the
+      // cluster.
       if (!CredentialsSetup.isBound(Credentials.load(directory))) {
         throw new NodeFailed(
-            "its certificate is from an authority of your own, so replace its files yourself");
+            "the member's certificate was not issued by dcore; replace its files yourself");
       }
       pendingCaPem = step.authority();
       Credentials.trustAlso(directory, step.authority());
     } else if (!step.authority().equals(pendingCaPem)) {
-      throw new NodeFailed("it has restarted, or another agent is also replacing the authority");
+      throw new NodeFailed("the member has restarted, or another agent is also replacing the authority");
     } else if (step.action().equals(RENEW)) {
       issuance.renewInReplacement(issuer);
     } else if (step.action().equals(TRUST_NEW)) {
-      // The certificate may since have been renewed by a member that still had the old key.
+      // After the RENEW step, a member with the old CA key may have issued this node another
+      // certificate.
       if (!Credentials.load(directory).isSignedBy(step.authority())) {
-        throw new NodeFailed("its certificate is not from the new authority");
+        throw new NodeFailed("the member's certificate is not from the new authority");
       }
       Credentials.trustOnly(directory, step.authority());
     } else {
-      throw new NodeFailed("it does not know the step " + step.action());
+      throw new NodeFailed("the member does not support the step " + step.action());
     }
     issuance.reload();
   }

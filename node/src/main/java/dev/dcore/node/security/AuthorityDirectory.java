@@ -54,17 +54,18 @@ public record AuthorityDirectory(Path path) {
   /// certificate.
   void installIn(Path credentials) throws IOException {
     Authority authority = load();
-    List<X509Certificate> own = List.of(authority.certificate());
+    List<X509Certificate> thisCa = List.of(authority.certificate());
     PrivateFiles.createDirectories(credentials);
     // Leave the trust file alone if it already includes this CA. A replacement of the CA may be in
     // progress, and the node must then keep trusting the old CA too.
     if (!Credentials.areIn(credentials)
-        || !Credentials.load(credentials).trusted().containsAll(own)) {
+        || !Credentials.load(credentials).trusted().containsAll(thisCa)) {
       byte[] trusted = Files.readAllBytes(path.resolve(Authority.CERTIFICATE));
       Credentials.trustOnly(credentials, TypedText.decode(trusted));
     }
     unlink(credentials);
-    Authority.retireUnless(own, credentials);
+    // Stop using any key that belongs to a different CA.
+    Authority.retireUnless(thisCa, credentials);
     link(authority, credentials);
     // Copy the initial datagram encryption key from this directory, so that nodes that start
     // concurrently use the same key. Merge rather than overwrite the node's secrets, because they
@@ -114,17 +115,17 @@ public record AuthorityDirectory(Path path) {
   }
 
   /// Returns the certificate of the CA that signed the node's certificate.
-  static X509Certificate issuerOf(Credentials own) {
-    return own.trusted().stream()
-        .filter(each -> hasSigned(each, own.chain()))
+  static X509Certificate issuerOf(Credentials nodeCredentials) {
+    return nodeCredentials.trusted().stream()
+        .filter(each -> hasSigned(each, nodeCredentials.chain()))
         .findFirst()
-        .orElse(own.chain().getLast());
+        .orElse(nodeCredentials.chain().getLast());
   }
 
   /// Returns whether a CA is older than the one that signed the node's certificate. A node must
   /// never switch back to an older CA, because that CA's key may have been stolen.
-  static boolean isOlder(Authority authority, Credentials own) {
-    Instant signedByThisCa = issuerOf(own).getNotBefore().toInstant();
-    return authority.certificate().getNotBefore().toInstant().isBefore(signedByThisCa);
+  static boolean isOlder(Authority authority, Credentials nodeCredentials) {
+    Instant issuerValidFrom = issuerOf(nodeCredentials).getNotBefore().toInstant();
+    return authority.certificate().getNotBefore().toInstant().isBefore(issuerValidFrom);
   }
 }

@@ -36,7 +36,7 @@ public final class CertificateHosts {
   private static final int ADDRESSES_MAX = 32;
 
   private static final String ANY_IPV4 = "0.0.0.0";
-  private static final String ANY = "0:0:0:0:0:0:0:0";
+  private static final String ANY_IPV6 = "0:0:0:0:0:0:0:0";
 
   /// Every certificate covers these.
   private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
@@ -46,6 +46,8 @@ public final class CertificateHosts {
 
   private final List<String> configured;
 
+  /// Normalizes the configured hosts.
+  ///
   /// @param configured the host names and addresses to cover. The wildcards `0.0.0.0` and `::`
   ///   stand for this machine's name and all its addresses
   public CertificateHosts(List<String> configured) {
@@ -97,19 +99,19 @@ public final class CertificateHosts {
 
   /// The hosts that the node needs now.
   List<String> needed() {
-    List<String> all = new ArrayList<>(configured);
-    if (all.removeAll(List.of(ANY_IPV4, ANY))) {
+    List<String> hosts = new ArrayList<>(configured);
+    if (hosts.removeAll(List.of(ANY_IPV4, ANY_IPV6))) {
       ThisMachine.name()
           .map(CertificateHosts::canonical)
           .filter(NAME.asMatchPredicate())
-          .ifPresent(all::add);
+          .ifPresent(hosts::add);
       ThisMachine.addresses().stream()
-          .filter(each -> configured.contains(ANY) || !(each instanceof Inet6Address))
+          .filter(each -> configured.contains(ANY_IPV6) || !(each instanceof Inet6Address))
           .limit(ADDRESSES_MAX)
-          .forEach(each -> all.add(canonical(each.getHostAddress())));
-      all.removeAll(LOOPBACK);
+          .forEach(each -> hosts.add(canonical(each.getHostAddress())));
+      hosts.removeAll(LOOPBACK);
     }
-    return all.stream().distinct().toList();
+    return hosts.stream().distinct().toList();
   }
 
   /// The needed hosts that a certificate does not cover.
@@ -161,6 +163,7 @@ public final class CertificateHosts {
         Files.exists(file)
             ? TypedText.decode(Files.readAllBytes(file)).lines().toList()
             : List.of();
+    // Ignore a file that was written for a different certificate.
     return lines.indexOf(serial(credentials)) == 0 ? lines.subList(1, lines.size()) : List.of();
   }
 

@@ -37,7 +37,7 @@ public final class CertificateUpkeep {
 
   /// Once the certificate is this close to expiring, failed renewals are logged as warnings, at
   /// most once per hour.
-  private static final Duration WARNING = Duration.ofDays(30);
+  private static final Duration WARNING_THRESHOLD = Duration.ofDays(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
@@ -83,10 +83,10 @@ public final class CertificateUpkeep {
     Credentials current = loop.tls().credentials();
     X509Certificate certificate = current.chain().getFirst();
     Instant now = context.scheduler().now();
-    Instant authorityEnds =
+    Instant authorityExpiry =
         Stream.concat(
                 current.chain().stream().skip(1), Stream.of(AuthorityDirectory.issuerOf(current)))
-            .map(CertificateUpkeep::end)
+            .map(CertificateUpkeep::expiryOf)
             .min(Comparator.naturalOrder())
             .orElseThrow();
     // A certificate is "bound" if it names the cluster. Those that dcore issues do; those from the
@@ -94,9 +94,9 @@ public final class CertificateUpkeep {
     boolean bound = CredentialsSetup.isBound(current);
     boolean joined = context.phase().compareTo(Phase.UP) >= 0;
     return new CertificateStatus(
-        Duration.between(now, end(certificate)),
+        Duration.between(now, expiryOf(certificate)),
         lifetime(certificate),
-        Duration.between(now, authorityEnds),
+        Duration.between(now, authorityExpiry),
         bound ? hosts.missing(current).size() : 0,
         bound && joined ? certificates.issuers().size() : null,
         authority != null && authorityProblem != null && !check(authority));
@@ -148,8 +148,9 @@ public final class CertificateUpkeep {
     }
   }
 
+  /// Renews the certificate once it is in the last third of its lifetime.
   private void renewWhenDue(X509Certificate current) {
-    Instant expiry = end(current);
+    Instant expiry = expiryOf(current);
     if (context.scheduler().now().isBefore(expiry.minus(lifetime(current).dividedBy(3)))) {
       return;
     }
@@ -157,7 +158,7 @@ public final class CertificateUpkeep {
       issuance.renew();
     } catch (NodeFailed e) {
       Instant now = context.scheduler().now();
-      if (now.isAfter(expiry.minus(WARNING)) && !now.isBefore(nextWarning)) {
+      if (now.isAfter(expiry.minus(WARNING_THRESHOLD)) && !now.isBefore(nextWarning)) {
         nextWarning = now.plus(CHECK_PERIOD);
         LOG.warn("The certificate of this node expires at {}, and {}", expiry, e.getMessage());
       }
@@ -191,11 +192,11 @@ public final class CertificateUpkeep {
     return problem == null;
   }
 
-  private static Instant end(X509Certificate certificate) {
+  private static Instant expiryOf(X509Certificate certificate) {
     return certificate.getNotAfter().toInstant();
   }
 
   private static Duration lifetime(X509Certificate certificate) {
-    return Duration.between(certificate.getNotBefore().toInstant(), end(certificate));
+    return Duration.between(certificate.getNotBefore().toInstant(), expiryOf(certificate));
   }
 }

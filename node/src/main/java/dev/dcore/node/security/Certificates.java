@@ -54,33 +54,33 @@ public final class Certificates {
   public List<Certificate> list() throws NodeFailed {
     Secrets currentSecrets = secrets.read();
     Revocations revocations = new Revocations(currentSecrets);
-    List<Certificate> all = new ArrayList<>();
+    List<Certificate> certificates = new ArrayList<>();
     for (Announced each : Announced.in(currentSecrets)) {
       try {
-        Instant ends = Instant.parse(each.expiry());
-        all.add(
+        Instant expiry = Instant.parse(each.expiry());
+        certificates.add(
             new Certificate(
                 each.member(),
                 each.id(),
                 each.serial(),
-                ends,
+                expiry,
                 each.issues(),
                 revocations.covers(each)));
       } catch (DateTimeParseException _) {
         LOG.warn("The certificate that {} announced cannot be parsed", each.member());
       }
     }
-    return all;
+    return certificates;
   }
 
   public List<String> revoke(String memberOrSerial) throws NodeFailed {
-    List<Announced> all = Announced.in(secrets.read());
-    if (all.stream().anyMatch(each -> each.member().equals(memberOrSerial))
+    List<Announced> certificates = Announced.in(secrets.read());
+    if (certificates.stream().anyMatch(each -> each.member().equals(memberOrSerial))
         || context.members().stream().anyMatch(each -> each.name().equals(memberOrSerial))) {
       return revokeName(memberOrSerial);
     }
     String serial = serial(memberOrSerial);
-    List<Announced> targets = all.stream().filter(each -> each.serial().equals(serial)).toList();
+    List<Announced> targets = certificates.stream().filter(each -> each.serial().equals(serial)).toList();
     if (targets.isEmpty()) {
       throw new NodeFailed(
           "no member \""
@@ -92,18 +92,19 @@ public final class Certificates {
 
   public List<String> revokeName(String name) throws NodeFailed {
     requireName(name);
-    List<Announced> all = Announced.in(secrets.read());
-    List<Announced> targets = all.stream().filter(each -> each.member().equals(name)).toList();
+    List<Announced> certificates = Announced.in(secrets.read());
+    List<Announced> targets = certificates.stream().filter(each -> each.member().equals(name)).toList();
     String now = now();
+    // The random stamp distinguishes this revocation from earlier revocations of the same name.
     String stamp = JoinToken.random(STAMP_BYTES);
     SortedMap<String, byte[]> changes = Revocations.ofName(name, stamp);
     for (Announced each : targets) {
-      requireUnshared(each, all);
+      requireUnshared(each, certificates);
       changes.putAll(Revocations.ofName(each.subject(), stamp));
       changes.putAll(Revocations.ofNode(each.id(), now));
     }
     // Also revoke the member's current node id. It differs from the id in the announced certificate
-    // if the member has since got a new data directory.
+    // if the member's data directory was replaced after the announcement.
     context.members().stream()
         .filter(each -> each.name().equals(name))
         .forEach(each -> changes.putAll(Revocations.ofNode(each.id().toString(), now)));
@@ -119,13 +120,15 @@ public final class Certificates {
     return targets.stream().map(Announced::serial).toList();
   }
 
-  private void requireUnshared(Announced revoked, List<Announced> all) throws NodeFailed {
+  /// Fails if the revocation would also lock out a live member with the same certificate or
+  /// subject.
+  private void requireUnshared(Announced revoked, List<Announced> certificates) throws NodeFailed {
     Set<String> others = new TreeSet<>();
     context.members().stream()
         .filter(member -> member.state().participates() && !member.name().equals(revoked.member()))
         .forEach(member -> others.add(member.name()));
     List<String> sharing =
-        all.stream()
+        certificates.stream()
             .filter(
                 each ->
                     each.subject().equals(revoked.subject())
@@ -139,9 +142,9 @@ public final class Certificates {
               + " shares the name in its certificate with "
               + String.join(", ", sharing)
               + ", which would be locked out too: first give them certificates with their own"
-              + " names. If it has a certificate to itself, `dcore certs revoke "
+              + " names. If only the name is shared, `dcore certs revoke "
               + revoked.serial()
-              + "` revokes that one now, though not a renewal");
+              + "` revokes the current certificate, but not its renewals");
     }
   }
 
@@ -205,15 +208,15 @@ public final class Certificates {
 
   /// The live members that have the authority's key, which may include this node.
   List<String> issuers() throws NodeFailed {
-    Set<String> living = living();
+    Set<String> liveMemberIds = liveMemberIds();
     return list().stream()
-        .filter(each -> each.issues() && !each.revoked() && living.contains(each.id()))
+        .filter(each -> each.issues() && !each.revoked() && liveMemberIds.contains(each.id()))
         .map(Certificate::member)
         .toList();
   }
 
   /// Returns the ids of the members that are not dead and have not left.
-  Set<String> living() {
+  Set<String> liveMemberIds() {
     return context.members().stream()
         .filter(each -> each.state().participates())
         .map(each -> each.id().toString())
@@ -252,8 +255,8 @@ public final class Certificates {
 
   /// Returns the former members to drop in order to stay within [#FORMER_MEMBERS_MAX]. Revoked
   /// members and holders of the CA key are never dropped.
-  static List<String> surplus(List<Certificate> all, Set<String> members) {
-    return all.stream()
+  static List<String> surplus(List<Certificate> certificates, Set<String> members) {
+    return certificates.stream()
         .filter(each -> !members.contains(each.member()) && !each.revoked() && !each.issues())
         .sorted(Comparator.comparing(Certificate::ends).reversed())
         .skip(FORMER_MEMBERS_MAX)

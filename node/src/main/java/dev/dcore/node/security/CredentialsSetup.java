@@ -65,24 +65,24 @@ public record CredentialsSetup(
       return named;
     }
     try {
-      boolean hasCaKey = authority != null || Authority.isIn(ownDirectory());
+      boolean hasCaKey = authority != null || Authority.isIn(credentialsDir());
       if (token != null) {
         useToken(token, hasCaKey);
       }
       if (authority != null) {
         useAuthority(authority);
-      } else if (Authority.isIn(ownDirectory())) {
+      } else if (Authority.isIn(credentialsDir())) {
         useOwnKey();
-      } else if (!Credentials.areIn(ownDirectory())) {
+      } else if (!Credentials.areIn(credentialsDir())) {
         certifyLocally(bootstraps);
       }
-      return Credentials.areIn(ownDirectory()) ? ownDirectory() : null;
+      return Credentials.areIn(credentialsDir()) ? credentialsDir() : null;
     } catch (IOException e) {
       throw new NodeFailed("the node cannot obtain a certificate: " + e.getMessage(), e);
     }
   }
 
-  private Path ownDirectory() {
+  private Path credentialsDir() {
     return directory.resolve(Credentials.DIRECTORY);
   }
 
@@ -90,11 +90,13 @@ public record CredentialsSetup(
   /// token is tried before the CA key, because joining with a token also readmits a revoked name.
   ///
   /// @param hasCaKey whether the node can sign its own certificate if the token fails
-  private void useToken(JoinToken given, boolean hasCaKey) throws IOException {
-    if (Credentials.areIn(ownDirectory())) {
-      Credentials existing = Credentials.load(ownDirectory());
+  private void useToken(JoinToken joinToken, boolean hasCaKey) throws IOException {
+    if (Credentials.areIn(credentialsDir())) {
+      Credentials existing = Credentials.load(credentialsDir());
       if (Tls.distrust(existing, cluster).isEmpty() && !hasFormerNodeId(existing)) {
-        Enrolment.followAuthority(seeds, given, hosts.needed(), ownDirectory());
+        // The certificate is valid. A new one is needed only if the cluster has moved to the
+        // token's CA.
+        Enrolment.followAuthority(seeds, joinToken, hosts.needed(), credentialsDir());
         return;
       }
     }
@@ -103,11 +105,12 @@ public record CredentialsSetup(
     for (Address seed : seeds.get()) {
       try {
         hosts.certify(
-            ownDirectory(), all -> Enrolment.enrol(seed, given, peer, all, ownDirectory()));
+            credentialsDir(), hostNames -> Enrolment.enrol(seed, joinToken, peer, hostNames, credentialsDir()));
         return;
       } catch (IOException e) {
-        // Report a member's refusal in preference to a connection error. Connection errors are
-        // expected, because the seeds may include this node, which is not listening yet.
+        // Report a member's refusal (which has no cause) in preference to a connection error.
+        // Connection errors are expected, because the seeds may include this node, which is not
+        // listening yet.
         failure = failure == null || failure.getCause() != null ? e : failure;
       }
     }
@@ -121,28 +124,28 @@ public record CredentialsSetup(
     LOG.info("The node uses the CA key instead of its join token: {}", failure.getMessage());
   }
 
-  private void useAuthority(AuthorityDirectory given) throws IOException {
-    Authority offered = given.load();
-    boolean stale = isReplaced(offered.certificate());
-    if (Credentials.areIn(ownDirectory())) {
-      Credentials existing = Credentials.load(ownDirectory());
-      boolean current = given.offerTo(ownDirectory());
-      stale |= AuthorityDirectory.isOlder(offered, existing);
+  private void useAuthority(AuthorityDirectory caDirectory) throws IOException {
+    Authority directoryCa = caDirectory.load();
+    boolean stale = isReplaced(directoryCa.certificate());
+    if (Credentials.areIn(credentialsDir())) {
+      Credentials existing = Credentials.load(credentialsDir());
+      boolean signedByDirectoryCa = caDirectory.offerTo(credentialsDir());
+      stale |= AuthorityDirectory.isOlder(directoryCa, existing);
       boolean needsNewCa =
           isReplaced(AuthorityDirectory.issuerOf(existing))
-              || (isUnusable(existing) && !Authority.isIn(ownDirectory()));
+              || (isUnusable(existing) && !Authority.isIn(credentialsDir()));
       if (!needsNewCa) {
-        keepOrSwitchCa(given, !current && !stale);
+        keepOrSwitchCa(caDirectory, !signedByDirectoryCa && !stale);
         return;
       }
     }
     if (stale) {
       throw new IOException(
-          given.path()
+          caDirectory.path()
               + " holds a CA that the cluster has replaced: give this machine the directory of the"
               + " current CA");
     }
-    adopt(given, SeedCertificates.ask(seeds.get(), given.path(), scheduler));
+    switchToCa(caDirectory, SeedCertificates.ask(seeds.get(), caDirectory.path(), scheduler));
   }
 
   /// Switches to the directory's CA if it is newer and a seed already uses it. Otherwise keeps the
@@ -150,53 +153,53 @@ public record CredentialsSetup(
   ///
   /// @param isNewerCa whether the directory's CA is newer than the one that signed the node's
   ///   certificate
-  private void keepOrSwitchCa(AuthorityDirectory given, boolean isNewerCa) throws IOException {
+  private void keepOrSwitchCa(AuthorityDirectory caDirectory, boolean isNewerCa) throws IOException {
     SeedCertificates seedCheck =
-        SeedCertificates.ask(isNewerCa ? seeds.get() : List.of(), given.path(), scheduler);
+        SeedCertificates.ask(isNewerCa ? seeds.get() : List.of(), caDirectory.path(), scheduler);
     if (seedCheck.confirmed()) {
-      adopt(given, seedCheck);
-    } else if (Authority.isIn(ownDirectory())) {
+      switchToCa(caDirectory, seedCheck);
+    } else if (Authority.isIn(credentialsDir())) {
       useOwnKey();
     }
   }
 
-  private void adopt(AuthorityDirectory given, SeedCertificates seedCheck) throws IOException {
-    requireCurrent(given.path(), seedCheck);
-    requireOwnName();
-    new IssuedNames(given.path()).requireFreeForAgent(member);
-    given.installIn(ownDirectory());
-    issue(ownDirectory());
+  private void switchToCa(AuthorityDirectory caDirectory, SeedCertificates seedCheck) throws IOException {
+    requireSeedsUseCa(caDirectory.path(), seedCheck);
+    requireUnchangedName();
+    new IssuedNames(caDirectory.path()).requireFreeForAgent(member);
+    caDirectory.installIn(credentialsDir());
+    issue(credentialsDir());
   }
 
   /// Issues or renews the node's certificate with the CA key in the node's own credentials. A
   /// revoked certificate is not replaced, so that a revoked node cannot readmit itself by
   /// restarting.
   private void useOwnKey() throws IOException {
-    if (Credentials.areIn(ownDirectory())) {
-      Credentials existing = Credentials.load(ownDirectory());
+    if (Credentials.areIn(credentialsDir())) {
+      Credentials existing = Credentials.load(credentialsDir());
       if (existing.node().name().equals(member)) {
         renewIfDue(existing);
       }
       return;
     }
-    if (Files.notExists(ownDirectory().resolve(Authority.CERTIFICATE))) {
+    if (Files.notExists(credentialsDir().resolve(Authority.CERTIFICATE))) {
       throw new IOException(
           "%s has the CA key, but not %s: copy that file from the credentials of any member"
-              .formatted(ownDirectory(), Authority.CERTIFICATE));
+              .formatted(credentialsDir(), Authority.CERTIFICATE));
     }
-    requireCurrent(ownDirectory(), SeedCertificates.ask(seeds.get(), ownDirectory(), scheduler));
-    new IssuedNames(ownDirectory()).requireFreeForAgent(member);
-    issue(ownDirectory());
+    requireSeedsUseCa(credentialsDir(), SeedCertificates.ask(seeds.get(), credentialsDir(), scheduler));
+    new IssuedNames(credentialsDir()).requireFreeForAgent(member);
+    issue(credentialsDir());
   }
 
   private void renewIfDue(Credentials existing) throws IOException {
     if (isUnusable(existing)) {
-      issue(ownDirectory());
+      issue(credentialsDir());
       return;
     }
     try {
-      if (isBound(existing) && hosts.haveChanged(ownDirectory(), existing)) {
-        issue(ownDirectory());
+      if (isBound(existing) && hosts.haveChanged(credentialsDir(), existing)) {
+        issue(credentialsDir());
       }
     } catch (IOException e) {
       // The credentials may be read-only. The running node tries again, and reports the cause.
@@ -209,11 +212,11 @@ public record CredentialsSetup(
   private void certifyLocally(boolean bootstraps) throws IOException {
     Path signer = LocalMembers.authority(seeds.get());
     if (signer == null && !bootstraps) {
-      Credentials.requireNoneLost(ownDirectory());
+      Credentials.requireNoneLost(credentialsDir());
       return;
     }
     if (signer == null) {
-      signer = ownDirectory();
+      signer = credentialsDir();
       Credentials.makeAuthority(signer, cluster);
     }
     new IssuedNames(signer).requireFreeForAgent(member);
@@ -222,14 +225,14 @@ public record CredentialsSetup(
 
   private void issue(Path signer) throws IOException {
     Peer peer = peer();
-    hosts.certify(ownDirectory(), all -> Credentials.issue(signer, peer, all, ownDirectory()));
+    hosts.certify(credentialsDir(), hostNames -> Credentials.issue(signer, peer, hostNames, credentialsDir()));
   }
 
   private Peer peer() throws IOException {
     return new Peer(cluster, member, IdentityDirectory.settle(directory));
   }
 
-  private static void requireCurrent(Path signer, SeedCertificates seedCheck) throws IOException {
+  private static void requireSeedsUseCa(Path signer, SeedCertificates seedCheck) throws IOException {
     if (seedCheck.mismatchedSeed() != null) {
       throw new IOException(
           "the member at %s uses a different CA from the one in %s: give this machine the cluster's current CA, or first move the cluster to this one with `dcore certs replace-authority --authority-dir DIR --data-dir MEMBER` at a running member"
@@ -238,27 +241,27 @@ public record CredentialsSetup(
   }
 
   /// Rejects a change of name, which would let a revoked node rejoin.
-  private void requireOwnName() throws IOException {
-    if (Credentials.areIn(ownDirectory())) {
-      Credentials existing = Credentials.load(ownDirectory());
+  private void requireUnchangedName() throws IOException {
+    if (Credentials.areIn(credentialsDir())) {
+      Credentials existing = Credentials.load(credentialsDir());
       if (isBound(existing) && !existing.node().name().equals(member)) {
         throw new IOException(
             "the certificate in %s is for the node %s: start the node under that name"
-                .formatted(ownDirectory(), existing.node().name()));
+                .formatted(credentialsDir(), existing.node().name()));
       }
     }
   }
 
   private boolean isUnusable(Credentials existing) throws IOException {
-    Instant ends = existing.chain().getFirst().getNotAfter().toInstant();
-    return ends.isBefore(scheduler.now()) || hasFormerNodeId(existing);
+    Instant expiry = existing.chain().getFirst().getNotAfter().toInstant();
+    return expiry.isBefore(scheduler.now()) || hasFormerNodeId(existing);
   }
 
   /// Returns whether the cluster has replaced this CA. The revocations restored from a backup are
   /// checked too, because after a restore they may be the only record.
   private boolean isReplaced(X509Certificate signer) throws IOException {
     Secrets known =
-        Credentials.secrets(ownDirectory())
+        Credentials.secrets(credentialsDir())
             .merge(Credentials.secrets(directory.resolve(RESTORED_SECRETS_FOLDER)));
     return known.get(Authority.revocation(signer)) != null;
   }

@@ -66,7 +66,7 @@ record Grant(
     }
     if (hasScopes && role != null && (role != Role.READ || !read.isEmpty())) {
       throw new IllegalArgumentException(
-          "the role " + role + " applies to all names, so leave out either it or the prefixes");
+          "the role " + role + " applies to all names, so it cannot be combined with these prefixes");
     }
   }
 

@@ -45,6 +45,7 @@ final class Grants {
   /// tokens, and must not be able to exhaust [#GRANTS_MAX].
   private static final int DERIVED_MAX = 16;
 
+  /// The value of the marker entry that limits a name's client certificates to its grant.
   private static final byte[] MARK = {'1'};
 
   /// Timeout for recording a change in the store. It is longer than a leader election, and shorter
@@ -64,7 +65,9 @@ final class Grants {
   private final Passes passes;
   private final @Nullable SharedSecrets secrets;
 
-  /// @param secrets null for a node without credentials
+  /// Creates the grant manager of one node.
+  ///
+  /// @param secrets the cluster's shared secrets, or null if the node has no credentials
   Grants(NodeContext context, StoreFeature store, Passes passes, @Nullable SharedSecrets secrets) {
     this.context = context;
     this.store = store;
@@ -91,43 +94,43 @@ final class Grants {
   }
 
   /// Adds a grant for the dashboard. It is derived from the current caller's grant, and ends when
-  /// that grant does. Unlike other changes, this one revokes no access that callers rely on, so it
-  /// does not wait for the store or the disk.
+  /// that grant does. Unlike other changes, this one does not wait for the store or the disk,
+  /// because it replaces at most an older dashboard token.
   ///
   /// @return the grant as it was stored
-  Grant derive(Grant wanted) throws RequestRefused {
-    List<Grant> all = list();
-    Grant maker = passes.grantOf(Pass.current()).orElse(null);
-    if (maker == null && !Pass.current().name().equals(Actor.OWNER)) {
+  Grant derive(Grant requested) throws RequestRefused {
+    List<Grant> grants = list();
+    Grant parent = passes.grantOf(Pass.current()).orElse(null);
+    if (parent == null && !Pass.current().name().equals(Actor.OWNER)) {
       throw new RequestRefused(403, AccessMachine.WITHDRAWN);
     }
-    if (maker != null && maker.source() != null) {
-      throw new RequestRefused(403, "a dashboard's token cannot create another");
+    if (parent != null && parent.source() != null) {
+      throw new RequestRefused(403, "a dashboard's token cannot create another token");
     }
-    Secrets stored = read();
+    Secrets stored = read(); String name = requested.name();
     Grant grant =
-        maker == null
-            ? wanted
-            : wanted.derivedFrom(maker, reusedName(maker, all, stored).orElse(wanted.name()));
-    SortedMap<String, byte[]> changes = removalsToMakeRoom(all);
+        parent == null
+            ? requested
+            : requested.derivedFrom(parent, reusedName(parent, grants, stored).orElse(name));
+    SortedMap<String, byte[]> changes = removalsToMakeRoom(grants);
     Instant now = context.scheduler().now();
     Passes.storedIn(stored).stream()
         .filter(each -> each.isForDashboard() && each.hasExpired(now))
-        .forEach(each -> changes.put(Passes.ABOUT + each.name(), SharedSecrets.NONE));
-    changes.put(Passes.ABOUT + grant.name(), grant.value());
+        .forEach(each -> changes.put(Passes.ENTRY_PREFIX + each.name(), SharedSecrets.NONE));
+    changes.put(Passes.ENTRY_PREFIX + grant.name(), grant.value());
     change(changes);
     return grant;
   }
 
-  /// Returns the name of the oldest grant derived from `maker`, if `maker` has reached
+  /// Returns the name of the oldest grant derived from `parent`, if `parent` has reached
   /// [#DERIVED_MAX]. The new grant overwrites that entry, because deleting it would leave a
   /// tombstone.
-  private static Optional<String> reusedName(Grant maker, List<Grant> all, Secrets stored) {
-    List<String> own =
-        all.stream().filter(each -> maker.hash().equals(each.source())).map(Grant::name).toList();
-    return own.size() < DERIVED_MAX
+  private static Optional<String> reusedName(Grant parent, List<Grant> grants, Secrets stored) {
+    List<String> derivedNames =
+        grants.stream().filter(each -> parent.hash().equals(each.source())).map(Grant::name).toList();
+    return derivedNames.size() < DERIVED_MAX
         ? Optional.empty()
-        : own.stream().min(Comparator.comparingLong(name -> stored.version(Passes.ABOUT + name)));
+        : derivedNames.stream().min(Comparator.comparingLong(name -> stored.version(Passes.ENTRY_PREFIX + name)));
   }
 
   /// Revokes a name's grant. If recording the revocation in the store fails, the call can be
@@ -135,52 +138,53 @@ final class Grants {
   ///
   /// @return descriptions of any other access that the name still has
   List<String> remove(String name) throws RequestRefused {
-    Grant known = list().stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
-    String entry = Passes.ABOUT + name;
+    Grant existing = list().stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
+    String entry = Passes.ENTRY_PREFIX + name;
     Secrets before = read();
-    boolean bound = before.get(entry + Passes.NAMED) != null;
-    String unknown = "no access was granted to \"" + Server.cut(name) + "\"";
-    if (name.contains("/") || (before.version(entry) == 0 && !bound)) {
+    boolean alreadyRestricted = before.get(entry + Passes.MARKER_SUFFIX) != null;
+    String notFoundMessage = "no access was granted to \"" + Server.cut(name) + "\"";
+    if (name.contains("/") || (before.version(entry) == 0 && !alreadyRestricted)) {
       throw new RequestRefused(
           404,
-          unknown + "; to withdraw a client certificate with that name, use dcore certs revoke");
+          notFoundMessage + "; to withdraw a client certificate with that name, use dcore certs revoke");
     }
     replace(name, null, new TreeMap<>());
-    // A name without a grant is reported as unknown, with one exception. When release 0.4 revoked a
-    // token, client certificates with the same name kept their rights. If this call has just
-    // removed those rights, it reports success.
-    if (known == null && (bound || Grant.isDashboardName(name))) {
-      throw new RequestRefused(404, unknown);
+    // If the name had no grant, this call normally revoked nothing, so report the name as unknown.
+    // The exception is a name that release 0.4 revoked. That release left the name's client
+    // certificates unrestricted, and this call has now restricted them, so it reports success.
+    if (existing == null && (alreadyRestricted || Grant.isDashboardName(name))) {
+      throw new RequestRefused(404, notFoundMessage);
     }
     return new Leftovers(context, store)
-        .of(name, known != null && known.source() == null && known.role() == Role.ADMINISTER);
+        .of(name, existing != null && existing.source() == null && existing.role() == Role.ADMINISTER);
   }
 
   /// Writes or deletes a name's grant. Also invalidates the join tokens created under that name,
   /// and limits the name's client certificates to the new grant.
   ///
-  /// @param next the new grant, or null to revoke
+  /// @param newGrant the new grant, or null to revoke
   /// @param changes other changes to make at the same time
-  private void replace(String name, @Nullable Grant next, SortedMap<String, byte[]> changes)
+  private void replace(String name, @Nullable Grant newGrant, SortedMap<String, byte[]> changes)
       throws RequestRefused {
     confirmCaller();
-    String entry = Passes.ABOUT + name;
-    changes.put(entry, next == null ? SharedSecrets.NONE : next.value());
-    changes.putAll(Issuance.withoutTokensOf(name, read()));
-    boolean binds = next != null || !Grant.isDashboardName(name);
-    if (binds) {
-      changes.put(entry + Passes.NAMED, MARK);
+    String entry = Passes.ENTRY_PREFIX + name;
+    changes.put(entry, newGrant == null ? SharedSecrets.NONE : newGrant.value());
+    changes.putAll(Issuance.joinTokenDeletionsFor(name, read()));
+    boolean restrictsCertificates = newGrant != null || !Grant.isDashboardName(name);
+    if (restrictsCertificates) {
+      changes.put(entry + Passes.MARKER_SUFFIX, MARK);
     }
     change(changes);
-    record(entry, binds);
+    record(entry, restrictsCertificates);
   }
 
   /// Rejects the current caller if the store knows of a revocation that this agent has missed. If
   /// the store is unavailable, the caller is accepted, because an administrator may need access to
   /// repair the store.
   void confirmCaller() throws RequestRefused {
-    // The guard asks the store whether the caller's grant is still current. A non-empty answer
-    // means that it is not.
+    // The guard is an encoded query that asks the store whether the caller's grant is still
+    // current. A non-empty answer means that it is not. Pass.none() sends it without the caller's
+    // identity.
     byte[] guard = Pass.currentGuard();
     if (guard != null) {
       var outdated =
@@ -200,7 +204,7 @@ final class Grants {
       Instant now = context.scheduler().now();
       others.stream()
           .filter(each -> each.hasExpired(now))
-          .forEach(each -> removals.put(Passes.ABOUT + each.name(), SharedSecrets.NONE));
+          .forEach(each -> removals.put(Passes.ENTRY_PREFIX + each.name(), SharedSecrets.NONE));
     }
     if (others.size() - removals.size() >= GRANTS_MAX) {
       throw new RequestRefused(
@@ -218,6 +222,7 @@ final class Grants {
           ErrorCode.LIMIT_EXCEEDED,
           "a grant can have at most " + Secrets.ENTRY_BYTES_MAX + " bytes: use fewer prefixes");
     }
+    // Each name owns a range of lease ids that is derived from its hash, so reject a collision.
     for (Grant other : others) {
       if (Rights.firstLeaseOf(other.name()) == Rights.firstLeaseOf(grant.name())) {
         throw new RequestRefused(
@@ -232,17 +237,17 @@ final class Grants {
   /// Running agents are checked directly. To cover replicas that are down, this method also sends a
   /// harmless dummy write, which the store rejects if any of its replicas runs an older release.
   private void requireUpgraded() throws RequestRefused {
-    String needs = "rights by name need release 0.4 or later on all agents";
+    String requirement = "rights by name need release 0.4 or later on all agents";
     List<String> older = await(context.ask(new SecretSharing.FindOlder()));
     if (!older.isEmpty()) {
       throw new RequestRefused(
-          409, ErrorCode.UNSUPPORTED, needs + ": upgrade " + String.join(", ", older));
+          409, ErrorCode.UNSUPPORTED, requirement + ": upgrade " + String.join(", ", older));
     }
     try {
-      var _ = advance(Passes.ABOUT, 1);
+      var _ = raiseStoreVersion(Passes.ENTRY_PREFIX, 1);
     } catch (RequestRefused e) {
       throw e.code() == ErrorCode.UNSUPPORTED
-          ? new RequestRefused(409, e.code(), needs + ", but " + e.sentence())
+          ? new RequestRefused(409, e.code(), requirement + ", but " + e.sentence())
           : e;
     }
   }
@@ -257,12 +262,12 @@ final class Grants {
   /// Records a change in the store, and then waits until the secrets are saved locally. The store
   /// comes first so that it learns of a revocation even if this agent's disk is full.
   ///
-  /// @param binds whether client certificates with this name lose their default rights, and from
+  /// @param restrictsCertificates whether client certificates with this name lose their default rights, and from
   ///   now on have only the rights of the name's grant
-  private void record(String entry, boolean binds) throws RequestRefused {
+  private void record(String entry, boolean restrictsCertificates) throws RequestRefused {
     try {
       try {
-        recordInStore(entry, binds);
+        recordInStore(entry, restrictsCertificates);
       } finally {
         requireSecured().awaitSaved();
       }
@@ -273,13 +278,13 @@ final class Grants {
 
   /// Records the grant's version in the store. This is needed even for a name that appears to be
   /// new: this agent may have missed an earlier grant, whose token is still in use at other agents.
-  private void recordInStore(String entry, boolean binds) throws RequestRefused {
+  private void recordInStore(String entry, boolean restrictsCertificates) throws RequestRefused {
     long written = read().version(entry);
     long recorded;
     try {
-      recorded = advance(entry, written);
-      if (binds) {
-        var _ = advance(entry + Passes.NAMED, 1);
+      recorded = raiseStoreVersion(entry, written);
+      if (restrictsCertificates) {
+        var _ = raiseStoreVersion(entry + Passes.MARKER_SUFFIX, 1);
       }
     } catch (RequestRefused e) {
       // Ignore UNSUPPORTED: a store with replicas of an older release does not check versions.
@@ -287,7 +292,7 @@ final class Grants {
         throw new RequestRefused(
             500,
             ErrorCode.INDETERMINATE,
-            "the agents that %s reaches refuse any old token, but the store has not recorded that (%s): repeat the command when it has a majority"
+            ("agents reachable from %s now reject any old token, but the store has not" + " recorded the change (%s): repeat the command when the store has a majority")
                 .formatted(context.name(), e.sentence()));
       }
       return;
@@ -301,7 +306,7 @@ final class Grants {
 
   /// Raises the store's version of the secrets entry `subject` to at least `atLeast`, and returns
   /// the resulting version. Returns `atLeast` if there is no shared store.
-  private long advance(String subject, long atLeast) throws RequestRefused {
+  private long raiseStoreVersion(String subject, long atLeast) throws RequestRefused {
     if (!store.sharesMachines()) {
       return atLeast;
     }

@@ -95,14 +95,14 @@ public final class Issuance {
             (request, from) -> Enrolment.Reply.CODEC.encode(handleRequest(request, from)));
   }
 
-  void protect(Protection newer) {
-    protection = newer;
+  void protect(Protection level) {
+    protection = level;
   }
 
   public void renew() throws NodeFailed {
     List<String> issuers = certificates.issuers();
     synchronized (renewalLock) {
-      renewAt(issuers);
+      renewVia(issuers);
     }
   }
 
@@ -115,40 +115,40 @@ public final class Issuance {
       if (!issuer.equals(context.name())) {
         Authority.removeFrom(directory);
       }
-      renewAt(List.of(issuer));
+      renewVia(List.of(issuer));
     }
   }
 
   /// Links the given CA's key into this node's credentials if that CA signed the node's
   /// certificate, and returns whether it did (see [AuthorityDirectory#offerTo]). Waits for any
   /// renewal in progress first.
-  boolean offer(AuthorityDirectory given) throws IOException {
+  boolean offer(AuthorityDirectory caDirectory) throws IOException {
     synchronized (renewalLock) {
-      return given.offerTo(directory);
+      return caDirectory.offerTo(directory);
     }
   }
 
   /// Signs with the key of a new authority from now on.
-  void signWith(Authority next) throws IOException {
+  void signWith(Authority newCa) throws IOException {
     synchronized (renewalLock) {
-      next.copyTo(directory);
+      newCa.copyTo(directory);
     }
   }
 
   /// Replaces this node's key pair and certificate.
   ///
   /// @param issuers the members to ask for the certificate if this node does not have the CA's key
-  private void renewAt(List<String> issuers) throws NodeFailed {
+  private void renewVia(List<String> issuers) throws NodeFailed {
     NodeId id = load().node().id();
     Secrets secretsSnapshot = secrets.read();
     try {
       hosts.certify(
           directory,
-          all -> {
+          hostNames -> {
             KeyPair keys = Authority.newKeys();
             byte[] key = keys.getPublic().getEncoded();
             var request =
-                new Enrolment.Request("", cluster, context.name(), id, key, String.join(" ", all));
+                new Enrolment.Request("", cluster, context.name(), id, key, String.join(" ", hostNames));
             Enrolment.Reply reply =
                 Authority.isIn(directory)
                     ? issue(request, secretsSnapshot)
@@ -186,35 +186,37 @@ public final class Issuance {
     if (!Authority.isIn(directory) && certificates.issuers().isEmpty()) {
       throw new NodeFailed("a join token would not work: " + Certificates.NO_ISSUER);
     }
-    List<X509Certificate> trusted = load().chain();
-    JoinToken token = JoinToken.of(trusted.getLast());
+    List<X509Certificate> chain = load().chain();
+    JoinToken token = JoinToken.of(chain.getLast());
     SortedMap<String, byte[]> changes = new TreeMap<>();
     secrets
         .read()
         .all(JoinToken.ABOUT)
         .forEach(
-            (id, kept) -> {
-              if (JoinToken.hasEnded(new String(kept, StandardCharsets.UTF_8))) {
+            (id, storedToken) -> {
+              if (JoinToken.hasEnded(new String(storedToken, StandardCharsets.UTF_8))) {
                 changes.put(JoinToken.ABOUT + id, SharedSecrets.NONE);
               }
             });
     Instant requestedExpiry = context.scheduler().now().plus(validity);
-    Instant ends =
+    // The join token must not outlive its creator's own access.
+    Instant expiry =
         Pass.find().map(Pass::ends).filter(requestedExpiry::isAfter).orElse(requestedExpiry);
     String entry = JoinToken.ABOUT + token.id();
-    changes.put(entry, Bytes.utf8(token.kept(ends)));
+    // Store only the hash of the token's secret, and the expiry time.
+    changes.put(entry, Bytes.utf8(token.kept(expiry)));
     // Record who created the token, so that revoking the creator also revokes the token. This extra
     // entry has the format of a token, with "-" in place of the secret's hash. It cannot be used to
     // join, but older releases recognise the format and delete the entry when it expires.
     Pass.find()
         .filter(creator -> !creator.name().equals(Actor.OWNER))
-        .ifPresent(creator -> changes.put(entry + "/" + creator.name(), Bytes.utf8("- " + ends)));
+        .ifPresent(creator -> changes.put(entry + "/" + creator.name(), Bytes.utf8("- " + expiry)));
     secrets.change(changes);
     return token.toString();
   }
 
   /// Returns the changes that delete all join tokens created by the given caller.
-  static SortedMap<String, byte[]> withoutTokensOf(String holder, Secrets secrets) {
+  static SortedMap<String, byte[]> joinTokenDeletionsFor(String holder, Secrets secrets) {
     SortedMap<String, byte[]> changes = new TreeMap<>();
     for (String each : secrets.all(JoinToken.ABOUT).keySet()) {
       if (each.endsWith("/" + holder)) {
@@ -326,7 +328,7 @@ public final class Issuance {
     byte[] body = Enrolment.Request.CODEC.encode(request);
     for (String issuer : issuers) {
       if (issuer.equals(context.name())) {
-        continue; // It has lost the key since it announced it.
+        continue; // This node is listed as an issuer, but no longer has the CA key.
       }
       try {
         return Enrolment.Reply.CODEC.decode(

@@ -27,11 +27,13 @@ public record IssuedNames(Path authority) {
   private static final String AGENT = "agent ";
   private static final String CLIENT = "client ";
 
+  /// Checks that a client may use this name.
+  ///
   /// @throws IOException if an agent has the name
   public void requireFreeForClient(String name) throws IOException {
     if (isAgent(name)) {
       throw new IOException(
-          "%s is the name of an agent, which revoking the client would lock out: choose another name"
+          "%s is the name of an agent, and revoking either would lock out both: choose another name"
               .formatted(name));
     }
   }

@@ -43,12 +43,12 @@ public final class Keys {
       List<String> membersWithKey = new ArrayList<>();
       List<String> membersWithoutKey = new ArrayList<>();
       for (SecretSharing.Holder holder : holders) {
-        Secrets theirs = holder.secrets();
-        boolean has =
-            theirs != null
+        Secrets memberSecrets = holder.secrets();
+        boolean hasKey =
+            memberSecrets != null
                 && Arrays.equals(
-                    theirs.get(Secrets.key(number)), localSecrets.get(Secrets.key(number)));
-        (has ? membersWithKey : membersWithoutKey).add(holder.member().name());
+                    memberSecrets.get(Secrets.key(number)), localSecrets.get(Secrets.key(number)));
+        (hasKey ? membersWithKey : membersWithoutKey).add(holder.member().name());
       }
       keys.add(
           new Security.Key(
@@ -112,7 +112,7 @@ public final class Keys {
         .orElseThrow(() -> new NodeFailed("there is no key " + number));
   }
 
-  private static Keyring keyring(Secrets known) {
-    return known.keyring(Protection.COMPLETE);
+  private static Keyring keyring(Secrets snapshot) {
+    return snapshot.keyring(Protection.COMPLETE);
   }
 }

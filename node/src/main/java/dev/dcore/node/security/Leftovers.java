@@ -31,7 +31,7 @@ record Leftovers(NodeContext context, StoreFeature store) {
     }
     if (wasAdministrator) {
       warnings.add(
-          "any access that %s gave to other names stays: see dcore audit --who %s"
+          "any access that %s granted to others remains valid: see dcore audit --who %s"
               .formatted(name, name));
     }
     warnings.addAll(agents.join());
@@ -43,7 +43,7 @@ record Leftovers(NodeContext context, StoreFeature store) {
       return CompletableFuture.completedFuture(List.of());
     }
     byte[] query = NamedMachines.request(AccessMachine.NAME, AccessMachine.readAccounts());
-    String stays = " keeps its password and roles: see etcdctl user delete";
+    String warningSuffix = " keeps its password and roles: see etcdctl user delete";
     return Pass.none(
             () ->
                 store
@@ -57,11 +57,11 @@ record Leftovers(NodeContext context, StoreFeature store) {
         .handle(
             (stored, failure) ->
                 failure != null
-                    ? List.of("any etcd user named " + name + stays)
+                    ? List.of("any etcd user named " + name + warningSuffix)
                     : stored
                         .accounts()
                         .user(name)
-                        .map(_ -> "the etcd user " + name + stays)
+                        .map(_ -> "the etcd user " + name + warningSuffix)
                         .stream()
                         .toList());
   }
@@ -73,21 +73,21 @@ record Leftovers(NodeContext context, StoreFeature store) {
         .ask(new SecretSharing.Compare(), TIMEOUT)
         .handle(
             (holders, failure) -> {
-              List<String> silent = new ArrayList<>();
+              List<String> unconfirmed = new ArrayList<>();
               context.members().stream()
                   .filter(each -> each.state() == MemberState.DEAD)
-                  .forEach(each -> silent.add(each.name()));
+                  .forEach(each -> unconfirmed.add(each.name()));
               if (failure == null) {
                 holders.stream()
                     .filter(each -> each.secrets() == null)
-                    .forEach(each -> silent.add(each.member().name()));
+                    .forEach(each -> unconfirmed.add(each.member().name()));
               }
-              if (failure == null && silent.isEmpty()) {
+              if (failure == null && unconfirmed.isEmpty()) {
                 return List.of();
               }
               return List.of(
-                  (failure == null ? String.join(", ", silent) : "some agents")
-                      + " did not confirm the revocation: until an agent hears of it, it accepts the token for all but linearizable calls to the Raft store");
+                  (failure == null ? String.join(", ", unconfirmed) : "some agents")
+                      + " did not confirm the revocation: an agent that has not received the" + " revocation still accepts the token, except for linearizable calls" + " to the Raft store");
             });
   }
 }

@@ -43,25 +43,25 @@ import org.jspecify.annotations.Nullable;
 /// A derived grant is valid only as long as its source is, and its pass carries the source's name.
 public final class Passes {
   /// The prefix of the grants' entries in the secrets.
-  static final String ABOUT = "access/";
+  static final String ENTRY_PREFIX = "access/";
 
-  static final String NAMED = "/named";
+  static final String MARKER_SUFFIX = "/named";
 
   /// A valid grant and its pass.
   ///
-  /// @param premises the versions of the grant and of its source. The store refuses a call if one
-  ///   of them is outdated
-  private record Held(Grant grant, List<Premise> premises, Pass pass) {}
+  /// @param premises the versions of the grant and of its source. They are sent with each store
+  ///   call, and the store rejects the call if either version is outdated
+  private record ActiveGrant(Grant grant, List<Premise> premises, Pass pass) {}
 
   /// A snapshot of all valid grants.
   ///
   /// @param byHash the grants by the hash of their token
-  /// @param named the names that have the [#NAMED] marker
+  /// @param markedNames the names that have the [#MARKER_SUFFIX] marker
   private record Snapshot(
-      SortedMap<String, Held> byName, Map<String, Held> byHash, Set<String> named) {}
+      SortedMap<String, ActiveGrant> byName, Map<String, ActiveGrant> byHash, Set<String> markedNames) {}
 
   private final NodeContext context;
-  private final boolean guarded;
+  private final boolean storeChecksVersions;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
@@ -71,11 +71,11 @@ public final class Passes {
 
   /// Creates an instance that knows no grants yet.
   ///
-  /// @param guarded whether the node's store can refuse calls that rely on an outdated version of a
+  /// @param storeChecksVersions whether the node's store can refuse calls that rely on an outdated version of a
   ///   grant
-  Passes(NodeContext context, boolean guarded) {
+  Passes(NodeContext context, boolean storeChecksVersions) {
     this.context = context;
-    this.guarded = guarded;
+    this.storeChecksVersions = storeChecksVersions;
   }
 
   void start(boolean secured) {
@@ -102,7 +102,7 @@ public final class Passes {
     // This lookup need not take constant time. A timing attack could learn only a hash, which does
     // not reveal the token.
     return Optional.ofNullable(current == null ? null : current.byHash.get(hash(token)))
-        .map(Held::pass);
+        .map(ActiveGrant::pass);
   }
 
   /// As [#ofToken], for an API that takes a name and a password. The token is the password.
@@ -119,22 +119,24 @@ public final class Passes {
   /// revoked. A revoked name gets a pass without rights, so that it cannot fall back to the default
   /// rights of certificates.
   ///
-  /// @return empty for any other name. If the caller then creates a pass itself, it must attach the
-  ///   condition from [#unnamed], and use [#onChange] to withdraw that pass.
+  /// For any other name, the result is empty, and the caller may create a pass with the default
+  /// rights. That pass must become invalid if access is later granted or revoked. The caller must
+  /// therefore attach the condition from [#unnamed] to it, and withdraw it from an [#onChange]
+  /// listener.
   public Optional<Pass> ofCertificate(String commonName) {
     Snapshot current = snapshot;
-    if (current != null && !current.named.contains(commonName)) {
+    if (current != null && !current.markedNames.contains(commonName)) {
       return Optional.empty();
     }
-    Held held = current == null ? null : current.byName.get(commonName);
+    ActiveGrant active = current == null ? null : current.byName.get(commonName);
     return Optional.of(
-        held == null ? new Pass(commonName, null, Rights.NONE, List.of(), null) : held.pass);
+        active == null ? new Pass(commonName, null, Rights.NONE, List.of(), null) : active.pass);
   }
 
   /// Returns a condition that the store can check. It holds as long as access for this name has
   /// never been granted or revoked.
   public static Premise unnamed(String commonName) {
-    return new Premise(ABOUT + commonName + NAMED, 0);
+    return new Premise(ENTRY_PREFIX + commonName + MARKER_SUFFIX, 0);
   }
 
   /// Registers an action that runs after each change of the grants. The action does not run on the
@@ -146,23 +148,23 @@ public final class Passes {
 
   /// Returns all valid grants, sorted by name.
   List<Grant> grants() {
-    return held().map(Held::grant).toList();
+    return activeGrants().map(ActiveGrant::grant).toList();
   }
 
-  private Stream<Held> held() {
+  private Stream<ActiveGrant> activeGrants() {
     Snapshot current = snapshot;
     return current == null ? Stream.empty() : current.byName.values().stream();
   }
 
   /// Finds the grant behind a pass; empty for the agent's own pass, and for a withdrawn one.
   Optional<Grant> grantOf(Pass pass) {
-    return held().filter(held -> held.pass.equals(pass)).map(Held::grant).findFirst();
+    return activeGrants().filter(active -> active.pass.equals(pass)).map(ActiveGrant::grant).findFirst();
   }
 
   /// Reads all stored grants, including the derived ones whose source is gone. Sources come first.
   static List<Grant> storedIn(Secrets secrets) {
-    return secrets.all(ABOUT).entrySet().stream()
-        .filter(entry -> !entry.getKey().endsWith(NAMED))
+    return secrets.all(ENTRY_PREFIX).entrySet().stream()
+        .filter(entry -> !entry.getKey().endsWith(MARKER_SUFFIX))
         .flatMap(entry -> Stream.ofNullable(Grant.parse(entry.getKey(), entry.getValue())))
         .sorted(Comparator.comparing(grant -> grant.source() != null))
         .toList();
@@ -174,46 +176,47 @@ public final class Passes {
 
   private void onSecrets(Secrets secrets) {
     Snapshot previous = snapshot;
-    SortedMap<String, Held> old = previous == null ? new TreeMap<>() : previous.byName;
-    SortedMap<String, Held> byName = new TreeMap<>();
-    Map<String, Held> byHash = new HashMap<>();
+    SortedMap<String, ActiveGrant> old = previous == null ? new TreeMap<>() : previous.byName;
+    SortedMap<String, ActiveGrant> byName = new TreeMap<>();
+    Map<String, ActiveGrant> byHash = new HashMap<>();
     for (Grant grant : storedIn(secrets)) {
-      Held source = byHash.get(grant.source());
+      ActiveGrant source = byHash.get(grant.source());
       if (grant.source() == null || source != null) {
-        Held held =
-            held(grant, secrets.version(ABOUT + grant.name()), source, old.get(grant.name()));
-        byName.put(grant.name(), held);
-        byHash.put(grant.hash(), held);
+        ActiveGrant active =
+            activate(grant, secrets.version(ENTRY_PREFIX + grant.name()), source, old.get(grant.name()));
+        byName.put(grant.name(), active);
+        byHash.put(grant.hash(), active);
       }
     }
-    Set<String> named =
-        secrets.all(ABOUT).keySet().stream()
-            .filter(each -> each.endsWith(NAMED))
-            .map(each -> each.substring(0, each.length() - NAMED.length()))
+    Set<String> markedNames =
+        secrets.all(ENTRY_PREFIX).keySet().stream()
+            .filter(each -> each.endsWith(MARKER_SUFFIX))
+            .map(each -> each.substring(0, each.length() - MARKER_SUFFIX.length()))
             .collect(Collectors.toSet());
-    snapshot = new Snapshot(byName, byHash, named);
+    snapshot = new Snapshot(byName, byHash, markedNames);
     old.forEach(
-        (name, held) -> {
-          if (!held.equals(byName.get(name))) {
-            held.pass.withdraw(context.scheduler());
+        (name, active) -> {
+          if (!active.equals(byName.get(name))) {
+            active.pass.withdraw(context.scheduler());
           }
         });
-    if (previous == null || !byName.equals(old) || !named.equals(previous.named)) {
+    if (previous == null || !byName.equals(old) || !markedNames.equals(previous.markedNames)) {
       listeners.forEach(context.scheduler()::execute);
     }
   }
 
-  private Held held(Grant grant, long version, @Nullable Held source, @Nullable Held previous) {
+  /// Creates the pass for a grant, or reuses the previous one if nothing has changed.
+  private ActiveGrant activate(Grant grant, long version, @Nullable ActiveGrant source, @Nullable ActiveGrant previous) {
     List<Premise> premises = new ArrayList<>(source == null ? List.of() : source.premises);
-    premises.add(new Premise(ABOUT + grant.name(), version));
+    premises.add(new Premise(ENTRY_PREFIX + grant.name(), version));
     if (previous != null && previous.premises.equals(premises) && previous.grant.equals(grant)) {
       return previous;
     }
     String holder = source == null ? grant.name() : source.grant.name();
-    return new Held(
+    return new ActiveGrant(
         grant,
         premises,
         new Pass(
-            holder, grant.role(), grant.rights(), guarded ? premises : List.of(), grant.ends()));
+            holder, grant.role(), grant.rights(), storeChecksVersions ? premises : List.of(), grant.ends()));
   }
 }

@@ -37,6 +37,7 @@ public record Secured(
   /// Returns an error message if this node is isolated and a peer has rejected its certificate.
   public Optional<String> rejection() {
     return loop.rejectedBy()
+        // The first member is this node.
         .filter(_ -> context.members().stream().skip(1).noneMatch(Member::alive))
         .map(
             peer ->
@@ -45,7 +46,7 @@ public record Secured(
                     + " refuses the certificate of "
                     + context.name()
                     + ", which is revoked, has expired, or is from a replaced authority: `dcore"
-                    + " certs show` at another agent says which, and docs/reference/certificates.md how to admit "
+                    + " certs show` on another agent shows the cause. See" + " docs/reference/certificates.md for how to admit "
                     + context.name()
                     + " again");
   }

@@ -45,23 +45,23 @@ public final class SecurityApi {
   public static final Endpoint<DashboardAccess, Granted> DASHBOARD_ACCESS =
       Endpoint.post(
               "/v1/access/dashboard",
-              "Creates a token that expires after 12 hours, or earlier with the caller's own.")
+              "Creates a dashboard token that lasts 12 hours, or until the caller's token ends.")
           .takes(DashboardAccess.class)
           .returns(Granted.class)
           .needs(Role.READ);
 
   public record DashboardAccess(
-      @Param("At most the caller's role, which is the default.") @Nullable Role role) {}
+      @Param("The token's role. It defaults to the caller's role, and cannot exceed it.") @Nullable Role role) {}
 
   public record Holders(List<Holder> access) {}
 
   public record Holder(
       String name,
-      @Field("Null for a holder that has only rights by name.") @Nullable Role role,
+      @Field("The holder's role, or null if access is limited to the listed prefixes.") @Nullable Role role,
       @Field("When the token expires, if ever.") @Nullable Instant ends,
-      @Field(value = "The prefixes that it may read.", optional = true, since = "0.4")
+      @Field(value = "The prefixes that the holder may read.", optional = true, since = "0.4")
           List<String> read,
-      @Field(value = "The prefixes that it may read and write.", optional = true, since = "0.4")
+      @Field(value = "The prefixes that the holder may read and write.", optional = true, since = "0.4")
           List<String> write,
       @Field(
               value = "For a dashboard's token, the holder of its parent token.",
@@ -72,8 +72,8 @@ public final class SecurityApi {
   public record GrantAccess(
       @Param("The person or program that holds the token.") String name,
       @Param("Required unless `read` or `write` is given.") @Nullable Role role,
-      @Param("A prefix of names that it may read, as `[KIND:]PREFIX`.") List<String> read,
-      @Param("A prefix of names that it may read and write.") List<String> write,
+      @Param("A prefix of names that the holder may read, as `[KIND:]PREFIX`.") List<String> read,
+      @Param("A prefix of names that the holder may read and write.") List<String> write,
       @Param(
               value = "If omitted, the token is valid until revoked.",
               min = 1,
@@ -95,7 +95,7 @@ public final class SecurityApi {
   public record RevokedAccess(
       @Field("The holder's name.") String revoked,
       @Field(
-              value = "The access that the name still has, in sentences.",
+              value = "Warnings about access that the holder still has by other means.",
               optional = true,
               since = "0.5")
           List<String> remains) {}
@@ -153,14 +153,14 @@ public final class SecurityApi {
   public record CertificateList(
       List<Certificate> certificates,
       @Field(
-              value = "What to do, if no live member can sign certificates.",
+              value = "A warning, present only if no live member can sign certificates.",
               optional = true,
               since = "0.4")
           @Nullable String warning) {}
 
   public record Certificate(
       String member,
-      @Field("In hexadecimal.") String serial,
+      @Field("The serial number, in hexadecimal.") String serial,
       Instant ends,
       @Field("Whether the member holds the authority's key and can sign certificates.")
           boolean issues,
@@ -171,7 +171,7 @@ public final class SecurityApi {
 
   public record Revoke(
       @Param("A member's name, or the serial number of one certificate.") String certificate,
-      @Param("Revokes the name even if it is not listed.") boolean unseen) {}
+      @Param("Revokes the name even if no certificate is listed for it.") boolean unseen) {}
 
   public record Revoked(@Field("The revoked serial numbers.") List<String> revoked) {}
 
@@ -183,7 +183,7 @@ public final class SecurityApi {
   public record Admitted(@Field("The readmitted name.") String admitted) {}
 
   public record GivenAuthority(
-      @Param("Keeps the old authority trusted, until the call is repeated without this.")
+      @Param("Keeps trusting the old authority until the call is repeated without this flag.")
           boolean keepOld,
       @Param(value = "The authority's certificate and private key, as PEM.", body = PEM_BYTES_MAX)
           String pem) {}

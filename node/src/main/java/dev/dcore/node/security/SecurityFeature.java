@@ -112,7 +112,9 @@ public final class SecurityFeature implements Feature, Served {
     return requireCredentials(secured);
   }
 
-  /// @throws IllegalStateException when the node has no credentials
+  /// Returns the state of the node's certificate, for monitoring.
+  ///
+  /// @throws IllegalStateException if the node has no credentials
   public CompletableFuture<CertificateStatus> certificateStatus() {
     return context.scheduler().supply(requireCredentials(secured).upkeep()::status);
   }

@@ -106,15 +106,15 @@ final class SecurityRoutes {
     return feature.handle();
   }
 
-  private static Holders holders(List<Grant> all) {
-    return new Holders(all.stream().map(each -> holder(each, all)).toList());
+  private static Holders holders(List<Grant> allGrants) {
+    return new Holders(allGrants.stream().map(each -> holder(each, allGrants)).toList());
   }
 
   /// Describes a grant for the API, including the name of the grant that it was derived from, if
   /// any.
-  private static Holder holder(Grant grant, List<Grant> all) {
+  private static Holder holder(Grant grant, List<Grant> allGrants) {
     String parentGrantName =
-        all.stream()
+        allGrants.stream()
             .filter(each -> each.hash().equals(grant.source()))
             .map(Grant::name)
             .findFirst()
@@ -139,7 +139,7 @@ final class SecurityRoutes {
   private Granted grantAccess(GrantAccess request) throws RequestRefused {
     Duration expires = request.expires();
     Instant now = context.scheduler().now();
-    Instant ends = expires == null ? null : now.plus(expires).truncatedTo(ChronoUnit.MILLIS);
+    Instant expiry = expires == null ? null : now.plus(expires).truncatedTo(ChronoUnit.MILLIS);
     String token = Tokens.GRANTED + Tokens.random();
     Grant grant =
         new Grant(
@@ -148,14 +148,14 @@ final class SecurityRoutes {
             scopes(request.read()),
             scopes(request.write()),
             Passes.hash(token),
-            ends,
+            expiry,
             null);
     if (grant.isForDashboard() && DASHBOARD_TTL.equals(expires)) {
       // A dashboard grant is tied to the caller's own grant, and ends when that one does.
       grant = grants.derive(grant);
       audit(grant);
     } else {
-      audit(grant); // First, because a grant that fails may still have taken effect.
+      audit(grant); // Audit first, because add() can fail after the grant has taken effect.
       grants.add(grant);
     }
     List<String> warnings =
@@ -166,12 +166,12 @@ final class SecurityRoutes {
     return new Granted(holder(grant, grants.list()), token, warnings);
   }
 
-  private static void audit(Grant given) {
+  private static void audit(Grant grant) {
     AuditEntry entry = AuditEntry.CURRENT.get();
-    entry.detail("role", Objects.toString(given.role(), "none"));
-    entry.detail("ends", Objects.toString(given.ends(), "never"));
-    texts(given.read()).forEach(prefix -> entry.detail("read", prefix));
-    texts(given.write()).forEach(prefix -> entry.detail("write", prefix));
+    entry.detail("role", Objects.toString(grant.role(), "none"));
+    entry.detail("ends", Objects.toString(grant.ends(), "never"));
+    texts(grant.read()).forEach(prefix -> entry.detail("read", prefix));
+    texts(grant.write()).forEach(prefix -> entry.detail("write", prefix));
   }
 
   private Granted dashboardAccess(SecurityApi.DashboardAccess request) throws RequestRefused {
@@ -189,7 +189,7 @@ final class SecurityRoutes {
   }
 
   private CertificateList certificates() throws NodeFailed {
-    Set<String> living = feature.secured().certificates().living();
+    Set<String> liveMemberIds = feature.secured().certificates().liveMemberIds();
     Integer issuers = feature.secured().upkeep().status().issuers();
     return new CertificateList(
         security().certificates().stream()
@@ -201,21 +201,21 @@ final class SecurityRoutes {
                         each.ends(),
                         each.issues(),
                         each.revoked(),
-                        !living.contains(each.id())))
+                        !liveMemberIds.contains(each.id())))
             .toList(),
         issuers != null && issuers == 0 ? Certificates.NO_ISSUER : null);
   }
 
   private NewAuthority setAuthority(GivenAuthority request) throws NodeFailed, RequestRefused {
-    Authority next;
+    Authority newCa;
     try {
-      next = Authority.parse(request.pem());
+      newCa = Authority.parse(request.pem());
     } catch (IOException e) {
       throw new RequestRefused(
           400, "the body is not a CA's certificate and private key: " + e.getMessage());
     }
     return new NewAuthority(
-        context.name(), feature.secured().authority().replace(next, request.keepOld()));
+        context.name(), feature.secured().authority().replace(newCa, request.keepOld()));
   }
 
   private Renewed renew() throws NodeFailed {

@@ -49,11 +49,11 @@ record SeedCertificates(boolean confirmed, @Nullable Address mismatchedSeed) {
             .toList();
     SeedCertificates combined = UNKNOWN;
     for (CompletableFuture<SeedCertificates> answer : answers) {
-      SeedCertificates one = answer.join();
-      if (one.confirmed) {
-        return one;
+      SeedCertificates result = answer.join();
+      if (result.confirmed) {
+        return result;
       }
-      combined = combined.mismatchedSeed == null ? one : combined;
+      combined = combined.mismatchedSeed == null ? result : combined;
     }
     return combined;
   }
@@ -73,11 +73,13 @@ record SeedCertificates(boolean confirmed, @Nullable Address mismatchedSeed) {
             AuthorityDirectory.hasSigned(caCertificate, List.of(presented)), null);
       }
     } catch (IOException e) {
-      return isOfOtherAuthority(e) ? new SeedCertificates(false, seed) : UNKNOWN;
+      return indicatesDifferentCa(e) ? new SeedCertificates(false, seed) : UNKNOWN;
     }
   }
 
-  private static boolean isOfOtherAuthority(IOException failure) {
+  /// Returns whether the seed's certificate was rejected for a reason other than its validity
+  /// period.
+  private static boolean indicatesDifferentCa(IOException failure) {
     boolean refused = false;
     for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof CertificateExpiredException

@@ -56,6 +56,7 @@ public final class SharedSecrets {
     }
   }
 
+  /// Runs a query or a change on the node's event loop, and waits for the result.
   <A> A ask(Question<A> question) throws NodeFailed {
     try {
       return context.ask(question).join();

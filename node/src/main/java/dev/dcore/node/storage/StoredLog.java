@@ -15,14 +15,14 @@ import java.nio.file.Path;
 @Internal
 @Deprecated(since = "0.2")
 public record StoredLog(Path directory) {
-  private static final String WITHIN_NODE = LogConfig.DEFAULT.directory();
+  private static final String LOG_SUBDIRECTORY = LogConfig.DEFAULT.directory();
 
   /// Locates a log.
   ///
   /// @param path a log directory, or a node's data directory that contains a log
   public static StoredLog in(Path path) {
-    Path within = path.resolve(WITHIN_NODE);
-    return new StoredLog(Files.isDirectory(within) ? within : path);
+    Path subdirectory = path.resolve(LOG_SUBDIRECTORY);
+    return new StoredLog(Files.isDirectory(subdirectory) ? subdirectory : path);
   }
 
   /// Reads and verifies the whole log, without modifying it.

@@ -12,8 +12,8 @@ class AccessMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "dashboard-token-outlives-its-maker",
               GRANTS,
-              ": wanted.derivedFrom(maker, reusedName(maker, all, stored).orElse(wanted.name()));",
-              ": wanted;",
+              ": requested.derivedFrom(parent, reusedName(parent, grants, stored).orElse(name));",
+              ": requested;",
               8),
           new Mutant(
               "restore-compares-the-counters-of-two-installations",
@@ -31,8 +31,8 @@ class AccessMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "role-does-not-bind-certificates",
               GRANTS,
-              "boolean binds = next != null || !Grant.isDashboardName(name);",
-              "boolean binds = next != null && next.hasRightsByName();",
+              "boolean restrictsCertificates = newGrant != null || !Grant.isDashboardName(name);",
+              "boolean restrictsCertificates = newGrant != null && newGrant.hasRightsByName();",
               8),
           new Mutant(
               "restore-rolls-back-the-users-of-etcd",

@@ -37,8 +37,8 @@ class ExcuseMutantsTest {
           new Mutant(
               "starts-a-resource-without-its-stored-state-after-a-crash",
               "node/src/main/java/dev/dcore/node/resources/ResourceRuns.java",
-              "KvItem saved = handedOver ? handedOverState(name, kept) : saved(name);",
-              "KvItem saved = handedOver ? handedOverState(name, kept) : null;",
+              "KvItem saved = handedOver ? handedOverState(name, stored) : readState(name);",
+              "KvItem saved = handedOver ? handedOverState(name, stored) : null;",
               4),
           new Mutant(
               "skips-a-reliable-message-that-was-in-flight",

@@ -49,9 +49,9 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "stops-a-resource-beside-its-request",
               NODE + "resources/Ownership.java",
-              "if (!awaitWhileHeld(scheduler, handle, this, times.timeoutNanos(),"
+              "if (!awaitWhileHeld(scheduler, handle, this, shutdown.timeoutNanos(),"
                   + " requests::isEmpty)) {",
-              "if (!awaitWhileHeld(scheduler, handle, this, times.timeoutNanos() / 2,"
+              "if (!awaitWhileHeld(scheduler, handle, this, shutdown.timeoutNanos() / 2,"
                   + " requests::isEmpty) && !ran) {",
               34),
           new Mutant(
@@ -70,13 +70,13 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               "lets-a-closed-worker-take-the-next-job",
               NODE + "queue/HandlerWorker.java",
               """
-              private final OrderlyStop stop;
-              this.stop = stop;
+              private final OrderlyStop shutdown;
+              this.shutdown = shutdown;
               Subscription close = worker::close;\
               """,
               """
-              private final OrderlyStop stop; private final Scheduler scheduler;
-              this.stop = stop; this.scheduler = scheduler;
+              private final OrderlyStop shutdown; private final Scheduler scheduler;
+              this.shutdown = shutdown; this.scheduler = scheduler;
               Subscription close = () -> scheduler.execute(() -> {
                 try { Thread.sleep(10_000); } catch (InterruptedException _) {} worker.close(); });
               """,
@@ -84,7 +84,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "lets-an-attempt-go-on-when-its-job-is-free",
               NODE + "queue/HandlerWorker.java",
-              "handling.interrupt();",
+              "handlerThread.interrupt();",
               "",
               13),
           new Mutant(

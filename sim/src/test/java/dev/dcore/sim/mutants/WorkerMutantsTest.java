@@ -17,14 +17,14 @@ class WorkerMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "begins-the-next-job-after-a-failed-acknowledgement",
               WORKER,
-              "case Outcome.Done _ -> end(() -> ackAndPoll(receipt));",
-              "case Outcome.Done _ -> end(() -> ackAndPoll(receipt).exceptionally(_ -> false));",
+              "case Outcome.Done _ -> endAttempt(() -> ackAndPoll(receipt));",
+              "case Outcome.Done _ ->" + " endAttempt(() -> ackAndPoll(receipt).exceptionally(_ -> false));",
               14),
           new Mutant(
               "strands-the-next-job-of-a-closed-worker",
               WORKER,
-              "work(job, poll.askedNanos());",
-              "if (!isClosed()) { work(job, poll.askedNanos()); }",
+              "work(job, pending.sentNanos());",
+              "if (!isClosed()) { work(job, pending.sentNanos()); }",
               1));
 
   WorkerMutantsTest() {

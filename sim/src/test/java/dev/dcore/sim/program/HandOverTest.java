@@ -219,7 +219,7 @@ final class HandOverTest {
       assertTrue(
           refused
               .getMessage()
-              .startsWith("it is on n1: its state was not stored: the store is full"),
+              .startsWith("the resource is on n1: its state was not stored: the store is full"),
           refused.getMessage());
       assertEquals(Large.BYTES, ask(resources, "size").get());
     }
@@ -352,7 +352,7 @@ final class HandOverTest {
       try {
         resources.create(share, ResourceSpec.of("one")); // Sooner than the nodes would.
       } catch (KvStoreFailed made) {
-        assertEquals("there is a resource " + share + " already", made.getMessage());
+        assertEquals("the resource " + share + " already exists", made.getMessage());
       }
       assertEquals("begins", said.take());
       String owner =

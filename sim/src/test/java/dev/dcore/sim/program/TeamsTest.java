@@ -440,7 +440,7 @@ final class TeamsTest {
     String answer = owner.delete("/v1/access", "name", "alice").toString();
 
     assertTrue(passes().ofToken(ofRelease04).isEmpty());
-    assertTrue(answer.contains("any access that alice gave to other names stays"), answer);
+    assertTrue(answer.contains("any access that alice granted to others remains valid"), answer);
     assertFalse(owner.delete("/v1/access", "name", "shop").toString().contains("stays"));
   }
 
