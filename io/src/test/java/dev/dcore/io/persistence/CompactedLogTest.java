@@ -58,7 +58,7 @@ class CompactedLogTest {
           assertThrows(IllegalStateException.class, () -> log.add(records(0), 1)).getMessage());
       log.add(records(0), KEYS);
       assertEquals(
-          "the log has all sequences through 3000: add only higher ones",
+          "sequences must be above 3000, the last sequence already added",
           assertThrows(IllegalStateException.class, () -> log.add(records(0), 2 * KEYS))
               .getMessage());
       log.add(records(KEYS), 2 * KEYS);

@@ -182,7 +182,7 @@ final class WriteAheadLogTest {
               PATIENCE, () -> assertThrows(LogDamaged.class, () -> log.read(1).poll()));
 
       assertEquals(SEGMENT_HEADER_BYTES, damaged.where().offset());
-      assertEquals("the file ends", damaged.where().reason());
+      assertEquals("the file ends unexpectedly", damaged.where().reason());
     }
   }
 

@@ -10,13 +10,13 @@ public sealed interface DiskEvent {
   long ticket();
 
   /// Returns a copy with another ticket.
-  default DiskEvent withTicket(long other) {
+  default DiskEvent withTicket(long newTicket) {
     return switch (this) {
-      case Read(long _, byte[] bytes) -> new Read(other, bytes);
-      case Filled(long _, int bytes) -> new Filled(other, bytes);
-      case Listed(long _, var files) -> new Listed(other, files);
-      case Done _ -> new Done(other);
-      case Failed(long _, String reason, boolean full) -> new Failed(other, reason, full);
+      case Read(long _, byte[] bytes) -> new Read(newTicket, bytes);
+      case Filled(long _, int bytes) -> new Filled(newTicket, bytes);
+      case Listed(long _, var files) -> new Listed(newTicket, files);
+      case Done _ -> new Done(newTicket);
+      case Failed(long _, String reason, boolean full) -> new Failed(newTicket, reason, full);
     };
   }
 

@@ -11,7 +11,7 @@ import dev.dcore.kernel.base.Invariant;
 public record DiskFile(String name, long bytes) {
   public DiskFile {
     Invariant.check(
-        !name.isEmpty() && name.indexOf('/') < 0, "a listed name is not empty and has no slash");
-    Invariant.check(bytes >= 0, "a file's length is not negative");
+        !name.isEmpty() && name.indexOf('/') < 0, "name must not be empty or contain a slash");
+    Invariant.check(bytes >= 0, "bytes must not be negative");
   }
 }

@@ -43,7 +43,7 @@ public final class SharedDisk {
   /// Routes a completion of the underlying disk to its user.
   public void completed(long nowNanos, DiskEvent event) {
     Request request =
-        Invariant.present(inFlight.remove(event.ticket()), "a completion has an operation");
+        Invariant.present(inFlight.remove(event.ticket()), "the completed operation is unknown");
     request.user().completed(nowNanos, event.withTicket(request.ticket()));
   }
 
@@ -56,13 +56,13 @@ public final class SharedDisk {
       this.prefix = prefix;
     }
 
-    private String withPrefix(String own) {
-      return own.equals(ROOT) ? ROOT : prefix + own;
+    private String withPrefix(String name) {
+      return name.equals(ROOT) ? ROOT : prefix + name;
     }
 
     // Records a new operation of this user, and allocates its ticket for the underlying disk.
-    private long ticket(long own) {
-      inFlight.put(++lastTicket, new Request(user, own));
+    private long register(long userTicket) {
+      inFlight.put(++lastTicket, new Request(user, userTicket));
       return lastTicket;
     }
 
@@ -73,57 +73,57 @@ public final class SharedDisk {
 
     @Override
     public void read(long ticket, String file, int bytesMax) {
-      disk.read(ticket(ticket), withPrefix(file), bytesMax);
+      disk.read(register(ticket), withPrefix(file), bytesMax);
     }
 
     @Override
     public void read(long ticket, String file, long offset, ByteBuffer into) {
-      disk.read(ticket(ticket), withPrefix(file), offset, into);
+      disk.read(register(ticket), withPrefix(file), offset, into);
     }
 
     @Override
     public void write(long ticket, String file, long offset, ByteBuffer bytes) {
-      disk.write(ticket(ticket), withPrefix(file), offset, bytes);
+      disk.write(register(ticket), withPrefix(file), offset, bytes);
     }
 
     @Override
     public void reserve(long ticket, String file, long bytes) {
-      disk.reserve(ticket(ticket), withPrefix(file), bytes);
+      disk.reserve(register(ticket), withPrefix(file), bytes);
     }
 
     @Override
     public void allocate(long ticket, String file, long bytes) {
-      disk.allocate(ticket(ticket), withPrefix(file), bytes);
+      disk.allocate(register(ticket), withPrefix(file), bytes);
     }
 
     @Override
     public void truncate(long ticket, String file, long bytes) {
-      disk.truncate(ticket(ticket), withPrefix(file), bytes);
+      disk.truncate(register(ticket), withPrefix(file), bytes);
     }
 
     @Override
     public void rename(long ticket, String from, String to) {
-      disk.rename(ticket(ticket), withPrefix(from), withPrefix(to));
+      disk.rename(register(ticket), withPrefix(from), withPrefix(to));
     }
 
     @Override
     public void delete(long ticket, String file) {
-      disk.delete(ticket(ticket), withPrefix(file));
+      disk.delete(register(ticket), withPrefix(file));
     }
 
     @Override
     public void list(long ticket, String directory) {
-      disk.list(ticket(ticket), withPrefix(directory));
+      disk.list(register(ticket), withPrefix(directory));
     }
 
     @Override
     public void sync(long ticket, String file) {
-      disk.sync(ticket(ticket), withPrefix(file));
+      disk.sync(register(ticket), withPrefix(file));
     }
 
     @Override
     public void syncDirectory(long ticket, String directory) {
-      disk.syncDirectory(ticket(ticket), withPrefix(directory));
+      disk.syncDirectory(register(ticket), withPrefix(directory));
     }
   }
 }

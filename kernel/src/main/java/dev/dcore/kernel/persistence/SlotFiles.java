@@ -37,11 +37,11 @@ public final class SlotFiles {
   }
 
   public void step(long nowNanos, SlotPairInput input) {
-    slots.step(nowNanos, input, effect -> carryOut(nowNanos, effect));
+    slots.step(nowNanos, input, effect -> execute(nowNanos, effect));
   }
 
   private void onDisk(long nowNanos, DiskEvent event) {
-    Invariant.check(event.ticket() == lastOperationId, "a completion of an unknown operation");
+    Invariant.check(event.ticket() == lastOperationId, "the completed operation is unknown");
     step(
         nowNanos,
         switch (event) {
@@ -50,11 +50,11 @@ public final class SlotFiles {
           case DiskEvent.Failed(long _, String reason, boolean _) ->
               new SlotPairInput.Failed(reason);
           case DiskEvent.Filled _, DiskEvent.Listed _ ->
-              throw new IllegalStateException("slots are read whole");
+              throw new IllegalStateException("unexpected result of a partial read or a listing");
         });
   }
 
-  private void carryOut(long nowNanos, SlotPairEffect effect) {
+  private void execute(long nowNanos, SlotPairEffect effect) {
     switch (effect) {
       case SlotPairEffect.ReadSlot(int slot) -> disk.read(++lastOperationId, file(slot), bytesMax);
       case SlotPairEffect.WriteSlot(int slot, byte[] bytes) ->

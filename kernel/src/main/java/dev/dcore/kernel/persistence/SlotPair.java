@@ -38,7 +38,8 @@ public final class SlotPair implements Protocol<SlotPairInput, SlotPairEffect> {
   private final Slots slots;
   private long ordinal;
 
-  /// The slot that holds the safer copy, and is therefore overwritten second.
+  /// The slot to overwrite second. It holds the copy that must survive if a crash tears the first
+  /// write.
   private int lastSlot = 1;
 
   private boolean failed;
@@ -60,7 +61,7 @@ public final class SlotPair implements Protocol<SlotPairInput, SlotPairEffect> {
     return new SlotImage(1, value).encode(MAGIC);
   }
 
-  /// Like [#first(byte\[\])], for both files.
+  /// Encodes the initial content of both slot files, for a caller that writes the files itself.
   ///
   /// @return the content of each file, by name
   public static SortedMap<String, byte[]> first(List<String> names, byte[] value) {
@@ -116,8 +117,8 @@ public final class SlotPair implements Protocol<SlotPairInput, SlotPairEffect> {
   }
 
   private void onStore(byte[] value, Effects<SlotPairEffect> effects) {
-    Invariant.check(slots.idle() && !failed, "one store at a time, after the load");
-    Invariant.check(HEADER_BYTES + value.length <= bytesMax, "a value fits its slot");
+    Invariant.check(slots.idle() && !failed, "cannot store before loading, during another store, or after a failure");
+    Invariant.check(HEADER_BYTES + value.length <= bytesMax, "the value is too large for its slot");
     ordinal++;
     slots.write(new SlotImage(ordinal, value), effects, 1 - lastSlot, lastSlot);
   }

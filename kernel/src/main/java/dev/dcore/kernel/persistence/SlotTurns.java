@@ -72,7 +72,7 @@ public final class SlotTurns implements Protocol<SlotPairInput, SlotPairEffect> 
   }
 
   private void onStore(byte[] value, Effects<SlotPairEffect> effects) {
-    Invariant.check(slots.idle(), "one store at a time, after the load");
+    Invariant.check(slots.idle(), "cannot store before loading or during another store");
     pendingValue = value;
     SlotImage loaded = unsynced;
     if (loaded == null) {

@@ -15,7 +15,7 @@ final class Slots {
   private final int magic;
 
   /// The slot being read: -1 before the load, and 2 after it.
-  private int reading = -1;
+  private int slotBeingRead = -1;
 
   private @Nullable SlotImage newest;
   private int newestSlot = 1;
@@ -23,7 +23,7 @@ final class Slots {
   private final boolean[] sawBytes = new boolean[2];
 
   /// The remaining operations of the write in progress.
-  private final ArrayDeque<SlotPairEffect> waiting = new ArrayDeque<>();
+  private final ArrayDeque<SlotPairEffect> pendingOperations = new ArrayDeque<>();
 
   private boolean writing;
 
@@ -33,8 +33,8 @@ final class Slots {
   }
 
   void load(Effects<SlotPairEffect> effects) {
-    Invariant.check(reading < 0, "slots are loaded once");
-    reading = 0;
+    Invariant.check(slotBeingRead < 0, "the slots must be loaded only once");
+    slotBeingRead = 0;
     effects.add(new SlotPairEffect.ReadSlot(0));
   }
 
@@ -43,23 +43,24 @@ final class Slots {
   /// @param nonEmpty true if the slot has data, or if that is unknown because the read failed
   /// @return whether both slots have been read
   boolean onRead(byte[] bytes, boolean nonEmpty, Effects<SlotPairEffect> effects) {
-    Invariant.check(reading(), "a completion without a read");
-    sawBytes[reading] = nonEmpty;
+    Invariant.check(reading(), "no read is in flight");
+    sawBytes[slotBeingRead] = nonEmpty;
     SlotImage image = SlotImage.decode(magic, bytes);
-    SlotImage known = newest;
+    SlotImage firstImage = newest;
     storeInterrupted =
-        known != null && (image == null ? !nonEmpty : image.ordinal() != known.ordinal());
-    if (image != null && (known == null || image.ordinal() > known.ordinal())) {
+        firstImage != null && (image == null ? !nonEmpty : image.ordinal() != firstImage.ordinal());
+    if (image != null && (firstImage == null || image.ordinal() > firstImage.ordinal())) {
       newest = image;
-      newestSlot = reading;
+      newestSlot = slotBeingRead;
     }
-    if (reading++ == 0) {
+    if (slotBeingRead++ == 0) {
       effects.add(new SlotPairEffect.ReadSlot(1));
       return false;
     }
     return true;
   }
 
+  /// Returns whether the slot's file was non-empty or unreadable when it was loaded.
   boolean sawBytes(int slot) {
     return sawBytes[slot];
   }
@@ -81,24 +82,24 @@ final class Slots {
   }
 
   boolean reading() {
-    return reading == 0 || reading == 1;
+    return slotBeingRead == 0 || slotBeingRead == 1;
   }
 
   /// Returns whether both slots have been read and no write is in progress.
   boolean idle() {
-    return reading == 2 && !writing;
+    return slotBeingRead == 2 && !writing;
   }
 
   /// Writes and syncs these slots in order, and then syncs their directory.
   void write(SlotImage image, Effects<SlotPairEffect> effects, int... slots) {
     byte[] bytes = image.encode(magic);
     for (int slot : slots) {
-      waiting.add(new SlotPairEffect.WriteSlot(slot, bytes));
-      waiting.add(new SlotPairEffect.SyncSlot(slot));
+      pendingOperations.add(new SlotPairEffect.WriteSlot(slot, bytes));
+      pendingOperations.add(new SlotPairEffect.SyncSlot(slot));
     }
-    waiting.add(new SlotPairEffect.SyncDirectory());
+    pendingOperations.add(new SlotPairEffect.SyncDirectory());
     writing = true;
-    effects.add(waiting.remove());
+    effects.add(pendingOperations.remove());
   }
 
   /// Handles the completion of a disk operation of the current write, and starts the next
@@ -106,18 +107,18 @@ final class Slots {
   ///
   /// @return whether the write is complete
   boolean onDone(Effects<SlotPairEffect> effects) {
-    Invariant.check(writing, "a completion without a write");
-    if (waiting.isEmpty()) {
+    Invariant.check(writing, "no write is in flight");
+    if (pendingOperations.isEmpty()) {
       writing = false;
       return true;
     }
-    effects.add(waiting.remove());
+    effects.add(pendingOperations.remove());
     return false;
   }
 
   /// Abandons the write.
   void onFailed(String reason, Effects<SlotPairEffect> effects) {
-    waiting.clear();
+    pendingOperations.clear();
     writing = false;
     effects.add(new SlotPairEffect.StoreFailed(reason));
   }

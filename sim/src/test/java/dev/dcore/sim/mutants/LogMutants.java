@@ -70,7 +70,7 @@ final class LogMutants {
           new Mutant(
               "segment-has-no-seal",
               COMMIT,
-              "await(Seal.of(tail, segment.ordinal(), memory));",
+              "submitForSync(Seal.of(tail, segment.ordinal(), allocator));",
               "",
               3),
           new Mutant(
@@ -94,8 +94,8 @@ final class LogMutants {
           new Mutant(
               "damaged-middle-is-cut-as-if-a-tail",
               RECOVERY,
-              "if (last() < durable || scan().cutShort()) {",
-              "if (scan().cutShort()) {",
+              "if (last() < durable || scan().fileWasTruncated()) {",
+              "if (scan().fileWasTruncated()) {",
               1),
           new Mutant(
               "checksum-misses-the-header",

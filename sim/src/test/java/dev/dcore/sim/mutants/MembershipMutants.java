@@ -52,8 +52,8 @@ final class MembershipMutants {
           new Mutant(
               "boot-number-is-written-but-not-synced",
               SLOTS,
-              "waiting.add(new SlotPairEffect.SyncSlot(slot));",
-              "waiting.add(new SlotPairEffect.SyncDirectory());",
+              "pendingOperations.add(new SlotPairEffect.SyncSlot(slot));",
+              "pendingOperations.add(new SlotPairEffect.SyncDirectory());",
               6),
           new Mutant(
               "restart-has-the-boot-number-of-the-last-start",

@@ -37,25 +37,25 @@ final class StoreMutants {
           new Mutant(
               "log-goes-as-far-as-the-newest-checkpoint",
               CHECKPOINTS,
-              "kept.size() < CheckpointConfig.KEPT_MIN ? 0 : kept.getLast().manifest().index(),",
+              "retained.size() < CheckpointConfig.KEPT_MIN ? 0 : retained.getLast().manifest().index(),",
               "manifest.index(),",
               1),
           new Mutant(
               "checkpoint-shares-chunks-with-the-one-before",
               CHECKPOINTS,
-              "DirtyChunks base = kept.size() < 2 ? null : kept.get(1);",
-              "DirtyChunks base = kept.isEmpty() ? null : kept.getFirst();",
+              "DirtyChunks base = retained.size() < 2 ? null : retained.get(1);",
+              "DirtyChunks base = retained.isEmpty() ? null : retained.getFirst();",
               59),
           new Mutant(
               "checkpoint-forgets-what-changed-since-its-base",
               CHECKPOINTS,
-              "kept.get(i).mark(key);",
-              "kept.getFirst().mark(key);",
+              "retained.get(i).mark(key);",
+              "retained.getFirst().mark(key);",
               38),
           new Mutant(
               "what-changes-during-a-checkpoint-is-forgotten",
               CHECKPOINTS,
-              "since.mark(key);",
+              "dirty.mark(key);",
               "Invariant.check(key.length > 0, \"a key\");",
               2),
           new Mutant(

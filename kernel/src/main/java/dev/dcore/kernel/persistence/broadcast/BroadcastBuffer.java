@@ -48,7 +48,7 @@ public final class BroadcastBuffer<M> {
   /// @param countMax the maximum number of retained messages
   /// @param bytesMax the maximum total size of the retained messages
   public BroadcastBuffer(long epoch, int countMax, long bytesMax) {
-    Invariant.check(countMax > 0 && bytesMax > 0, "countMax and bytesMax are positive");
+    Invariant.check(countMax > 0 && bytesMax > 0, "countMax and bytesMax must be positive");
     this.epoch = epoch;
     this.countMax = countMax;
     this.bytesMax = bytesMax;
@@ -62,7 +62,7 @@ public final class BroadcastBuffer<M> {
   /// @param size the message's size in bytes
   /// @return the cursor just after this message
   public Cursor append(M message, int size) {
-    Invariant.check(size >= 0, "a message's size is not negative");
+    Invariant.check(size >= 0, "size must not be negative");
     while (oldest < end && (end - oldest >= countMax || bytes + size > bytesMax)) {
       evictOldest();
     }
@@ -100,7 +100,7 @@ public final class BroadcastBuffer<M> {
   ///
   /// @param max the maximum number of messages
   public Reading<M> read(Cursor cursor, int max) {
-    Invariant.check(max > 0, "max is positive");
+    Invariant.check(max > 0, "max must be positive");
     long from = cursor.position();
     if (cursor.epoch() != epoch || from < oldest || from > end) {
       return new Reading.Gap<>(cursor, oldest());
@@ -145,6 +145,6 @@ public final class BroadcastBuffer<M> {
   // The cast is safe, because only append() stores into the array.
   @SuppressWarnings("unchecked")
   private M message(long position) {
-    return (M) Invariant.present(messages[slot(position)], "the window has no holes");
+    return (M) Invariant.present(messages[slot(position)], "a retained message is missing");
   }
 }

@@ -27,7 +27,7 @@ public record CheckpointConfig(int keptMax, int chunkBytes, int syncBytes) {
   public CheckpointConfig {
     Invariant.check(
         keptMax >= KEPT_MIN,
-        "keptMax must be at least 2, so that one is left if the last is damaged");
+        "keptMax must be at least 2, in case the newest checkpoint is damaged");
     Invariant.check(chunkBytes > 0 && syncBytes > 0, "chunkBytes and syncBytes must be positive");
   }
 

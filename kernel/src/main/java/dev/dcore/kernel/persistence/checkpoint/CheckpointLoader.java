@@ -34,16 +34,15 @@ final class CheckpointLoader {
     LIST,
     MANIFEST,
     CHUNK,
-    OLDER,
+    OLDER_MANIFEST,
     ENDED
   }
 
   private final PendingOperation operations;
   private final IntFunction<ByteBuffer> bufferAllocator;
-  private final OrderedBytes bytes;
+  private final OrderedBytes backend;
 
-  /// This field and the next are the two halves of the id of the node that must own the
-  /// checkpoints.
+  /// The high and low halves of this node's id. A checkpoint with a different owner is skipped.
   private final long ownerHigh;
 
   private final long ownerLow;
@@ -74,12 +73,12 @@ final class CheckpointLoader {
   CheckpointLoader(
       PendingOperation operations,
       IntFunction<ByteBuffer> bufferAllocator,
-      OrderedBytes bytes,
+      OrderedBytes backend,
       CheckpointInput.Open open,
       int manifestsMax) {
     this.operations = operations;
     this.bufferAllocator = bufferAllocator;
-    this.bytes = bytes;
+    this.backend = backend;
     this.ownerHigh = open.ownerHigh();
     this.ownerLow = open.ownerLow();
     this.manifestsMax = manifestsMax;
@@ -128,8 +127,8 @@ final class CheckpointLoader {
       case LIST -> onListed(event);
       case MANIFEST -> onManifest(event);
       case CHUNK -> onChunk(event);
-      case OLDER -> onOlder(event);
-      case ENDED -> Invariant.check(false, "a completion after the end");
+      case OLDER_MANIFEST -> onOlderManifest(event);
+      case ENDED -> Invariant.check(false, "a disk operation completed after loading ended");
     }
   }
 
@@ -155,7 +154,7 @@ final class CheckpointLoader {
         return;
       }
       case DiskEvent.Read _, DiskEvent.Filled _, DiskEvent.Done _ ->
-          Invariant.check(false, "a listing was requested");
+          Invariant.check(false, "expected a directory listing");
     }
     readNextManifest();
   }
@@ -168,7 +167,7 @@ final class CheckpointLoader {
       return;
     }
     DiskFile file = candidates.getFirst();
-    stage = loaded == null ? Stage.MANIFEST : Stage.OLDER;
+    stage = loaded == null ? Stage.MANIFEST : Stage.OLDER_MANIFEST;
     if (file.bytes() > MANIFEST_BYTES_MAX) {
       skip(new Damage(path(file), 0, "it has " + file.bytes() + " bytes, too many for a manifest"));
       return;
@@ -185,13 +184,13 @@ final class CheckpointLoader {
       return;
     }
     loading = manifest;
-    byte[] meta = bytes.get(StateStore.progressKey());
+    byte[] meta = backend.get(StateStore.progressKey());
     if (meta != null && StateStore.positionOf(meta) >= manifest.position()) {
       alreadyCurrent = true;
       onLoaded(manifest);
       return;
     }
-    bytes.clear();
+    backend.clear();
     nextChunk = 0;
     int longest = 1;
     for (Chunk chunk : manifest.chunks()) {
@@ -202,7 +201,7 @@ final class CheckpointLoader {
     readChunk(manifest);
   }
 
-  private void onOlder(DiskEvent event) {
+  private void onOlderManifest(DiskEvent event) {
     Manifest manifest = decodeManifestOrSkip(event);
     if (manifest != null) {
       older.add(manifest);
@@ -219,9 +218,9 @@ final class CheckpointLoader {
       skip(new Damage(path(file), 0, reason));
       return null;
     }
-    byte[] read = new byte[buffer.limit()];
-    buffer.get(0, read);
-    Manifest manifest = Manifest.decode(read);
+    byte[] encoded = new byte[buffer.limit()];
+    buffer.get(0, encoded);
+    Manifest manifest = Manifest.decode(encoded);
     if (manifest == null || manifest.ordinal() != ordinal(file)) {
       skip(new Damage(path(file), 0, "the manifest is invalid or its checksum does not match"));
       return null;
@@ -237,7 +236,7 @@ final class CheckpointLoader {
     if (nextChunk == manifest.chunks().size()) {
       ByteWrites progress = progressRecord;
       if (progress != null) {
-        bytes.write(progress);
+        backend.write(progress);
         progressRecord = null;
       }
       onLoaded(manifest);
@@ -249,7 +248,7 @@ final class CheckpointLoader {
   }
 
   private void onChunk(DiskEvent event) {
-    Manifest manifest = Invariant.present(loading, "a checkpoint is being loaded");
+    Manifest manifest = Invariant.present(loading, "no checkpoint is being loaded");
     Chunk chunk = manifest.chunks().get(nextChunk);
     if (event instanceof DiskEvent.Failed(long _, String reason, boolean _)) {
       skip(new Damage(dataFilePath(chunk), chunk.offset(), reason));
@@ -269,7 +268,7 @@ final class CheckpointLoader {
       return;
     }
     progressRecord = StateStore.takeProgress(writes, progressRecord);
-    bytes.write(writes);
+    backend.write(writes);
     nextChunk++;
     readChunk(manifest);
   }
@@ -285,7 +284,7 @@ final class CheckpointLoader {
   private void skip(Damage damage) {
     damages.add(damage);
     if (stage == Stage.CHUNK) {
-      bytes.clear();
+      backend.clear();
       progressRecord = null;
     }
     loading = null;
@@ -294,7 +293,7 @@ final class CheckpointLoader {
   }
 
   private static long ordinal(DiskFile file) {
-    return Invariant.present(CheckpointName.parse(file.name()), "the file has a manifest's name")
+    return Invariant.present(CheckpointName.parse(file.name()), "not the name of a manifest")
         .ordinal();
   }
 

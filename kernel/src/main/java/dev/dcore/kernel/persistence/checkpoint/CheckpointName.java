@@ -29,7 +29,7 @@ record CheckpointName(long ordinal, Kind kind) {
     return String.format(Locale.ROOT, "%s/%010d%s", DIRECTORY, ordinal, kind.suffix);
   }
 
-  /// @return null if the name is not that of a checkpoint file
+  /// Parses a file name. Returns null if it is not the name of a checkpoint file.
   static @Nullable CheckpointName parse(String name) {
     for (Kind kind : Kind.values()) {
       if (name.endsWith(kind.suffix)) {

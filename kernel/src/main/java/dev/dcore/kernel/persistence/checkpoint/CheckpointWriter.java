@@ -47,7 +47,7 @@ final class CheckpointWriter {
 
   private final CheckpointConfig config;
   private final PendingOperation operations;
-  private final IntFunction<ByteBuffer> memory;
+  private final IntFunction<ByteBuffer> bufferAllocator;
   private final StateView snapshot;
   private final Manifest manifestTemplate;
 
@@ -60,8 +60,10 @@ final class CheckpointWriter {
   /// The chunks in this checkpoint's own data file.
   private final List<Chunk> written = new ArrayList<>();
 
-  private final CheckpointName data;
+  private final CheckpointName dataFile;
+  /// The manifest's temporary file name.
   private final CheckpointName draft;
+  /// The manifest's final file name.
   private final CheckpointName name;
   private Stage stage = Stage.CHUNK;
   private int nextPart;
@@ -89,17 +91,17 @@ final class CheckpointWriter {
   CheckpointWriter(
       CheckpointConfig config,
       PendingOperation operations,
-      IntFunction<ByteBuffer> memory,
+      IntFunction<ByteBuffer> bufferAllocator,
       StateView snapshot,
       Manifest manifestTemplate,
       List<Part> plan) {
     this.config = config;
     this.operations = operations;
-    this.memory = memory;
+    this.bufferAllocator = bufferAllocator;
     this.snapshot = snapshot;
     this.manifestTemplate = manifestTemplate;
     this.plan = plan;
-    this.data = new CheckpointName(manifestTemplate.ordinal(), CheckpointName.Kind.DATA);
+    this.dataFile = new CheckpointName(manifestTemplate.ordinal(), CheckpointName.Kind.DATA);
     this.draft = new CheckpointName(manifestTemplate.ordinal(), CheckpointName.Kind.DRAFT);
     this.name = new CheckpointName(manifestTemplate.ordinal(), CheckpointName.Kind.MANIFEST);
   }
@@ -130,7 +132,7 @@ final class CheckpointWriter {
   /// Returns the files that this checkpoint may have created. To discard the checkpoint, delete
   /// them in this order, which starts with the manifest.
   List<CheckpointName> names() {
-    return List.of(name, draft, data);
+    return List.of(name, draft, dataFile);
   }
 
   int chunksWritten() {
@@ -162,13 +164,13 @@ final class CheckpointWriter {
       case SYNC_DIRECTORY -> readManifest();
       case READ_MANIFEST -> onManifest(event);
       case READ_CHUNK -> onReadBack(event);
-      case COMPLETE, FAILED -> Invariant.check(false, "a completion in stage " + stage);
+      case COMPLETE, FAILED -> Invariant.check(false, "unexpected disk event in stage " + stage);
     }
   }
 
   private void onChunk() {
     if (offset - syncedOffset >= config.syncBytes()) {
-      submit(Stage.SYNC, new DiskOperation.Sync(data.path()));
+      submit(Stage.SYNC, new DiskOperation.Sync(dataFile.path()));
     } else {
       writeChunk();
     }
@@ -179,7 +181,7 @@ final class CheckpointWriter {
     OrderedView.Cursor from = nextCursor();
     if (from == null) {
       if (syncedOffset < offset) {
-        submit(Stage.SYNC, new DiskOperation.Sync(data.path()));
+        submit(Stage.SYNC, new DiskOperation.Sync(dataFile.path()));
       } else {
         writeDraft();
       }
@@ -201,15 +203,15 @@ final class CheckpointWriter {
     chunks.add(chunk);
     written.add(chunk);
     offset += chunk.length();
-    submit(Stage.CHUNK, new DiskOperation.Write(data.path(), chunk.offset(), bytes));
+    submit(Stage.CHUNK, new DiskOperation.Write(dataFile.path(), chunk.offset(), bytes));
   }
 
   /// Returns a cursor at the next key to write, or null if the plan is finished.
   private OrderedView.@Nullable Cursor nextCursor() {
     while (cursor == null && nextPart < plan.size()) {
       switch (plan.get(nextPart++)) {
-        case Part.Kept(Chunk chunk) -> chunks.add(chunk);
-        case Part.Written(byte[] from, byte[] to) -> {
+        case Part.Reuse(Chunk chunk) -> chunks.add(chunk);
+        case Part.Write(byte[] from, byte[] to) -> {
           OrderedView.Cursor opened =
               snapshot.bytes().cursor(from, to, OrderedView.Order.ASCENDING);
           if (opened.next()) {
@@ -235,7 +237,7 @@ final class CheckpointWriter {
     for (Chunk chunk : written) {
       longest = Math.max(longest, chunk.length());
     }
-    readBack = memory.apply(longest);
+    readBack = bufferAllocator.apply(longest);
     readBack.clear().limit(encodedManifest.length + 1);
     submit(Stage.READ_MANIFEST, new DiskOperation.Read(name.path(), 0, readBack));
   }
@@ -243,7 +245,7 @@ final class CheckpointWriter {
   private void onManifest(DiskEvent event) {
     byte[] found = new byte[encodedManifest.length];
     readBack.get(0, found);
-    if (filled(event) != encodedManifest.length || !Arrays.equals(found, encodedManifest)) {
+    if (bytesRead(event) != encodedManifest.length || !Arrays.equals(found, encodedManifest)) {
       fail(name.path() + " does not read back as it was written");
       return;
     }
@@ -257,16 +259,16 @@ final class CheckpointWriter {
     }
     Chunk chunk = written.get(verified);
     readBack.clear().limit(chunk.length());
-    submit(Stage.READ_CHUNK, new DiskOperation.Read(data.path(), chunk.offset(), readBack));
+    submit(Stage.READ_CHUNK, new DiskOperation.Read(dataFile.path(), chunk.offset(), readBack));
   }
 
   private void onReadBack(DiskEvent event) {
     Chunk chunk = written.get(verified);
     boolean intact =
-        filled(event) == chunk.length()
+        bytesRead(event) == chunk.length()
             && ChunkFormat.checksum(chunk.file(), chunk.offset(), readBack) == chunk.checksum();
     if (!intact) {
-      fail(data.path() + " does not read back as it was written, at byte " + chunk.offset());
+      fail(dataFile.path() + " does not read back as it was written, at byte " + chunk.offset());
       return;
     }
     verified++;
@@ -274,7 +276,7 @@ final class CheckpointWriter {
   }
 
   /// Returns the number of bytes that were read, or -1 if the event is not a completed read.
-  private static int filled(DiskEvent event) {
+  private static int bytesRead(DiskEvent event) {
     return event instanceof DiskEvent.Filled(long _, int bytes) ? bytes : -1;
   }
 

@@ -34,31 +34,31 @@ import org.jspecify.annotations.Nullable;
 /// loaded at startup if it is newer than the backend's contents.
 @Internal
 public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEffect> {
-  private final OrderedBytes bytes;
-  private final IntFunction<ByteBuffer> memory;
+  private final OrderedBytes backend;
+  private final IntFunction<ByteBuffer> bufferAllocator;
   private final CheckpointConfig config;
   private final PendingOperation operations;
 
   /// The retained checkpoints, newest first, each with the chunks that changed since its snapshot.
-  private final List<DirtyChunks> kept = new ArrayList<>();
+  private final List<DirtyChunks> retained = new ArrayList<>();
 
   /// The checkpoint files that may exist on the disk.
   private final Set<CheckpointName> files = new LinkedHashSet<>();
 
-  private final ByteWrites.Visitor dirtyMarker = (key, _) -> mark(key);
+  private final ByteWrites.Visitor dirtyMarker = (key, _) -> markDirty(key);
   private @Nullable CheckpointLoader activeLoader;
   private @Nullable CheckpointWriter activeWriter;
 
-  /// Tracks the key ranges written since the checkpoint in progress took its snapshot. The new
-  /// chunk boundaries are not known yet, so those of an earlier checkpoint are used. Null means
-  /// that every chunk must be assumed dirty.
+  /// Tracks the key ranges that have changed since the checkpoint in progress took its snapshot.
+  /// The chunk boundaries of that checkpoint are not known yet, so this tracker uses the boundaries
+  /// of an earlier checkpoint. Null means that every chunk must be assumed dirty.
   private @Nullable DirtyChunks dirtySinceSnapshot;
 
   /// For a durable backend: the result to emit when the flush in flight completes.
   private CheckpointEffect.@Nullable Completed pendingFlush;
 
   /// For a durable backend: the last completed flush, or the state found at startup.
-  private CheckpointEffect.@Nullable Completed flushed;
+  private CheckpointEffect.@Nullable Completed lastFlush;
 
   /// Together with `ownerLow`, the id of the node that owns the checkpoints.
   private long ownerHigh;
@@ -72,18 +72,18 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
 
   /// Creates a manager that has not loaded a checkpoint yet.
   ///
-  /// @param bytes the storage backend that holds the state, and into which a checkpoint is loaded
-  /// @param memory allocates buffers for disk I/O; see [dev.dcore.kernel.persistence.Disk#buffer]
+  /// @param backend the storage backend that holds the state, and into which a checkpoint is loaded
+  /// @param bufferAllocator allocates buffers for disk I/O; see [dev.dcore.kernel.persistence.Disk#buffer]
   /// @param ticketBase a tag that is ORed into the ticket (request id) of every disk operation. Its
   ///   lower 56 bits must be zero
   public Checkpoints(
-      OrderedBytes bytes,
-      IntFunction<ByteBuffer> memory,
+      OrderedBytes backend,
+      IntFunction<ByteBuffer> bufferAllocator,
       CheckpointConfig config,
       long ticketBase) {
     this.operations = new PendingOperation(ticketBase);
-    this.bytes = bytes;
-    this.memory = memory;
+    this.backend = backend;
+    this.bufferAllocator = bufferAllocator;
     this.config = config;
   }
 
@@ -94,20 +94,20 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
 
   /// Returns the ordinal of the newest complete checkpoint, or 0.
   public long newest() {
-    CheckpointEffect.Completed last = flushed;
+    CheckpointEffect.Completed last = lastFlush;
     if (last != null) {
       return last.ordinal();
     }
-    return kept.isEmpty() ? 0 : kept.getFirst().manifest().ordinal();
+    return retained.isEmpty() ? 0 : retained.getFirst().manifest().ordinal();
   }
 
   /// Returns the last log index in the newest complete checkpoint, or 0.
   public long newestIndex() {
-    CheckpointEffect.Completed last = flushed;
+    CheckpointEffect.Completed last = lastFlush;
     if (last != null) {
       return last.index();
     }
-    return kept.isEmpty() ? 0 : kept.getFirst().manifest().index();
+    return retained.isEmpty() ? 0 : retained.getFirst().manifest().index();
   }
 
   /// Marks the chunks that contain the written keys as dirty. Once loading has finished, this must
@@ -119,15 +119,15 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
   /// Must be called when the backend's whole content has been replaced. No existing chunk is reused
   /// afterwards, including those of a checkpoint in progress.
   public void onReplaced() {
-    kept.replaceAll(each -> DirtyChunks.all(each.manifest()));
+    retained.replaceAll(each -> DirtyChunks.allDirty(each.manifest()));
     dirtySinceSnapshot = null;
   }
 
   /// Estimates the heap needed by the state that a manifest describes; 0 if the manifest is
   /// invalid.
   public static long stateBytes(byte[] manifest) {
-    Manifest read = Manifest.decode(manifest);
-    return read == null ? 0 : read.stateBytes();
+    Manifest decoded = Manifest.decode(manifest);
+    return decoded == null ? 0 : decoded.stateBytes();
   }
 
   @Override
@@ -145,41 +145,40 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
   }
 
   private void onOpen(CheckpointInput.Open open) {
-    Invariant.check(!opened && activeLoader == null, "checkpoints are opened once");
+    Invariant.check(!opened && activeLoader == null, "checkpoints must be opened only once");
     ownerHigh = open.ownerHigh();
     ownerLow = open.ownerLow();
-    CheckpointLoader fresh =
-        new CheckpointLoader(operations, memory, bytes, open, config.keptMax());
-    activeLoader = fresh;
-    fresh.begin();
+    CheckpointLoader loader =
+        new CheckpointLoader(operations, bufferAllocator, backend, open, config.keptMax());
+    activeLoader = loader; loader.begin();
   }
 
   private void onBegin(StateView snapshot, long index) {
-    Invariant.check(idle(), "one checkpoint at a time, after the load");
+    Invariant.check(idle(), "cannot begin before loading or during another checkpoint");
     lastOrdinal++;
-    if (bytes.durable()) {
-      pendingFlush = flushed(snapshot.position(), index);
+    if (backend.durable()) {
+      pendingFlush = flushResult(snapshot.position(), index);
       snapshot.close();
       operations.submit(new DiskOperation.SyncDirectory(OrderedBytes.DIRECTORY));
       return;
     }
-    Manifest blank =
+    Manifest template =
         new Manifest(ownerHigh, ownerLow, lastOrdinal, snapshot.position(), index, List.of());
     // Reuse chunks from the second newest checkpoint, never from the newest. The newest must stay
     // usable if any file of the checkpoint being written becomes corrupt.
-    DirtyChunks base = kept.size() < 2 ? null : kept.get(1);
-    CheckpointWriter fresh =
+    DirtyChunks base = retained.size() < 2 ? null : retained.get(1);
+    CheckpointWriter writer =
         new CheckpointWriter(
             config,
             operations,
-            memory,
+            bufferAllocator,
             snapshot,
-            blank,
-            base == null ? DirtyChunks.planOfAll() : base.plan(config.smallBytes()));
-    dirtySinceSnapshot = kept.isEmpty() ? null : DirtyChunks.none(kept.getLast().manifest());
-    activeWriter = fresh;
-    files.addAll(fresh.names());
-    fresh.begin();
+            template,
+            base == null ? DirtyChunks.fullPlan() : base.plan(config.smallBytes()));
+    dirtySinceSnapshot = retained.isEmpty() ? null : DirtyChunks.allClean(retained.getLast().manifest());
+    activeWriter = writer;
+    files.addAll(writer.names());
+    writer.begin();
   }
 
   private void onDisk(DiskEvent event) {
@@ -200,15 +199,15 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
       onFlushed(flush, event);
       return;
     }
-    CheckpointWriter inFlight = Invariant.present(activeWriter, "a checkpoint is being written");
-    inFlight.on(event);
-    CheckpointEffect.Failed failure = inFlight.failure();
-    if (inFlight.complete()) {
-      onComplete(inFlight);
+    CheckpointWriter writer = Invariant.present(activeWriter, "no checkpoint is being written");
+    writer.on(event);
+    CheckpointEffect.Failed failure = writer.failure();
+    if (writer.complete()) {
+      onComplete(writer);
     } else if (failure != null) {
       // Delete the failed checkpoint's files. A restart must not find a checkpoint that failed
       // verification. And if the disk ran out of space, the partial files would keep it full.
-      for (CheckpointName name : inFlight.names()) {
+      for (CheckpointName name : writer.names()) {
         operations.delete(name.path());
         files.remove(name);
       }
@@ -218,7 +217,7 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
     }
   }
 
-  private CheckpointEffect.Completed flushed(long position, long index) {
+  private CheckpointEffect.Completed flushResult(long position, long index) {
     return new CheckpointEffect.Completed(lastOrdinal, position, index, index, 0, 0, 0);
   }
 
@@ -227,53 +226,54 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
       operations.emit(new CheckpointEffect.Failed(flush.ordinal(), reason));
       return;
     }
-    flushed = flush;
+    lastFlush = flush;
     removeUnused();
     operations.emit(flush);
   }
 
-  private void onLoaded(CheckpointLoader ended) {
+  private void onLoaded(CheckpointLoader loader) {
     activeLoader = null;
-    CheckpointEffect.Unlisted failure = ended.failure();
+    CheckpointEffect.Unlisted failure = loader.failure();
     if (failure != null) {
       operations.emit(failure);
       return;
     }
     opened = true;
-    files.addAll(ended.files());
+    files.addAll(loader.files());
     for (CheckpointName file : files) {
       lastOrdinal = Math.max(lastOrdinal, file.ordinal());
     }
-    Manifest newest = ended.loaded();
-    if (bytes.durable()) {
-      byte[] progress = bytes.get(StateStore.progressKey());
+    Manifest newest = loader.loaded();
+    if (backend.durable()) {
+      byte[] progress = backend.get(StateStore.progressKey());
       long position = progress == null ? 0 : StateStore.positionOf(progress);
-      // Derive the log index from the state's version number (position). Both advance by one with
-      // each applied entry, so their difference is the same as in the checkpoint.
+      // The backend stores its version number (position), but not the log index. Both advance by
+      // one with each applied entry, so the index has advanced as far since the checkpoint as the
+      // position has.
       long index = newest == null ? position : newest.index() + position - newest.position();
-      flushed = flushed(position, index);
-      operations.emit(new CheckpointEffect.Loaded(lastOrdinal, position, index, ended.damages()));
+      lastFlush = flushResult(position, index);
+      operations.emit(new CheckpointEffect.Loaded(lastOrdinal, position, index, loader.damages()));
       return;
     }
     if (newest == null) {
-      operations.emit(new CheckpointEffect.Loaded(0, 0, 0, ended.damages()));
+      operations.emit(new CheckpointEffect.Loaded(0, 0, 0, loader.damages()));
       return;
     }
-    kept.add(ended.alreadyCurrent() ? DirtyChunks.all(newest) : DirtyChunks.none(newest));
-    ended.older().forEach(manifest -> kept.add(DirtyChunks.all(manifest)));
+    retained.add(loader.alreadyCurrent() ? DirtyChunks.allDirty(newest) : DirtyChunks.allClean(newest));
+    loader.older().forEach(manifest -> retained.add(DirtyChunks.allDirty(manifest)));
     operations.emit(
         new CheckpointEffect.Loaded(
-            newest.ordinal(), newest.position(), newest.index(), ended.damages()));
+            newest.ordinal(), newest.position(), newest.index(), loader.damages()));
   }
 
-  private void onComplete(CheckpointWriter ended) {
-    Manifest manifest = ended.manifest();
-    DirtyChunks since = dirtySinceSnapshot;
+  private void onComplete(CheckpointWriter writer) {
+    Manifest manifest = writer.manifest();
+    DirtyChunks dirty = dirtySinceSnapshot;
     activeWriter = null;
     dirtySinceSnapshot = null;
-    kept.addFirst(since == null ? DirtyChunks.all(manifest) : since.projectOnto(manifest));
-    while (kept.size() > config.keptMax()) {
-      kept.removeLast();
+    retained.addFirst(dirty == null ? DirtyChunks.allDirty(manifest) : dirty.projectOnto(manifest));
+    while (retained.size() > config.keptMax()) {
+      retained.removeLast();
     }
     removeUnused();
     operations.emit(
@@ -281,16 +281,16 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
             manifest.ordinal(),
             manifest.position(),
             manifest.index(),
-            kept.size() < CheckpointConfig.KEPT_MIN ? 0 : kept.getLast().manifest().index(),
-            ended.chunksWritten(),
-            manifest.chunks().size() - ended.chunksWritten(),
-            ended.bytesWritten()));
+            retained.size() < CheckpointConfig.KEPT_MIN ? 0 : retained.getLast().manifest().index(),
+            writer.chunksWritten(),
+            manifest.chunks().size() - writer.chunksWritten(),
+            writer.bytesWritten()));
   }
 
   /// Deletes the files that no retained checkpoint refers to, including leftovers of crashes.
   private void removeUnused() {
     Set<CheckpointName> used = new LinkedHashSet<>();
-    for (DirtyChunks each : kept) {
+    for (DirtyChunks each : retained) {
       Manifest manifest = each.manifest();
       used.add(new CheckpointName(manifest.ordinal(), CheckpointName.Kind.MANIFEST));
       for (Chunk chunk : manifest.chunks()) {
@@ -306,15 +306,15 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
     }
   }
 
-  private void mark(byte[] key) {
+  private void markDirty(byte[] key) {
     // Only the two newest checkpoints need tracking, because chunks are never reused from older
     // ones.
-    for (int i = 0; i < Math.min(2, kept.size()); i++) {
-      kept.get(i).mark(key);
+    for (int i = 0; i < Math.min(2, retained.size()); i++) {
+      retained.get(i).mark(key);
     }
-    DirtyChunks since = dirtySinceSnapshot;
-    if (since != null) {
-      since.mark(key);
+    DirtyChunks dirty = dirtySinceSnapshot;
+    if (dirty != null) {
+      dirty.mark(key);
     }
   }
 }

@@ -25,12 +25,12 @@ final class DirtyChunks {
 
   /// A part of the next checkpoint: a reused chunk, or a key range to write.
   sealed interface Part {
-    record Kept(Chunk chunk) implements Part {}
+    record Reuse(Chunk chunk) implements Part {}
 
     /// A key range that must be written.
     ///
     /// @param to the exclusive end, or null for no upper bound
-    record Written(byte[] from, byte @Nullable [] to) implements Part {}
+    record Write(byte[] from, byte @Nullable [] to) implements Part {}
   }
 
   private DirtyChunks(Manifest manifest, BitSet changed) {
@@ -40,15 +40,15 @@ final class DirtyChunks {
   }
 
   /// Returns a tracker for a state that equals the checkpoint.
-  static DirtyChunks none(Manifest manifest) {
+  static DirtyChunks allClean(Manifest manifest) {
     return new DirtyChunks(manifest, new BitSet(manifest.chunks().size()));
   }
 
   /// Returns a tracker for a state whose changes since the checkpoint are unknown.
-  static DirtyChunks all(Manifest manifest) {
-    BitSet all = new BitSet();
-    all.set(0, manifest.chunks().size());
-    return new DirtyChunks(manifest, all);
+  static DirtyChunks allDirty(Manifest manifest) {
+    BitSet dirty = new BitSet();
+    dirty.set(0, manifest.chunks().size());
+    return new DirtyChunks(manifest, dirty);
   }
 
   Manifest manifest() {
@@ -60,9 +60,9 @@ final class DirtyChunks {
     if (cleanCount == 0) {
       return;
     }
-    int at = chunkOf(key);
-    if (!changed.get(at)) {
-      changed.set(at);
+    int index = chunkOf(key);
+    if (!changed.get(index)) {
+      changed.set(index);
       cleanCount--;
     }
   }
@@ -74,57 +74,59 @@ final class DirtyChunks {
   List<Part> plan(int smallBytes) {
     List<Chunk> chunks = manifest.chunks();
     if (chunks.isEmpty()) {
-      return planOfAll();
+      return fullPlan();
     }
     BitSet rewritten = (BitSet) changed.clone();
     addSparseFiles(rewritten);
     addSmallNeighbours(rewritten, smallBytes);
     List<Part> parts = new ArrayList<>();
-    int at = 0;
+    int index = 0;
     byte[] from = new byte[0];
-    while (at < chunks.size()) {
-      int kept = rewritten.nextClearBit(at);
-      if (kept > at) {
+    while (index < chunks.size()) {
+      int nextReused = rewritten.nextClearBit(index);
+      if (nextReused > index) {
         parts.add(
-            new Part.Written(from, kept < chunks.size() ? chunks.get(kept).firstKey() : null));
+            new Part.Write(from, nextReused < chunks.size() ? chunks.get(nextReused).firstKey() : null));
       }
-      at = Math.max(at, kept);
-      for (; at < chunks.size() && !rewritten.get(at); at++) {
-        parts.add(new Part.Kept(chunks.get(at)));
+      index = Math.max(index, nextReused);
+      for (; index < chunks.size() && !rewritten.get(index); index++) {
+        parts.add(new Part.Reuse(chunks.get(index)));
       }
-      from = at < chunks.size() ? chunks.get(at).firstKey() : from;
+      from = index < chunks.size() ? chunks.get(index).firstKey() : from;
     }
     return parts;
   }
 
   /// Returns the plan of a full checkpoint.
-  static List<Part> planOfAll() {
-    return List.of(new Part.Written(new byte[0], null));
+  static List<Part> fullPlan() {
+    return List.of(new Part.Write(new byte[0], null));
   }
 
   /// Returns a tracker for another checkpoint, whose chunk boundaries may differ. A chunk of that
   /// checkpoint is dirty if it overlaps a dirty chunk of this one.
   DirtyChunks projectOnto(Manifest other) {
-    DirtyChunks none = none(other);
+    DirtyChunks target = allClean(other);
     if (other.chunks().isEmpty()) {
-      return none;
+      return target;
     }
-    BitSet seen = new BitSet(other.chunks().size());
+    BitSet overlapping = new BitSet(other.chunks().size());
     List<Chunk> chunks = manifest.chunks();
-    for (int at = changed.nextSetBit(0); at >= 0; at = changed.nextSetBit(at + 1)) {
-      int first = at == 0 ? 0 : none.chunkOf(chunks.get(at).firstKey());
+    for (int index = changed.nextSetBit(0); index >= 0; index = changed.nextSetBit(index + 1)) {
+      int first = index == 0 ? 0 : target.chunkOf(chunks.get(index).firstKey());
       int last = other.chunks().size() - 1;
-      if (at + 1 < chunks.size()) {
-        last = none.chunkOf(chunks.get(at + 1).firstKey());
-        last -= sameBound(other, last, chunks.get(at + 1)) ? 1 : 0;
+      if (index + 1 < chunks.size()) {
+        last = target.chunkOf(chunks.get(index + 1).firstKey());
+        // The dirty range's end is exclusive, so a chunk that starts exactly there does not
+        // overlap.
+        last -= startsAtSameKey(other, last, chunks.get(index + 1)) ? 1 : 0;
       }
-      seen.set(first, Math.max(first, last) + 1);
+      overlapping.set(first, Math.max(first, last) + 1);
     }
-    return new DirtyChunks(other, seen);
+    return new DirtyChunks(other, overlapping);
   }
 
-  private static boolean sameBound(Manifest other, int at, Chunk end) {
-    return at > 0 && Arrays.equals(other.chunks().get(at).firstKey(), end.firstKey());
+  private static boolean startsAtSameKey(Manifest other, int index, Chunk end) {
+    return index > 0 && Arrays.equals(other.chunks().get(index).firstKey(), end.firstKey());
   }
 
   /// Returns the index of the chunk whose range contains the key. There must be at least one chunk.
@@ -160,18 +162,18 @@ final class DirtyChunks {
     List<Chunk> chunks = manifest.chunks();
     long[] files = chunks.stream().mapToLong(Chunk::file).distinct().sorted().toArray();
     for (int i = 0; i < files.length; i++) {
-      long kept = 0;
+      long reusedBytes = 0;
       long end = 0;
-      for (int at = 0; at < chunks.size(); at++) {
-        Chunk chunk = chunks.get(at);
+      for (int index = 0; index < chunks.size(); index++) {
+        Chunk chunk = chunks.get(index);
         if (chunk.file() == files[i]) {
-          kept += rewritten.get(at) ? 0 : chunk.length();
+          reusedBytes += rewritten.get(index) ? 0 : chunk.length();
           end = Math.max(end, chunk.offset() + chunk.length());
         }
       }
-      if (2 * kept < end || i < files.length - FILES_MAX) {
-        for (int at = 0; at < chunks.size(); at++) {
-          rewritten.set(at, rewritten.get(at) || chunks.get(at).file() == files[i]);
+      if (2 * reusedBytes < end || i < files.length - FILES_MAX) {
+        for (int index = 0; index < chunks.size(); index++) {
+          rewritten.set(index, rewritten.get(index) || chunks.get(index).file() == files[i]);
         }
       }
     }

@@ -43,7 +43,7 @@ record Manifest(
 
   Manifest {
     Invariant.check(
-        ordinal > 0 && position >= 0 && index >= 0, "a manifest's numbers are in range");
+        ordinal > 0 && position >= 0 && index >= 0, "ordinal, position or index is out of range");
     chunks = List.copyOf(chunks);
   }
 
@@ -81,7 +81,8 @@ record Manifest(
     return out.putInt(checksum(out.array(), size - CHECKSUM_BYTES)).array();
   }
 
-  /// @return null unless the bytes are exactly one intact manifest of this version
+  /// Decodes a manifest. Returns null unless the bytes are exactly one intact manifest of this
+  /// format version.
   static @Nullable Manifest decode(byte[] bytes) {
     int end = bytes.length - CHECKSUM_BYTES;
     if (end < HEADER_BYTES || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {

@@ -27,6 +27,7 @@ final class PendingOperation {
     this.ticketBase = ticketBase;
   }
 
+  /// Starts a step. Effects are added to `step` until `end` is called.
   void begin(Effects<CheckpointEffect> step) {
     effects = step;
   }
@@ -36,7 +37,7 @@ final class PendingOperation {
   }
 
   void emit(CheckpointEffect effect) {
-    Invariant.present(effects, "effects are emitted only during a step").add(effect);
+    Invariant.present(effects, "cannot emit an effect outside a step").add(effect);
   }
 
   void submit(DiskOperation operation) {
@@ -54,7 +55,7 @@ final class PendingOperation {
   /// operation.
   boolean isDeletion(long completedTicket) {
     boolean deletion = (completedTicket & DELETION) != 0;
-    Invariant.check(deletion || completedTicket == ticket, "a completion of an unknown operation");
+    Invariant.check(deletion || completedTicket == ticket, "the completed operation is unknown");
     return deletion;
   }
 }

@@ -24,8 +24,8 @@ public record CompactionPlan(
     witnesses = List.copyOf(witnesses);
     cuts = List.copyOf(cuts);
     Invariant.check(
-        outputLevel >= 0 && outputLevel < SegmentStats.LEVELS_MAX, "the output level exists");
-    Invariant.check(witnesses.stream().noneMatch(inputs::contains), "no witness is also an input");
+        outputLevel >= 0 && outputLevel < SegmentStats.LEVELS_MAX, "outputLevel is out of range");
+    Invariant.check(witnesses.stream().noneMatch(inputs::contains), "a witness must not also be an input");
   }
 
   static CompactionPlan merge(List<SegmentStats> inputs, int outputLevel) {

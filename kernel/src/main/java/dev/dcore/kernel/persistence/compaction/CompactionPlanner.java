@@ -28,8 +28,8 @@ public sealed interface CompactionPlanner
   @Internal
   CompactionPlan plan(List<SegmentStats> segments, long nowNanos);
 
-  /// Returns the segments of level 0 except the active one, oldest first. The active segment is the
-  /// newest, so omitting it leaves no gap in time.
+  /// Returns the segments of level 0, oldest first, except the active segment. The active segment
+  /// is the newest, so the result still covers a contiguous period of time.
   ///
   /// @hidden
   @Internal

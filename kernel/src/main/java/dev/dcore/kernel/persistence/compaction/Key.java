@@ -22,7 +22,7 @@ public record Key(byte[] bytes) implements Comparable<Key> {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Key(byte[] those) && Arrays.equals(bytes, those);
+    return other instanceof Key(byte[] otherBytes) && Arrays.equals(bytes, otherBytes);
   }
 
   @Override

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// position) at which a reader or replica may still need the state.
 ///
 /// ```text
-///   newest                    low water                                         oldest
-///     | all are kept              | patches | value or tombstone | none is needed |
+///   newest             low-water mark                                      oldest
+///     | any versions         | patches | value or tombstone | older versions |
+///     | kept                 | folded into one value        | dropped        |
 /// ```
 ///
 /// Invariant: compaction does not change the state at the mark or at any later sequence.
@@ -43,7 +44,7 @@ public final class KeyFold {
   private @Nullable Key key;
 
   /// Whether the current key's state at the mark is known, so that older versions are dropped.
-  private boolean decided;
+  private boolean dropOlderVersions;
 
   /// @param hasOlderElsewhere a test for whether a segment outside the merge may hold an older
   ///   version of a key
@@ -68,17 +69,17 @@ public final class KeyFold {
       finish();
       key = record.key();
     }
-    if (decided) {
+    if (dropOlderVersions) {
       return;
     }
     boolean aboveMark = record.sequence() > lowWater;
     if (witness) {
-      Invariant.check(patches.isEmpty(), "a witness is newer than the inputs");
-      decided = !aboveMark && record.isWhole();
+      Invariant.check(patches.isEmpty(), "a witness must be newer than the inputs");
+      dropOlderVersions = !aboveMark && record.supersedesOlder();
     } else if (aboveMark) {
       out.accept(record);
-    } else if (record.isWhole()) {
-      decided = true;
+    } else if (record.supersedesOlder()) {
+      dropOlderVersions = true;
       emitBase(record);
     } else {
       addPatch(record);
@@ -87,11 +88,11 @@ public final class KeyFold {
 
   /// Emits what remains of the current key. Call it after the last record.
   public void finish() {
-    if (!decided) {
+    if (!dropOlderVersions) {
       emitBase(null);
     }
     key = null;
-    decided = false;
+    dropOlderVersions = false;
   }
 
   private void addPatch(KeyedRecord patch) {
@@ -111,9 +112,9 @@ public final class KeyFold {
     if (currentKey == null || (base == null && patches.isEmpty())) {
       return;
     }
-    boolean nothingBefore = base == null && !hasOlderElsewhere.test(currentKey);
-    if (patching != null && !patches.isEmpty() && (base != null || nothingBefore)) {
-      out.accept(folded(patching, base));
+    boolean noOlderVersion = base == null && !hasOlderElsewhere.test(currentKey);
+    if (patching != null && !patches.isEmpty() && (base != null || noOlderVersion)) {
+      out.accept(applyPatches(patching, base));
     } else {
       patches.forEach(out);
       if (base != null && !isObsoleteTombstone(base)) {
@@ -128,7 +129,7 @@ public final class KeyFold {
     return base.kind() == KeyedRecord.Kind.TOMBSTONE && !hasOlderElsewhere.test(base.key());
   }
 
-  private KeyedRecord folded(Patching patching, @Nullable KeyedRecord base) {
+  private KeyedRecord applyPatches(Patching patching, @Nullable KeyedRecord base) {
     List<byte[]> oldestFirst = patches.reversed().stream().map(KeyedRecord::value).toList();
     byte[] baseValue =
         base == null || base.kind() == KeyedRecord.Kind.TOMBSTONE ? null : base.value();

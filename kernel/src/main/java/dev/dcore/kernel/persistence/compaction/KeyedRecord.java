@@ -28,7 +28,7 @@ public record KeyedRecord(Key key, long sequence, long nanos, Kind kind, byte[] 
   }
 
   /// Returns whether this record supersedes all earlier versions of its key.
-  boolean isWhole() {
+  boolean supersedesOlder() {
     return kind != Kind.PATCH;
   }
 
@@ -37,8 +37,8 @@ public record KeyedRecord(Key key, long sequence, long nanos, Kind kind, byte[] 
   ///
   /// @hidden
   @Internal
-  public static int compareInSegment(KeyedRecord one, KeyedRecord other) {
-    int byKey = one.key.compareTo(other.key);
-    return byKey != 0 ? byKey : Long.compare(other.sequence, one.sequence);
+  public static int compareInSegment(KeyedRecord left, KeyedRecord right) {
+    int byKey = left.key.compareTo(right.key);
+    return byKey != 0 ? byKey : Long.compare(right.sequence, left.sequence);
   }
 }

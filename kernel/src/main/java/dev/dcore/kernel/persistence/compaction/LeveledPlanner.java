@@ -42,15 +42,15 @@ public record LeveledPlanner(int newestMax, long baseBytes, int fanout, long wor
   @Override
   public CompactionPlan plan(List<SegmentStats> segments, long nowNanos) {
     long levelBytesMax = baseBytes;
-    int overfull = 0;
+    int oversizedLevel = 0;
     for (int level = 1; level < LAST_LEVEL; level++) {
-      if (CompactionPlanner.bytes(ofLevel(segments, level)) > levelBytesMax) {
-        overfull = level;
+      if (CompactionPlanner.bytes(segmentsAt(segments, level)) > levelBytesMax) {
+        oversizedLevel = level;
       }
       levelBytesMax = Math.min(levelBytesMax, Long.MAX_VALUE / fanout) * fanout;
     }
-    if (overfull > 0) {
-      return compactLevel(segments, overfull);
+    if (oversizedLevel > 0) {
+      return compactLevel(segments, oversizedLevel);
     }
     List<SegmentStats> levelZero = CompactionPlanner.inTime(segments);
     return levelZero.size() > newestMax
@@ -59,9 +59,9 @@ public record LeveledPlanner(int newestMax, long baseBytes, int fanout, long wor
   }
 
   private CompactionPlan compactLevel(List<SegmentStats> segments, int level) {
-    List<SegmentStats> next = ofLevel(segments, level + 1);
+    List<SegmentStats> next = segmentsAt(segments, level + 1);
     SegmentStats chosen =
-        ofLevel(segments, level).stream()
+        segmentsAt(segments, level).stream()
             .min(
                 Comparator.comparingDouble((SegmentStats each) -> overlapRatio(each, next))
                     .thenComparing(SegmentStats::firstKey))
@@ -72,7 +72,7 @@ public record LeveledPlanner(int newestMax, long baseBytes, int fanout, long wor
   /// Merges as many of the oldest segments of level 0 into level 1 as the work limit allows.
   private CompactionPlan compactLevelZero(
       List<SegmentStats> segments, List<SegmentStats> levelZero) {
-    List<SegmentStats> base = ofLevel(segments, 1);
+    List<SegmentStats> base = segmentsAt(segments, 1);
     int count = 1;
     long bytes = levelZero.getFirst().bytes() + CompactionPlanner.bytes(base);
     while (count < Math.min(levelZero.size(), INPUTS_MAX)
@@ -85,15 +85,16 @@ public record LeveledPlanner(int newestMax, long baseBytes, int fanout, long wor
 
   private CompactionPlan merge(
       List<SegmentStats> segments, List<SegmentStats> sources, int outputLevel) {
-    List<SegmentStats> level = ofLevel(segments, outputLevel);
+    List<SegmentStats> level = segmentsAt(segments, outputLevel);
     List<SegmentStats> inputs = new ArrayList<>(sources);
     inputs.addAll(overlapping(sources, level));
     TreeSet<Key> cuts = new TreeSet<>();
     if (outputLevel < LAST_LEVEL) {
-      addCuts(overlapping(inputs, ofLevel(segments, outputLevel + 1)), cuts);
+      addCuts(overlapping(inputs, segmentsAt(segments, outputLevel + 1)), cuts);
     }
-    // The output level may have a segment that lies between two sources and is not merged. Split
-    // the output before each such segment, so that key ranges stay disjoint.
+    // A segment of the output level may lie between two sources without overlapping either, and is
+    // then not merged. Split the output before each such segment, so that the level's key ranges
+    // stay disjoint.
     level.stream()
         .filter(each -> !inputs.contains(each))
         .forEach(each -> cuts.add(each.firstKey()));
@@ -124,7 +125,7 @@ public record LeveledPlanner(int newestMax, long baseBytes, int fanout, long wor
   }
 
   /// Returns the sealed segments of a level, in key order.
-  private static List<SegmentStats> ofLevel(List<SegmentStats> segments, int level) {
+  private static List<SegmentStats> segmentsAt(List<SegmentStats> segments, int level) {
     return segments.stream()
         .filter(each -> each.level() == level && !each.active())
         .sorted(Comparator.comparing(SegmentStats::firstKey))

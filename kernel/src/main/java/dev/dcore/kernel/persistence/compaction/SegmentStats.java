@@ -36,15 +36,15 @@ public record SegmentStats(
   public static final int LEVELS_MAX = 7;
 
   public SegmentStats {
-    Invariant.check(level >= 0 && level < LEVELS_MAX, "the level exists");
+    Invariant.check(level >= 0 && level < LEVELS_MAX, "level is out of range");
     Invariant.check(
-        bytes >= 0 && deadBytes >= 0 && deadBytes <= bytes, "deadBytes lies between 0 and bytes");
+        bytes >= 0 && deadBytes >= 0 && deadBytes <= bytes, "deadBytes must be between 0 and bytes");
     Invariant.check(
-        records > 0 && tombstones >= 0 && tombstones <= records, "the record counts are in range");
+        records > 0 && tombstones >= 0 && tombstones <= records, "the record counts are out of range");
     Invariant.check(
         minSequence <= maxSequence && oldestNanos <= newestNanos,
-        "the bounds of sequence and time are in order");
-    Invariant.check(firstKey.compareTo(lastKey) <= 0, "firstKey <= lastKey");
+        "the minimum sequence and time must not exceed the maximum");
+    Invariant.check(firstKey.compareTo(lastKey) <= 0, "firstKey must not exceed lastKey");
   }
 
   /// Returns whether the key ranges of the segments overlap.

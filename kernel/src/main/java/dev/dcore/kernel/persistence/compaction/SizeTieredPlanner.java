@@ -6,8 +6,8 @@ import dev.dcore.kernel.base.Invariant;
 import java.util.List;
 
 /// Size-tiered compaction, for write-heavy workloads. It merges segments of similar size that are
-/// adjacent in time, so a byte is rewritten once each time that its segment grows by the factor
-/// `inputsMin`.
+/// adjacent in time. Each merge produces a segment about `inputsMin` times as large as its inputs,
+/// so the number of times that a byte is rewritten is logarithmic in the size of the log.
 ///
 /// The planner looks for a *run* of consecutive segments to merge. It tries each segment as a
 /// starting point, newest first, and keeps adding the next older segment until it meets one that is
@@ -35,22 +35,22 @@ public record SizeTieredPlanner(int inputsMin, double sizeRatio, long workBytesM
   @Internal
   @Override
   public CompactionPlan plan(List<SegmentStats> segments, long nowNanos) {
-    List<SegmentStats> inTime = CompactionPlanner.inTime(segments);
-    for (int end = inTime.size(); end >= inputsMin; end--) {
-      int from = startOfRun(inTime, end);
+    List<SegmentStats> oldestFirst = CompactionPlanner.inTime(segments);
+    for (int end = oldestFirst.size(); end >= inputsMin; end--) {
+      int from = startOfRun(oldestFirst, end);
       if (end - from >= inputsMin) {
-        return CompactionPlan.merge(inTime.subList(from, end), 0);
+        return CompactionPlan.merge(oldestFirst.subList(from, end), 0);
       }
     }
     return CompactionPlan.NOTHING;
   }
 
   /// Returns the start of the run that ends just before index `end`.
-  private int startOfRun(List<SegmentStats> inTime, int end) {
+  private int startOfRun(List<SegmentStats> oldestFirst, int end) {
     int from = end - 1;
-    long bytes = inTime.get(from).bytes();
+    long bytes = oldestFirst.get(from).bytes();
     while (from > 0 && end - from < INPUTS_MAX) {
-      long next = inTime.get(from - 1).bytes();
+      long next = oldestFirst.get(from - 1).bytes();
       if (next > sizeRatio * bytes || bytes + next > workBytesMax) {
         break;
       }

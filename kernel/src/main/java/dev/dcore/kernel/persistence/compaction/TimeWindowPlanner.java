@@ -24,37 +24,37 @@ public record TimeWindowPlanner(long windowNanos, long workBytesMax, SizeTieredP
   @Internal
   @Override
   public CompactionPlan plan(List<SegmentStats> segments, long nowNanos) {
-    List<SegmentStats> inTime = CompactionPlanner.inTime(segments);
+    List<SegmentStats> oldestFirst = CompactionPlanner.inTime(segments);
     long currentWindow = window(nowNanos);
     int from = 0;
-    while (from < inTime.size()) {
-      int to = endOfRun(inTime, from);
-      boolean windowClosed = window(inTime.get(from).newestNanos()) < currentWindow;
+    while (from < oldestFirst.size()) {
+      int to = endOfRun(oldestFirst, from);
+      boolean windowClosed = window(oldestFirst.get(from).newestNanos()) < currentWindow;
       if (windowClosed && to - from > 1) {
-        return CompactionPlan.merge(inTime.subList(from, to), 0);
+        return CompactionPlan.merge(oldestFirst.subList(from, to), 0);
       }
       // If this run stopped at `workBytesMax`, the next run continues in the same window.
       from = to;
     }
     // Compact the current window. Inputs must be adjacent in time, so consider only the segments
     // that follow the last segment of an older window.
-    int start = inTime.size();
-    while (start > 0 && window(inTime.get(start - 1).newestNanos()) >= currentWindow) {
+    int start = oldestFirst.size();
+    while (start > 0 && window(oldestFirst.get(start - 1).newestNanos()) >= currentWindow) {
       start--;
     }
-    return current.plan(inTime.subList(start, inTime.size()), nowNanos);
+    return current.plan(oldestFirst.subList(start, oldestFirst.size()), nowNanos);
   }
 
   /// Returns the exclusive end index of the *run* that starts at `from`. A run is a sequence of
   /// adjacent segments that belong to one window and are small enough to merge in one plan.
-  private int endOfRun(List<SegmentStats> inTime, int from) {
-    long window = window(inTime.get(from).newestNanos());
+  private int endOfRun(List<SegmentStats> oldestFirst, int from) {
+    long window = window(oldestFirst.get(from).newestNanos());
     long bytes = 0;
     int to = from;
-    while (to < inTime.size()
+    while (to < oldestFirst.size()
         && to - from < INPUTS_MAX
-        && window(inTime.get(to).newestNanos()) == window) {
-      bytes += inTime.get(to).bytes();
+        && window(oldestFirst.get(to).newestNanos()) == window) {
+      bytes += oldestFirst.get(to).bytes();
       if (bytes > workBytesMax && to > from) {
         break;
       }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class Compaction implements Job {
   private final CompactionPlan plan;
   private final SegmentMerge merge;
-  private final SegmentWriter writing;
+  private final SegmentWriter writer;
   private final KeyFold fold;
   private final long bytesTotal;
   private long recordsRead;
   private long recordsKept;
 
   /// Whether all inputs have been read.
-  private boolean merged;
+  private boolean mergeFinished;
 
   /// Prepares a compaction.
   ///
@@ -39,13 +39,13 @@ final class Compaction implements Job {
       KeyedFiles files,
       CompactionPlan plan,
       List<KeyedSegment> segments,
-      SegmentWriter writing,
+      SegmentWriter writer,
       long lowWater,
       @Nullable Patching patching) {
     this.plan = plan;
-    this.writing = writing;
-    List<KeyedSegment> inputs = named(segments, plan.inputs());
-    List<KeyedSegment> witnesses = named(segments, plan.witnesses());
+    this.writer = writer;
+    List<KeyedSegment> inputs = withIds(segments, plan.inputs());
+    List<KeyedSegment> witnesses = withIds(segments, plan.witnesses());
     this.bytesTotal = bytes(inputs) + bytes(witnesses);
     this.merge = new SegmentMerge(files, inputs, witnesses);
     List<SegmentStats> older =
@@ -61,12 +61,12 @@ final class Compaction implements Job {
     return plan;
   }
 
-  SegmentWriter writing() {
-    return writing;
+  SegmentWriter writer() {
+    return writer;
   }
 
-  boolean merged() {
-    return merged;
+  boolean mergeFinished() {
+    return mergeFinished;
   }
 
   KeyedLogEffect.Progress progress() {
@@ -76,8 +76,8 @@ final class Compaction implements Job {
   @Override
   public @Nullable FileOperation next() {
     while (true) {
-      FileOperation write = writing.next();
-      if (write != null || merged) {
+      FileOperation write = writer.next();
+      if (write != null || mergeFinished) {
         return write;
       }
       FileOperation read = merge.next();
@@ -87,8 +87,8 @@ final class Compaction implements Job {
       SegmentMerge.Merged next = merge.pop();
       if (next == null) {
         fold.finish();
-        writing.end();
-        merged = true;
+        writer.end();
+        mergeFinished = true;
       } else {
         recordsRead += next.witness() ? 0 : 1;
         fold.take(next.record(), next.witness());
@@ -99,8 +99,8 @@ final class Compaction implements Job {
   @Override
   public void onBytes(byte[] bytes) throws DamagedSegment {
     // After the merge has finished, the only reads are those that verify the output files.
-    if (merged) {
-      writing.onBytes(bytes);
+    if (mergeFinished) {
+      writer.onBytes(bytes);
     } else {
       merge.onBytes(bytes);
     }
@@ -108,10 +108,10 @@ final class Compaction implements Job {
 
   private void keep(KeyedRecord record) {
     recordsKept++;
-    writing.add(record);
+    writer.add(record);
   }
 
-  private static List<KeyedSegment> named(List<KeyedSegment> segments, List<Long> ids) {
+  private static List<KeyedSegment> withIds(List<KeyedSegment> segments, List<Long> ids) {
     return segments.stream().filter(segment -> ids.contains(segment.id())).toList();
   }
 

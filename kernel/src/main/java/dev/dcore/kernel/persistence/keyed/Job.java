@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 interface Job {
   /// Returns the next operation. Called only after the previous one has completed.
   ///
-  /// @return null if the job has finished or waits for its caller
+  /// @return null if the job has finished, or is paused until its caller supplies or consumes
+  ///   records
   @Nullable FileOperation next();
 
   /// Receives the result of the last read.
   default void onBytes(byte[] bytes) throws DamagedSegment {
-    throw new IllegalStateException("this job reads nothing");
+    throw new IllegalStateException("this job did not request a read");
   }
 }

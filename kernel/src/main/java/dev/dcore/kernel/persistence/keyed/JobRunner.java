@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs one [Job] at a time for a keyed log, with at most one file operation in flight. Each runner
 /// serves one [Lane], which is a kind of background activity such as compaction or scanning.
 ///
-/// The runner can limit the I/O rate. It delays the next operation by the time that the previous
-/// one's bytes would take at the configured rate. Idle time is not saved up for later bursts.
+/// The runner can limit the I/O rate. After it submits an operation of N bytes, it waits `N /
+/// bytesPerSecond` seconds before the next read or write. Idle time is not saved up for later
+/// bursts.
 final class JobRunner<J extends Job> {
   static final long UNTHROTTLED = 0;
 
@@ -18,7 +19,7 @@ final class JobRunner<J extends Job> {
   private final long bytesPerSecond;
 
   /// The earliest time for the next throttled operation.
-  private long freeAtNanos = Long.MIN_VALUE;
+  private long nextAllowedNanos = Long.MIN_VALUE;
 
   private @Nullable J job;
 
@@ -41,13 +42,13 @@ final class JobRunner<J extends Job> {
   }
 
   void start(J newJob) {
-    Invariant.check(job == null, "one at a time in lane " + lane);
+    Invariant.check(job == null, "a job is already running in lane " + lane);
     job = newJob;
   }
 
   /// Discards the job, which must have no operation in flight.
   void stop() {
-    Invariant.check(!inFlight, "no operation is in flight in lane " + lane);
+    Invariant.check(!inFlight, "an operation is still in flight in lane " + lane);
     job = null;
     throttled = null;
   }
@@ -66,12 +67,12 @@ final class JobRunner<J extends Job> {
       return true;
     }
     if (bytesPerSecond != UNTHROTTLED && operation.bytes() > 0) {
-      if (nowNanos < freeAtNanos) {
+      if (nowNanos < nextAllowedNanos) {
         throttled = operation;
-        effects.add(new KeyedLogEffect.WakeAt(freeAtNanos));
+        effects.add(new KeyedLogEffect.WakeAt(nextAllowedNanos));
         return false;
       }
-      freeAtNanos = nowNanos + (long) (NANOS_PER_SECOND * operation.bytes() / bytesPerSecond);
+      nextAllowedNanos = nowNanos + (long) (NANOS_PER_SECOND * operation.bytes() / bytesPerSecond);
     }
     inFlight = true;
     effects.add(new KeyedLogEffect.Operate(lane, operation));
@@ -82,9 +83,9 @@ final class JobRunner<J extends Job> {
   ///
   /// @return the failure, or null if the operation succeeded
   FileResult.@Nullable Failed onResult(FileResult result, Effects<KeyedLogEffect> effects) {
-    Invariant.check(inFlight, "a result belongs to an operation in flight");
+    Invariant.check(inFlight, "got a result, but no operation is in flight");
     inFlight = false;
-    J current = Invariant.present(job, "a job has the operation");
+    J current = Invariant.present(job, "got a result, but no job is running");
     return switch (result) {
       case FileResult.Done _ -> null;
       case FileResult.Bytes(byte[] bytes) -> {
@@ -92,12 +93,12 @@ final class JobRunner<J extends Job> {
           current.onBytes(bytes);
           yield null;
         } catch (DamagedSegment damaged) {
-          effects.add(damaged.where());
-          yield new FileResult.Failed(damaged.where().file() + ": " + damaged.where().reason());
+          effects.add(damaged.corruption());
+          yield new FileResult.Failed(damaged.corruption().file() + ": " + damaged.corruption().reason());
         }
       }
       case FileResult.Failed failed -> failed;
-      case FileResult.Listed _ -> throw new IllegalStateException("a job lists nothing");
+      case FileResult.Listed _ -> throw new IllegalStateException("unexpected directory listing");
     };
   }
 }

@@ -14,34 +14,32 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The on-disk part of a log-structured merge tree: versions of keys in immutable, sorted segments,
-/// and a manifest that lists the live segments. The caller keeps the newest records (the *active
-/// end*, or memtable), and an *addition* flushes them to a new segment. A record's *sequence* is
-/// its position in the log.
+/// The on-disk part of a log-structured merge tree. It stores versions of keys in immutable, sorted
+/// segments, and a manifest lists the live segments. The caller keeps the newest records in a
+/// memtable, and an *addition* flushes them to a new segment. A record's *sequence* is its position
+/// in the log.
 ///
 /// ```text
-///   caller's active end --Add--> level 0 --Compact--> fewer segments, fewer versions
-///                                   \________________/
-///                                   one manifest, switched as a whole
+///   caller's memtable --Add--> level 0 --Compact--> fewer segments, fewer versions
 /// ```
 ///
 /// Additions and compactions commit in the same way: write new segments, sync them and their
-/// directory, read them back, and replace the manifest atomically. Only then is success reported
-/// and are obsolete files deleted. Invariant: a crash at any step leaves either the old or the new
-/// set of segments. Manifest edits name the segments to add and remove, so an addition and a
-/// compaction can run concurrently.
+/// directory, read them back, and replace the manifest atomically. Only then does the log report
+/// success and delete obsolete files. An edit of the manifest names only the segments to add and
+/// remove, so an addition and a compaction can run concurrently.
 ///
-/// Recovery first stores the loaded manifest again, because a process may have crashed between its
-/// write and its sync. It then deletes unlisted segments. A listed segment that is missing or too
-/// short is [KeyedLogEffect.Corrupt].
+/// Invariant: a crash at any step leaves either the old or the new set of segments.
+///
+/// Recovery first rewrites the manifest that it loaded, because the previous process may have
+/// crashed before syncing it. Recovery then deletes unlisted segments. A listed segment that is
+/// missing or too short is reported as [KeyedLogEffect.Corrupt].
 @Internal
 public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
-  /// `RESTORING` is the step of recovery that stores the loaded manifest again.
   private enum Stage {
     NEW,
     LOADING,
     LISTING,
-    RESTORING,
+    REWRITING_MANIFEST,
     SYNCING_PARENT,
     OPEN,
     FAILED
@@ -101,11 +99,11 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
           onCompact(planner, logicalNanos, effects);
       case KeyedLogInput.CancelCompaction _ -> cancelled = compaction.job() != null;
       case KeyedLogInput.Passed(long to) -> lowWater = Math.max(lowWater, to);
-      case KeyedLogInput.Replaced(long segment, long bytes) -> manifest.replaced(segment, bytes);
+      case KeyedLogInput.Replaced(long segment, long bytes) -> manifest.addDeadBytes(segment, bytes);
       case KeyedLogInput.Scan _ -> onScan();
       case KeyedLogInput.ScanOn _, KeyedLogInput.Wake _ -> {}
       case KeyedLogInput.Operated(Lane lane, FileResult result) ->
-          onOperated(lane, result, effects);
+          onFileResult(lane, result, effects);
     }
     if (stage == Stage.OPEN) {
       driveAll(nowNanos, input instanceof KeyedLogInput.ScanOn, effects);
@@ -115,11 +113,11 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   // ------------------------------------------------------------------------------------- opening
 
   private void onOpen(LogIdentity identity, Effects<KeyedLogEffect> effects) {
-    Invariant.check(stage == Stage.NEW, "a log is opened once");
+    Invariant.check(stage == Stage.NEW, "the log must be opened only once");
     stage = Stage.LOADING;
     files = new KeyedFiles(identity);
     manifest = new ManifestStore(empty(files));
-    manifest.load(slots(effects));
+    manifest.load(slotHandler(effects));
   }
 
   private void onLoaded(byte[] bytes, Effects<KeyedLogEffect> effects) {
@@ -129,7 +127,7 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
     } else if (!found.log().equals(files.log())) {
       fail("the files belong to another log", effects);
     } else {
-      manifest.loaded(found);
+      manifest.onLoaded(found);
       nextId = found.nextId();
       list(effects);
     }
@@ -158,8 +156,8 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
     } else if (fresh && !garbage.isEmpty()) {
       corrupt(garbage.getFirst(), "the segment exists, but the manifest is missing", effects);
     } else {
-      stage = Stage.RESTORING;
-      manifest.store(nextId, true, slots(effects));
+      stage = Stage.REWRITING_MANIFEST;
+      manifest.store(nextId, true, slotHandler(effects));
     }
   }
 
@@ -178,36 +176,36 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   // ------------------------------------------------------------------------------------ requests
 
   private void onAdd(List<KeyedRecord> records, long through) {
-    Invariant.check(stage == Stage.OPEN && addition.job() == null, "one addition at a time");
+    Invariant.check(stage == Stage.OPEN && addition.job() == null, "the log is not open, or an addition is in progress");
     long lastFlushed = manifest.durable().through();
     Invariant.require(
         through > lastFlushed && records.stream().allMatch(each -> each.sequence() > lastFlushed),
-        "the log has all sequences through " + lastFlushed + ": add only higher ones");
-    SegmentWriter writing = writing(0, CompactionPlan.NOTHING);
-    records.stream().sorted(KeyedRecord::compareInSegment).forEach(writing::add);
-    writing.end();
-    addition.start(writing);
+        "sequences must be above " + lastFlushed + ", the last sequence already added");
+    SegmentWriter writer = newWriter(0, CompactionPlan.NOTHING);
+    records.stream().sorted(KeyedRecord::compareInSegment).forEach(writer::add);
+    writer.end();
+    addition.start(writer);
     addingThrough = through;
   }
 
   private void onCompact(
       CompactionPlanner planner, long logicalNanos, Effects<KeyedLogEffect> effects) {
-    Invariant.check(stage == Stage.OPEN && !compacting(), "one compaction at a time");
+    Invariant.check(stage == Stage.OPEN && !compacting(), "the log is not open, or a compaction is in progress");
     CompactionPlan plan = planner.plan(segments(), logicalNanos);
     if (plan.isNothing()) {
       effects.add(new KeyedLogEffect.NothingToCompact());
       return;
     }
     cancelled = false;
-    SegmentWriter writing = writing(plan.outputLevel(), plan);
+    SegmentWriter writer = newWriter(plan.outputLevel(), plan);
     compaction.start(
         new Compaction(
-            files, plan, manifest.durable().segments(), writing, lowWater, config.patching()));
+            files, plan, manifest.durable().segments(), writer, lowWater, config.patching()));
     effects.add(new KeyedLogEffect.CompactionStarted(plan));
   }
 
   private void onScan() {
-    Invariant.check(stage == Stage.OPEN, "only an open log is scanned");
+    Invariant.check(stage == Stage.OPEN, "cannot scan a log that is not open");
     if (scanPaused) {
       scan.stop();
       scanPaused = false;
@@ -216,7 +214,7 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
     scan.start(new Scan(merge, config.patching()));
   }
 
-  private SegmentWriter writing(int level, CompactionPlan plan) {
+  private SegmentWriter newWriter(int level, CompactionPlan plan) {
     return new SegmentWriter(files, () -> nextId++, level, plan.cuts(), config.segmentBytesMax());
   }
 
@@ -224,7 +222,7 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
 
   /// Passes the result of a file operation to the job that requested it. The lane identifies that
   /// job.
-  private void onOperated(Lane lane, FileResult result, Effects<KeyedLogEffect> effects) {
+  private void onFileResult(Lane lane, FileResult result, Effects<KeyedLogEffect> effects) {
     switch (lane) {
       case MANIFEST -> onManifest(result, effects);
       case ADDITION -> onAddition(addition.onResult(result, effects), effects);
@@ -237,7 +235,7 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
 
   private void onManifest(FileResult result, Effects<KeyedLogEffect> effects) {
     switch (stage) {
-      case LOADING, RESTORING, OPEN -> manifest.onResult(result, slots(effects));
+      case LOADING, REWRITING_MANIFEST, OPEN -> manifest.onResult(result, slotHandler(effects));
       case SYNCING_PARENT, LISTING -> {
         switch (result) {
           case FileResult.Failed(String reason) -> fail(reason, effects);
@@ -254,7 +252,7 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
 
   private void onAddition(FileResult.@Nullable Failed failure, Effects<KeyedLogEffect> effects) {
     if (failure != null) {
-      discardOutputs(Invariant.present(addition.job(), "an addition failed"));
+      discardOutputs(Invariant.present(addition.job(), "no addition is in progress"));
       addition.stop();
       effects.add(new KeyedLogEffect.AddFailed(failure.reason()));
     }
@@ -262,12 +260,12 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
 
   private void onCompaction(FileResult.@Nullable Failed failure, Effects<KeyedLogEffect> effects) {
     if (failure != null) {
-      endCompaction();
+      abortCompaction();
       effects.add(new KeyedLogEffect.CompactionFailed(failure.reason()));
       return;
     }
-    Compaction current = Invariant.present(compaction.job(), "a compaction is in progress");
-    if (!current.merged()) {
+    Compaction current = Invariant.present(compaction.job(), "no compaction is in progress");
+    if (!current.mergeFinished()) {
       effects.add(current.progress());
     }
   }
@@ -283,11 +281,11 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
 
   /// Returns a handler for the effects of the manifest store, which keeps two copies of the
   /// manifest in files called slots.
-  private Effects<SlotPairEffect> slots(Effects<KeyedLogEffect> effects) {
-    return effect -> onSlots(effect, effects);
+  private Effects<SlotPairEffect> slotHandler(Effects<KeyedLogEffect> effects) {
+    return effect -> onSlotEffect(effect, effects);
   }
 
-  private void onSlots(SlotPairEffect effect, Effects<KeyedLogEffect> effects) {
+  private void onSlotEffect(SlotPairEffect effect, Effects<KeyedLogEffect> effects) {
     switch (effect) {
       case SlotPairEffect.ReadSlot(int slot) ->
           submit(new FileOperation.ReadWhole(files.manifest(slot), Manifest.BYTES_MAX), effects);
@@ -313,20 +311,20 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   }
 
   private void onStored(Effects<KeyedLogEffect> effects) {
-    List<ManifestStore.Edit> done = manifest.stored();
-    if (stage == Stage.RESTORING) {
+    List<ManifestStore.Edit> done = manifest.onStored();
+    if (stage == Stage.REWRITING_MANIFEST) {
       stage = Stage.SYNCING_PARENT;
       submit(new FileOperation.SyncParent(), effects);
       return;
     }
     for (ManifestStore.Edit edit : done) {
       edit.removed().forEach(id -> garbage.add(files.segment(id)));
-      if (edit.by() == Lane.ADDITION) {
+      if (edit.lane() == Lane.ADDITION) {
         addition.stop();
         effects.add(new KeyedLogEffect.Added(edit.through()));
       } else {
         Compaction current =
-            Invariant.present(compaction.job(), "the committed compaction is in progress");
+            Invariant.present(compaction.job(), "no compaction is in progress");
         List<SegmentStats> outputs = edit.added().stream().map(KeyedSegment::stats).toList();
         compaction.stop();
         // A cancellation after the commit has no effect.
@@ -337,21 +335,21 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   }
 
   private void driveAll(long nowNanos, boolean resumeScan, Effects<KeyedLogEffect> effects) {
-    if (cancelled && !compaction.inFlight() && !manifest.has(Lane.COMPACTION)) {
-      endCompaction();
+    if (cancelled && !compaction.inFlight() && !manifest.hasPendingEdit(Lane.COMPACTION)) {
+      abortCompaction();
       effects.add(new KeyedLogEffect.CompactionCancelled());
     }
-    if (!manifest.has(Lane.ADDITION) && addition.drive(nowNanos, effects)) {
+    if (!manifest.hasPendingEdit(Lane.ADDITION) && addition.drive(nowNanos, effects)) {
       List<KeyedSegment> added =
-          Invariant.present(addition.job(), "an addition is ready").outputs();
+          Invariant.present(addition.job(), "no addition is in progress").outputs();
       manifest.add(new ManifestStore.Edit(Lane.ADDITION, List.of(), added, addingThrough));
     }
-    if (!manifest.has(Lane.COMPACTION) && drive(compaction, nowNanos, effects)) {
-      Compaction ready = Invariant.present(compaction.job(), "a compaction is ready");
-      List<KeyedSegment> outputs = ready.writing().outputs();
+    if (!manifest.hasPendingEdit(Lane.COMPACTION) && drive(compaction, nowNanos, effects)) {
+      Compaction ready = Invariant.present(compaction.job(), "no compaction is in progress");
+      List<KeyedSegment> outputs = ready.writer().outputs();
       manifest.add(new ManifestStore.Edit(Lane.COMPACTION, ready.plan().inputs(), outputs, 0));
     }
-    for (ManifestStore.Edit refused : manifest.store(nextId, false, slots(effects))) {
+    for (ManifestStore.Edit refused : manifest.store(nextId, false, slotHandler(effects))) {
       refuse(refused, effects);
     }
     driveScan(nowNanos, resumeScan, effects);
@@ -361,16 +359,16 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   /// Advances a compaction or scan, and fails it on an exception. These jobs call the user's
   /// `Patching` function. If that function throws, the job has lost the records of a key, and
   /// cannot continue.
-  private boolean drive(JobRunner<?> work, long nowNanos, Effects<KeyedLogEffect> effects) {
+  private boolean drive(JobRunner<?> runner, long nowNanos, Effects<KeyedLogEffect> effects) {
     try {
-      return work.drive(nowNanos, effects);
+      return runner.drive(nowNanos, effects);
     } catch (RuntimeException | Error e) {
-      String why =
+      String reason =
           e instanceof OutOfMemoryError
-              ? "the process ran out of memory; give it more: "
+              ? "the process ran out of memory; increase its heap size: "
               : "the versions of a key cannot be merged: ";
-      var failure = new FileResult.Failed(why + e);
-      if (work.equals(scan)) {
+      var failure = new FileResult.Failed(reason + e);
+      if (runner.equals(scan)) {
         onScan(failure, effects);
       } else {
         onCompaction(failure, effects);
@@ -406,22 +404,22 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
 
   private void refuse(ManifestStore.Edit edit, Effects<KeyedLogEffect> effects) {
     var failure = new FileResult.Failed("too many segments for one manifest; compact some first");
-    if (edit.by() == Lane.ADDITION) {
+    if (edit.lane() == Lane.ADDITION) {
       onAddition(failure, effects);
     } else {
       onCompaction(failure, effects);
     }
   }
 
-  private void endCompaction() {
-    discardOutputs(Invariant.present(compaction.job(), "a compaction ends").writing());
+  private void abortCompaction() {
+    discardOutputs(Invariant.present(compaction.job(), "no compaction is in progress").writer());
     compaction.stop();
     cancelled = false;
   }
 
   /// Schedules the deletion of an abandoned job's output files.
-  private void discardOutputs(SegmentWriter writing) {
-    garbage.addAll(writing.createdFiles());
+  private void discardOutputs(SegmentWriter writer) {
+    garbage.addAll(writer.createdFiles());
   }
 
   private static Manifest empty(KeyedFiles files) {

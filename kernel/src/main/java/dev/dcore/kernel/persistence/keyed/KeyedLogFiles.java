@@ -56,7 +56,7 @@ public final class KeyedLogFiles {
         input,
         effect -> {
           if (effect instanceof KeyedLogEffect.Operate(Lane lane, FileOperation operation)) {
-            operate(lane, operation);
+            submit(lane, operation);
           } else {
             otherEffects.add(effect);
           }
@@ -70,14 +70,14 @@ public final class KeyedLogFiles {
 
   public void onDisk(long nowNanos, DiskEvent event) {
     Request request =
-        Invariant.present(inFlight.remove(event.ticket()), "a completion of an unknown operation");
+        Invariant.present(inFlight.remove(event.ticket()), "the completed operation is unknown");
     FileResult result =
         switch (event) {
           case DiskEvent.Read(long _, byte[] bytes) -> new FileResult.Bytes(bytes);
           case DiskEvent.Filled(long _, int count) ->
               new FileResult.Bytes(
                   Arrays.copyOf(
-                      Invariant.present(request.into(), "a read has a buffer").array(), count));
+                      Invariant.present(request.into(), "the read has no buffer").array(), count));
           case DiskEvent.Listed(long _, var files) -> new FileResult.Listed(files);
           case DiskEvent.Done _ -> new FileResult.Done();
           case DiskEvent.Failed failed -> new FileResult.Failed(failed.reason());
@@ -85,7 +85,7 @@ public final class KeyedLogFiles {
     step(nowNanos, new KeyedLogInput.Operated(request.lane(), result));
   }
 
-  private void operate(Lane lane, FileOperation operation) {
+  private void submit(Lane lane, FileOperation operation) {
     operationCount++;
     long ticket = owner << OWNER_SHIFT | (operationCount & NUMBER_MASK);
     ByteBuffer into =
@@ -93,7 +93,7 @@ public final class KeyedLogFiles {
     inFlight.put(ticket, new Request(lane, into));
     switch (operation) {
       case FileOperation.Read(String file, long offset, int _) ->
-          disk.read(ticket, path(file), offset, Invariant.present(into, "a read has a buffer"));
+          disk.read(ticket, path(file), offset, Invariant.present(into, "the read has no buffer"));
       case FileOperation.ReadWhole(String file, int bytesMax) ->
           disk.read(ticket, path(file), bytesMax);
       case FileOperation.Write(String file, long offset, byte[] content) ->

@@ -38,13 +38,13 @@ public sealed interface KeyedLogInput {
   /// Cancels the compaction in progress, unless its commit has begun.
   record CancelCompaction() implements KeyedLogInput {}
 
-  /// Raises the low-water mark, to report that all readers and replicas have passed this sequence.
-  /// They no longer need the records up to it, or any earlier state. Compactions keep all history
-  /// until the first such input. A value below the current mark is ignored.
+  /// Raises the low-water mark: all readers and replicas have advanced to at least this sequence.
+  /// Compactions may then drop the versions that are needed only to read an earlier state. Until
+  /// the first `Passed` input, they keep all history. A value below the current mark is ignored.
   record Passed(long lowWater) implements KeyedLogInput {}
 
-  /// Adds to a segment's count of superseded bytes, which `DeadRatioPlanner` uses. The count is an
-  /// estimate, and a crash may lose it.
+  /// Reports that newer records have superseded `bytes` more bytes of a segment. `DeadRatioPlanner`
+  /// uses the total to choose what to compact. The total is an estimate, and a crash may lose it.
   record Replaced(long segment, long bytes) implements KeyedLogInput {}
 
   /// Starts scanning a snapshot of all keys, in key order. If an earlier scan is paused waiting for
@@ -57,6 +57,8 @@ public sealed interface KeyedLogInput {
   /// The timer requested by [KeyedLogEffect.WakeAt] has fired.
   record Wake() implements KeyedLogInput {}
 
-  /// The result of a [KeyedLogEffect.Operate].
+  /// Delivers the result of the file operation that a [KeyedLogEffect.Operate] requested.
+  ///
+  /// @param lane the activity that requested the operation, such as a compaction or a scan
   record Operated(Lane lane, FileResult result) implements KeyedLogInput {}
 }

@@ -14,7 +14,7 @@ record KeyedSegment(SegmentStats stats, int checksum) {
 
   /// Returns a copy in which `bytes` more bytes count as superseded ("dead"). The total is capped
   /// at the segment's size.
-  KeyedSegment withDead(long bytes) {
+  KeyedSegment plusDeadBytes(long bytes) {
     SegmentStats s = stats;
     return new KeyedSegment(
         new SegmentStats(

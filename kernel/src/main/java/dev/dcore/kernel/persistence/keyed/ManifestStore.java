@@ -23,17 +23,17 @@ final class ManifestStore {
 
   /// A change to the manifest.
   ///
-  /// @param by the activity ("lane") that made the edit: either the addition of new records, or a
+  /// @param lane the activity that made the edit: either the addition of new records, or a
   ///   compaction
   /// @param through the last log position that the segments now cover. It is ignored if the
   ///   manifest already has a higher one
-  record Edit(Lane by, List<Long> removed, List<KeyedSegment> added, long through) {}
+  record Edit(Lane lane, List<Long> removed, List<KeyedSegment> added, long through) {}
 
   private final SlotPair slots = new SlotPair(MAGIC, Manifest.BYTES_MAX);
-  private final List<Edit> waiting = new ArrayList<>();
+  private final List<Edit> queuedEdits = new ArrayList<>();
 
   /// The edits that are being written.
-  private List<Edit> storing = List.of();
+  private List<Edit> editsInFlight = List.of();
 
   private boolean busy;
   private Manifest durable;
@@ -41,10 +41,10 @@ final class ManifestStore {
   /// The manifest being written. It equals `durable` when no write is in flight.
   private Manifest next;
 
-  /// @param first the manifest of a new log
-  ManifestStore(Manifest first) {
-    this.durable = first;
-    this.next = first;
+  /// @param initial the manifest of a new log
+  ManifestStore(Manifest initial) {
+    this.durable = initial;
+    this.next = initial;
   }
 
   Manifest durable() {
@@ -53,26 +53,26 @@ final class ManifestStore {
 
   /// Adopts the manifest that recovery read from disk. Its file may not have been synced, so it is
   /// known to be durable only after the next write.
-  void loaded(Manifest manifest) {
+  void onLoaded(Manifest manifest) {
     durable = manifest;
     next = manifest;
   }
 
   void add(Edit edit) {
-    waiting.add(edit);
+    queuedEdits.add(edit);
   }
 
   /// Returns whether an edit made by this activity is queued or being written.
-  boolean has(Lane lane) {
-    return waiting.stream().anyMatch(edit -> edit.by() == lane)
-        || storing.stream().anyMatch(edit -> edit.by() == lane);
+  boolean hasPendingEdit(Lane lane) {
+    return queuedEdits.stream().anyMatch(edit -> edit.lane() == lane)
+        || editsInFlight.stream().anyMatch(edit -> edit.lane() == lane);
   }
 
   /// Records that newer records have superseded `bytes` more bytes of a segment. The count is
   /// persisted with the next write.
-  void replaced(long segment, long bytes) {
-    durable = withDead(durable, segment, bytes);
-    next = withDead(next, segment, bytes);
+  void addDeadBytes(long segment, long bytes) {
+    durable = plusDeadBytes(durable, segment, bytes);
+    next = plusDeadBytes(next, segment, bytes);
   }
 
   /// Starts writing a manifest with the queued edits, unless a write is already in flight.
@@ -81,21 +81,21 @@ final class ManifestStore {
   /// @param force whether to write the manifest even if there are no edits
   /// @return the edits that were rejected because the manifest would be too large
   List<Edit> store(long nextId, boolean force, Effects<SlotPairEffect> effects) {
-    if (busy || (waiting.isEmpty() && !force)) {
+    if (busy || (queuedEdits.isEmpty() && !force)) {
       return List.of();
     }
     List<Edit> refused = new ArrayList<>();
     Manifest changed = new Manifest(durable.log(), nextId, durable.through(), durable.segments());
     List<Edit> accepted = new ArrayList<>();
-    for (Edit edit : waiting) {
+    for (Edit edit : queuedEdits) {
       Manifest candidate = apply(changed, edit);
       boolean fits = candidate.bytes() <= Manifest.BYTES_MAX - SlotPair.HEADER_BYTES;
       changed = fits ? candidate : changed;
       (fits ? accepted : refused).add(edit);
     }
-    waiting.clear();
+    queuedEdits.clear();
     if (!accepted.isEmpty() || force) {
-      storing = accepted;
+      editsInFlight = accepted;
       next = changed;
       busy = true;
       slots.step(NO_TIME, new SlotPairInput.Store(changed.encode()), effects);
@@ -114,7 +114,7 @@ final class ManifestStore {
           case FileResult.Bytes(byte[] bytes) -> new SlotPairInput.ReadDone(bytes);
           case FileResult.Done _ -> new SlotPairInput.Done();
           case FileResult.Failed(String reason) -> new SlotPairInput.Failed(reason);
-          case FileResult.Listed _ -> throw new IllegalStateException("slots list nothing");
+          case FileResult.Listed _ -> throw new IllegalStateException("unexpected directory listing");
         },
         effects);
   }
@@ -122,12 +122,12 @@ final class ManifestStore {
   /// Called when the write in flight has completed. Makes the new manifest the current one.
   ///
   /// @return the edits that are now durable
-  List<Edit> stored() {
-    Invariant.check(busy, "a store is in flight");
+  List<Edit> onStored() {
+    Invariant.check(busy, "no manifest write is in flight");
     busy = false;
     durable = next;
-    List<Edit> done = storing;
-    storing = List.of();
+    List<Edit> done = editsInFlight;
+    editsInFlight = List.of();
     return done;
   }
 
@@ -136,19 +136,19 @@ final class ManifestStore {
     segments.removeIf(segment -> edit.removed().contains(segment.id()));
     Invariant.check(
         segments.size() == manifest.segments().size() - edit.removed().size(),
-        "an edit removes only listed segments");
+        "the edit removes a segment that is not in the manifest");
     segments.addAll(edit.added());
     long through = Math.max(manifest.through(), edit.through());
     return new Manifest(manifest.log(), manifest.nextId(), through, segments);
   }
 
-  private static Manifest withDead(Manifest manifest, long segment, long bytes) {
+  private static Manifest plusDeadBytes(Manifest manifest, long segment, long bytes) {
     return new Manifest(
         manifest.log(),
         manifest.nextId(),
         manifest.through(),
         manifest.segments().stream()
-            .map(each -> each.id() == segment ? each.withDead(bytes) : each)
+            .map(each -> each.id() == segment ? each.plusDeadBytes(bytes) : each)
             .toList());
   }
 }

@@ -34,9 +34,9 @@ final class SegmentDecoder {
     return offset + pending.length;
   }
 
-  /// Returns how many bytes the caller should read next. This is normally one chunk, but more if
-  /// that would not complete the current record.
-  int wanted() {
+  /// Returns how many bytes the caller should read next. This is normally `CHUNK_BYTES`, but more
+  /// if the rest of the current record is longer than that.
+  int nextReadLength() {
     int missingBytes =
         offset > 0 && pending.length >= SegmentLayout.RECORD_BYTES
             ? SegmentLayout.recordLength(pending, 0) - pending.length
@@ -52,7 +52,7 @@ final class SegmentDecoder {
   /// Decodes the next piece of the file, and passes each complete record to `records`.
   ///
   /// @param piece the bytes that were read at [#position], or an empty array if the file ends there
-  void take(byte[] piece, Consumer<KeyedRecord> records) throws DamagedSegment {
+  void decode(byte[] piece, Consumer<KeyedRecord> records) throws DamagedSegment {
     if (piece.length == 0) {
       throw damaged(position(), "the file is truncated");
     }
@@ -61,7 +61,7 @@ final class SegmentDecoder {
     if (offset == 0 && bytes.length < SegmentLayout.HEADER_BYTES) {
       return;
     }
-    int at = offset == 0 ? header(bytes) : 0;
+    int at = offset == 0 ? verifyHeader(bytes) : 0;
     while (bytes.length - at >= SegmentLayout.RECORD_BYTES) {
       int length = SegmentLayout.recordLength(bytes, at);
       if (length < 0 || offset + at + length > segment.stats().bytes()) {
@@ -83,11 +83,11 @@ final class SegmentDecoder {
     checkEnd();
   }
 
-  private int header(byte[] bytes) throws DamagedSegment {
+  private int verifyHeader(byte[] bytes) throws DamagedSegment {
     byte[] expected = SegmentLayout.header(log, segment.id());
     int at = Arrays.mismatch(bytes, 0, expected.length, expected, 0, expected.length);
     if (at >= 0) {
-      throw damaged(at, "not the header of segment " + segment.id() + " of this log");
+      throw damaged(at, "the header does not match segment " + segment.id() + " of this log");
     }
     checksum = SegmentLayout.headerChecksum(expected);
     return expected.length;
@@ -99,7 +99,7 @@ final class SegmentDecoder {
       throw damaged(offset, "a record is truncated");
     }
     if (complete() && checksum != segment.checksum()) {
-      throw damaged(end, "not the segment that the manifest names");
+      throw damaged(end, "the segment's checksum does not match the manifest");
     }
   }
 

@@ -13,7 +13,7 @@ final class SegmentEncoder {
   private final long id;
   private final int level;
   private byte[] chunk;
-  private int filled;
+  private int bufferedBytes;
 
   /// The checksum of the last record, or initially of the header. It is an input to the next
   /// record's checksum.
@@ -34,7 +34,7 @@ final class SegmentEncoder {
     this.level = level;
     this.chunk = SegmentLayout.header(log, id);
     this.checksum = SegmentLayout.headerChecksum(chunk);
-    this.filled = chunk.length;
+    this.bufferedBytes = chunk.length;
     this.bytes = chunk.length;
   }
 
@@ -48,8 +48,8 @@ final class SegmentEncoder {
   }
 
   /// Returns the number of buffered bytes, which the next [#takeChunk] will return.
-  int filled() {
-    return filled;
+  int bufferedBytes() {
+    return bufferedBytes;
   }
 
   @Nullable Key lastKey() {
@@ -59,13 +59,13 @@ final class SegmentEncoder {
   void add(KeyedRecord record) {
     Invariant.check(
         last == null || KeyedRecord.compareInSegment(last, record) < 0,
-        "a segment is in order, each version once");
+        "records must be added in order and without duplicates");
     int length = SegmentLayout.bytes(record);
-    if (filled + length > chunk.length) {
-      chunk = Arrays.copyOf(chunk, Math.max(filled + length, 2 * chunk.length));
+    if (bufferedBytes + length > chunk.length) {
+      chunk = Arrays.copyOf(chunk, Math.max(bufferedBytes + length, 2 * chunk.length));
     }
-    checksum = SegmentLayout.encode(record, checksum, chunk, filled);
-    filled += length;
+    checksum = SegmentLayout.encode(record, checksum, chunk, bufferedBytes);
+    bufferedBytes += length;
     bytes += length;
     records++;
     tombstones += record.kind() == KeyedRecord.Kind.TOMBSTONE ? 1 : 0;
@@ -79,15 +79,15 @@ final class SegmentEncoder {
 
   /// Returns the bytes that were encoded since the last call.
   byte[] takeChunk() {
-    byte[] taken = filled == chunk.length ? chunk : Arrays.copyOf(chunk, filled);
+    byte[] taken = bufferedBytes == chunk.length ? chunk : Arrays.copyOf(chunk, bufferedBytes);
     chunk = new byte[SegmentWriter.CHUNK_BYTES];
-    filled = 0;
+    bufferedBytes = 0;
     return taken;
   }
 
   /// Returns the statistics and final checksum of the completed segment, which must not be empty.
-  KeyedSegment finished() {
-    String invariant = "a segment has records";
+  KeyedSegment finish() {
+    String message = "a segment must not be empty";
     SegmentStats stats =
         new SegmentStats(
             id,
@@ -100,8 +100,8 @@ final class SegmentEncoder {
             maxSequence,
             oldestNanos,
             newestNanos,
-            Invariant.present(first, invariant).key(),
-            Invariant.present(last, invariant).key(),
+            Invariant.present(first, message).key(),
+            Invariant.present(last, message).key(),
             false);
     return new KeyedSegment(stats, checksum);
   }

@@ -18,36 +18,36 @@ final class SegmentMerge {
     final String file;
     final boolean witness;
     final SegmentDecoder decoder;
-    final ArrayDeque<KeyedRecord> ready = new ArrayDeque<>();
+    final ArrayDeque<KeyedRecord> buffered = new ArrayDeque<>();
 
     /// A lower bound of the remaining keys.
-    Key from;
+    Key lowerBound;
 
     Cursor(KeyedFiles files, KeyedSegment segment, boolean witness) {
       this.file = files.segment(segment.id());
       this.witness = witness;
       this.decoder = new SegmentDecoder(files.log(), file, segment);
-      this.from = segment.stats().firstKey();
+      this.lowerBound = segment.stats().firstKey();
     }
 
     boolean finished() {
-      return ready.isEmpty() && decoder.complete();
+      return buffered.isEmpty() && decoder.complete();
     }
 
-    Key from() {
-      KeyedRecord head = ready.peek();
-      return head == null ? from : head.key();
+    Key lowerBound() {
+      KeyedRecord head = buffered.peek();
+      return head == null ? lowerBound : head.key();
     }
 
     /// Returns whether this cursor comes before the other in the merge. For equal keys, a cursor
     /// with an empty buffer comes first, because its unread record may be the newer version.
     boolean before(Cursor other) {
-      int byKey = from().compareTo(other.from());
+      int byKey = lowerBound().compareTo(other.lowerBound());
       if (byKey != 0) {
         return byKey < 0;
       }
-      KeyedRecord mine = ready.peek();
-      KeyedRecord theirs = other.ready.peek();
+      KeyedRecord mine = buffered.peek();
+      KeyedRecord theirs = other.buffered.peek();
       if (mine == null || theirs == null) {
         return mine == null;
       }
@@ -62,7 +62,8 @@ final class SegmentMerge {
 
   private final List<Cursor> cursors = new ArrayList<>();
 
-  /// The cached cursor with the next record; null if it must be found again, or if none is left.
+  /// Caches the cursor that has the next record. Null if the cache is invalid, or if all cursors
+  /// are exhausted.
   private @Nullable Cursor head;
 
   private @Nullable Cursor reading;
@@ -81,19 +82,19 @@ final class SegmentMerge {
   /// read is needed. Pass the result of the read to `onBytes`.
   FileOperation.@Nullable Read next() {
     Cursor first = first();
-    if (first == null || !first.ready.isEmpty()) {
+    if (first == null || !first.buffered.isEmpty()) {
       return null;
     }
     reading = first;
-    return new FileOperation.Read(first.file, first.decoder.position(), first.decoder.wanted());
+    return new FileOperation.Read(first.file, first.decoder.position(), first.decoder.nextReadLength());
   }
 
   void onBytes(byte[] bytes) throws DamagedSegment {
-    Cursor cursor = Invariant.present(reading, "a read is in flight");
+    Cursor cursor = Invariant.present(reading, "no read is in flight");
     reading = null;
     bytesRead += bytes.length;
     head = null;
-    cursor.decoder.take(bytes, cursor.ready::add);
+    cursor.decoder.decode(bytes, cursor.buffered::add);
   }
 
   /// Removes the next record. Call it only when [#next] returns null.
@@ -104,9 +105,9 @@ final class SegmentMerge {
     if (first == null) {
       return null;
     }
-    KeyedRecord record = Invariant.present(first.ready.poll(), "the next record is buffered");
+    KeyedRecord record = Invariant.present(first.buffered.poll(), "the next record has not been read");
     head = null;
-    first.from = record.key();
+    first.lowerBound = record.key();
     if (first.finished()) {
       cursors.remove(first);
     }

@@ -26,7 +26,7 @@ final class SegmentWriter implements Job {
   private final long segmentBytesMax;
   private final ArrayDeque<FileOperation> pendingOperations = new ArrayDeque<>();
   private final List<KeyedSegment> outputs = new ArrayList<>();
-  private @Nullable SegmentEncoder open;
+  private @Nullable SegmentEncoder encoder;
   private boolean ended;
 
   /// The number of outputs that have been read back.
@@ -57,7 +57,7 @@ final class SegmentWriter implements Job {
   List<String> createdFiles() {
     List<String> names = new ArrayList<>();
     outputs.forEach(output -> names.add(files.segment(output.id())));
-    SegmentEncoder current = open;
+    SegmentEncoder current = encoder;
     if (current != null) {
       names.add(files.segment(current.id()));
     }
@@ -65,24 +65,24 @@ final class SegmentWriter implements Job {
   }
 
   void add(KeyedRecord record) {
-    SegmentEncoder current = open;
+    SegmentEncoder current = encoder;
     if (current != null && endsBefore(current, record.key())) {
       close(current);
       current = null;
     }
     if (current == null) {
       current = new SegmentEncoder(files.log(), newId.getAsLong(), level);
-      open = current;
+      encoder = current;
     }
     current.add(record);
-    if (current.filled() >= CHUNK_BYTES) {
+    if (current.bufferedBytes() >= CHUNK_BYTES) {
       writeChunk(current);
     }
   }
 
   /// Finishes the last segment. No record may follow.
   void end() {
-    SegmentEncoder current = open;
+    SegmentEncoder current = encoder;
     if (current != null) {
       close(current);
     }
@@ -102,8 +102,8 @@ final class SegmentWriter implements Job {
 
   @Override
   public void onBytes(byte[] bytes) throws DamagedSegment {
-    SegmentDecoder current = Invariant.present(verifier, "an output is being verified");
-    current.take(bytes, _ -> {});
+    SegmentDecoder current = Invariant.present(verifier, "no output is being verified");
+    current.decode(bytes, _ -> {});
     if (current.complete()) {
       verifier = null;
       verified++;
@@ -117,7 +117,7 @@ final class SegmentWriter implements Job {
       current = new SegmentDecoder(files.log(), files.segment(output.id()), output);
       verifier = current;
     }
-    return new FileOperation.Read(files.segment(output.id()), current.position(), current.wanted());
+    return new FileOperation.Read(files.segment(output.id()), current.position(), current.nextReadLength());
   }
 
   /// Returns whether the current output segment must end before the next key. Level 0 has a single
@@ -134,13 +134,13 @@ final class SegmentWriter implements Job {
   private void close(SegmentEncoder current) {
     writeChunk(current);
     pendingOperations.add(new FileOperation.Sync(files.segment(current.id())));
-    outputs.add(current.finished());
-    open = null;
+    outputs.add(current.finish());
+    encoder = null;
   }
 
   private void writeChunk(SegmentEncoder current) {
-    if (current.filled() > 0) {
-      long offset = current.bytes() - current.filled();
+    if (current.bufferedBytes() > 0) {
+      long offset = current.bytes() - current.bufferedBytes();
       pendingOperations.add(
           new FileOperation.Write(files.segment(current.id()), offset, current.takeChunk()));
     }

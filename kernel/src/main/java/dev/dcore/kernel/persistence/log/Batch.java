@@ -10,8 +10,8 @@ final class Batch {
   private final RecordRuns runs = new RecordRuns();
   private long firstSequence;
 
-  /// @param bytes the backing buffer. It must have room for the largest batch plus the zeroed
-  ///   header that follows it.
+  /// @param bytes the backing buffer. It must have room for the largest batch, plus one header's
+  ///   length of zeros that marks the end of the log.
   Batch(ByteBuffer bytes) {
     this.bytes = bytes;
   }

@@ -8,13 +8,13 @@ package dev.dcore.kernel.persistence.log;
 record BatchDefect(String reason) {
   static final BatchDefect ZEROS = new BatchDefect("there are zeros in place of a batch");
   static final BatchDefect INVALID_HEADER = new BatchDefect("the batch header is invalid");
-  static final BatchDefect MISPLACED = new BatchDefect("the batch belongs elsewhere");
+  static final BatchDefect MISPLACED = new BatchDefect("the batch does not belong at this position");
   static final BatchDefect TOO_LARGE = new BatchDefect("the batch is too large");
   static final BatchDefect BROKEN_CHAIN =
       new BatchDefect("the batch does not follow the previous one");
   static final BatchDefect INVALID_BODY =
       new BatchDefect("the checksum of the records does not match");
-  static final BatchDefect END_OF_FILE = new BatchDefect("the file ends");
+  static final BatchDefect END_OF_FILE = new BatchDefect("the file ends unexpectedly");
   static final BatchDefect INCOMPLETE = new BatchDefect("the file ends within a batch");
 
   static BatchDefect beginsWith(long sequence) {

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// Recovery rules:
 ///
 /// - An intact header's `durableThrough` is valid even if its records are torn.
-/// - The last eight record bytes in each sector are *masked*: XORed with the two checksums, so that
-///   no written sector ends in zeros. The unwritten parts of a new file read as zeros, so a sector
-///   that does end in zeros indicates a torn write ([#bodyIsTorn], [#headerIsTorn]).
+/// - The unwritten parts of a new file read as zeros, so a sector that ends in zeros indicates a
+///   torn write ([#bodyIsTorn], [#headerIsTorn]). Zeros in a payload must not be mistaken for this.
+///   The writer therefore *masks* the last eight record bytes in each sector, by XORing them with
+///   the two checksums.
 /// - If a single flipped bit would explain a checksum mismatch, the batch counts as corrupt, not
 ///   torn.
 /// - In segments of versions 1 and 2, the magic is `DCWB` and nothing is masked.
@@ -113,26 +114,24 @@ record BatchHeader(
   }
 
   /// Returns the ordinal of the next segment if this is a [Seal], and otherwise 0.
-  long next() {
+  long nextOrdinal() {
     return records == 0 && run > 0 ? ordinal + run : 0;
   }
 
   /// Writes zeros where the next header will go. In a recycled file, stale data at that offset
   /// would look like a corrupt batch.
-  static void blank(ByteBuffer to) {
+  static void writeZeros(ByteBuffer to) {
     for (int i = 0; i < BYTES; i += 8) {
       to.putLong(0);
     }
   }
 
   /// Finishes a batch for writing: fills in the header and masks the records, which lie between
-  /// [#BYTES] and the buffer's limit. Despite its name, this method is used for every batch, not
-  /// only for a [Seal].
+  /// [#BYTES] and the buffer's limit.
   ///
   /// @param run the value of the `run` field
   /// @return the header's checksum
-  static int seal(
-      ByteBuffer batch,
+  static int encode(ByteBuffer batch,
       CRC32C crc,
       long log,
       long ordinal,
@@ -165,14 +164,14 @@ record BatchHeader(
   }
 
   /// Returns whether there is a magic number at this position.
-  static boolean mayBeAt(ByteBuffer from, int at) {
+  static boolean hasMagicAt(ByteBuffer from, int at) {
     int magic = from.getInt(at);
     return magic == MAGIC || magic == UNMASKED_MAGIC;
   }
 
-  /// @return null if there is no intact header at this position
+  /// Decodes the header at this position. Returns null if there is no intact header.
   static @Nullable BatchHeader decode(ByteBuffer from, int at, CRC32C crc) {
-    if (!mayBeAt(from, at) || from.getInt(at + CHECKSUM_OFFSET) != checksum(from, at, crc)) {
+    if (!hasMagicAt(from, at) || from.getInt(at + CHECKSUM_OFFSET) != checksum(from, at, crc)) {
       return null;
     }
     int bodyBytes = from.getInt(at + 12);
@@ -212,7 +211,7 @@ record BatchHeader(
     }
     int end = sectorEnd(expected.offset(), 0, SECTOR_BYTES);
     if (end <= BYTES) {
-      return tornBefore(end, from.slice(at, BYTES), expected);
+      return firstSectorIsTorn(end, from.slice(at, BYTES), expected);
     }
     // If the sector ends eight bytes into the first record, those bytes are masked, so zeros there
     // show a torn write.
@@ -225,18 +224,21 @@ record BatchHeader(
   }
 
   /// For a header that spans two sectors, returns whether the end of the first sector was left
-  /// unwritten. Headers are not masked, so trailing zeros may be valid. They show a torn write only
-  /// if other bytes are expected there, or if other bytes would make the checksum match.
-  private static boolean tornBefore(int end, ByteBuffer header, Expected expected) {
-    int kept = end;
-    while (kept > 0 && header.get(kept - 1) == 0) {
-      kept--;
+  /// unwritten. Headers are not masked, so the sector may legitimately end in zeros. The zeros
+  /// prove a torn write only if recovery expects other bytes there, or if replacing them could make
+  /// the checksum match.
+  ///
+  /// @param end the offset in the header at which the first sector ends
+  private static boolean firstSectorIsTorn(int end, ByteBuffer header, Expected expected) {
+    int zerosStart = end;
+    while (zerosStart > 0 && header.get(zerosStart - 1) == 0) {
+      zerosStart--;
     }
-    ByteBuffer known = expected.bytes();
+    ByteBuffer expectedBytes = expected.bytes();
     boolean lacksExpectedBytes = false;
     for (int i = 0; i < BYTES; i++) {
-      if (Expected.covers(i) && known.get(i) != header.get(i)) {
-        if (i < kept || header.get(i) != 0) {
+      if (Expected.covers(i) && expectedBytes.get(i) != header.get(i)) {
+        if (i < zerosStart || header.get(i) != 0) {
           return false;
         }
         lacksExpectedBytes |= i < end;
@@ -245,12 +247,14 @@ record BatchHeader(
     int stored = header.getInt(CHECKSUM_OFFSET);
     int difference = stored ^ checksum(header, 0, new CRC32C());
     ChecksumError error = new ChecksumError(difference, BYTES - COVERED_OFFSET);
-    boolean lacksChecksum = kept < COVERED_OFFSET && (difference & ~trailingZeroBytes(stored)) == 0;
+    // The zeros may instead have replaced the end of the stored checksum, or the end of a field
+    // whose value recovery cannot predict.
+    boolean lacksChecksum = zerosStart < COVERED_OFFSET && (difference & ~trailingZeroBytes(stored)) == 0;
     int possiblyZeroedBits =
         trailingZeroBytes(header.getInt(end - 4)) & possibleBits(header, end - 4, expected);
     boolean lacksField =
         error.isWithin(i -> COVERED_OFFSET + i == end - 4 ? possiblyZeroedBits : 0);
-    return (lacksExpectedBytes || lacksChecksum || lacksField) && !error.isOneFlip();
+    return (lacksExpectedBytes || lacksChecksum || lacksField) && !error.isSingleBitFlip();
   }
 
   /// Returns a mask of the bits that a torn write may have zeroed in the four-byte field at offset
@@ -262,18 +266,19 @@ record BatchHeader(
     int recordsMax = bytesMax / RecordFormat.HEADER_BYTES;
     return switch (at) {
       // These are the offsets of bodyBytes, records, the low half of durableThrough, and run.
-      case 12 -> showsRecords(header, header.getInt(36), recordsMax) ? -1 : 0;
-      case 36 -> showsRecords(header, header.getInt(12), bytesMax) ? bitsUpTo(recordsMax) : 0;
+      case 12 -> provesNonEmpty(header, header.getInt(36), recordsMax) ? -1 : 0;
+      case 36 -> provesNonEmpty(header, header.getInt(12), bytesMax) ? bitsUpTo(recordsMax) : 0;
       case 52 -> bitsUpTo(expected.firstSequence());
       case 60 -> bitsUpTo(StreamTable.STREAMS_MAX);
       default -> 0;
     };
   }
 
-  /// Returns whether `value`, the header's record count or body size, proves that the batch has
-  /// records. Both fields are zero in a mark. The value must be in range, and the header must not
-  /// be a mark in which these fields were corrupted.
-  private static boolean showsRecords(ByteBuffer header, int value, int valueMax) {
+  /// Returns whether the batch certainly has records, judging by `value`, which is either its
+  /// record count or its body size. A positive value is not proof enough, because the batch could
+  /// be a mark whose zero fields were corrupted. To rule that out, this method zeroes those fields
+  /// and checks that the result is not a valid mark.
+  private static boolean provesNonEmpty(ByteBuffer header, int value, int valueMax) {
     ByteBuffer mark = ByteBuffer.allocate(BYTES).put(0, header, 0, BYTES);
     mark.putInt(8, 0).putInt(12, 0).putInt(36, 0);
     return 0 < value && value <= valueMax && decode(mark, 0, new CRC32C()) == null;
@@ -297,13 +302,13 @@ record BatchHeader(
         return true;
       }
     }
-    return !unmasked && lacksLastBytes(from, at);
+    return !unmasked && sectorEndIsTorn(from, at);
   }
 
   /// Returns whether only the last few bytes of a sector were left unwritten. An intact sector may
   /// end in a few zeros by chance. So fewer than eight zeros show a torn write only if other bytes
   /// in their place would make the checksum match.
-  private boolean lacksLastBytes(ByteBuffer from, int at) {
+  private boolean sectorEndIsTorn(ByteBuffer from, int at) {
     CRC32C crc = new CRC32C();
     toggleMask(from, at);
     crc.update(from.slice(at + BYTES, bodyBytes));
@@ -314,7 +319,7 @@ record BatchHeader(
           boolean last = BYTES + i + 4 == sectorEnd(offset, BYTES + i, bytes());
           return last ? trailingZeroBytes(from.getInt(at + BYTES + i)) : 0;
         };
-    return error.isWithin(possiblyZeroedBits) && !error.isOneFlip();
+    return error.isWithin(possiblyZeroedBits) && !error.isSingleBitFlip();
   }
 
   /// Masks unmasked records, and unmasks masked ones.
@@ -341,7 +346,7 @@ record BatchHeader(
   /// @param runs an output parameter that is filled with the streams and positions of the records
   boolean bodyIntact(ByteBuffer from, int at, CRC32C crc, RecordRuns runs) {
     if (run == 0 || records == 0) {
-      return eachIntact(from, at, crc, runs);
+      return allRecordsIntact(from, at, crc, runs);
     }
     if (!bodyChecksumMatches(from, at, crc)) {
       return false;
@@ -352,7 +357,7 @@ record BatchHeader(
   }
 
   /// Like [#bodyIntact], but checks the framing of every record, for callers that decode them all.
-  boolean eachIntact(ByteBuffer from, int at, CRC32C crc, RecordRuns runs) {
+  boolean allRecordsIntact(ByteBuffer from, int at, CRC32C crc, RecordRuns runs) {
     return bodyChecksumMatches(from, at, crc)
         && runs.read(from, at + BYTES, bodyBytes)
         && runs.records() == records;

@@ -16,7 +16,7 @@ record ChecksumError(int difference, int bytes) {
   private static final int POLYNOMIAL = 0x82f63b78;
 
   /// Returns whether one flipped bit, in the message or the stored checksum, explains the mismatch.
-  boolean isOneFlip() {
+  boolean isSingleBitFlip() {
     int change = difference;
     for (int at = bytes; at > 0 && Integer.bitCount(change) != 1; at--) {
       change = oneByteEarlier(change);
@@ -40,6 +40,7 @@ record ChecksumError(int difference, int bytes) {
     return false;
   }
 
+  /// Runs the CRC backwards by one byte.
   private static int oneByteEarlier(int change) {
     int earlier = change;
     for (int bit = 0; bit < Byte.SIZE; bit++) {

@@ -6,10 +6,11 @@ package dev.dcore.kernel.persistence.log;
 ///
 /// A typical writer appends its next record as soon as the previous one is acknowledged, which is
 /// just after a sync. Without a delay, the next sync would already have started. The writers would
-/// split into two groups that use alternate syncs, which doubles their latency. So the next batch
-/// waits for as many records as were acknowledged or queued at the last sync. If that number is
-/// large, the batch waits for only half as many, so that one half is synced while the other
-/// accumulates.
+/// split into two groups that use alternate syncs, which doubles their latency.
+///
+/// To avoid this, the next batch waits for one record from each writer. The number of writers is
+/// estimated after each sync, as the records just acknowledged plus the records already queued. If
+/// there are many writers, the batch waits for only half of them.
 ///
 /// A delay never exceeds half the duration of the last sync. If a delay fails to collect enough
 /// records, delays are suspended for a while.

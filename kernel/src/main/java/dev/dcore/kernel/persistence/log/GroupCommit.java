@@ -30,7 +30,7 @@ final class GroupCommit {
 
   private final LogConfig config;
   private final Operations operations;
-  private final IntFunction<ByteBuffer> memory;
+  private final IntFunction<ByteBuffer> allocator;
   private final ZeroFill zeroFill;
   private final CRC32C crc = new CRC32C();
   private final CommitDelay delay = new CommitDelay();
@@ -65,8 +65,9 @@ final class GroupCommit {
 
   private boolean syncing;
 
-  /// The number of operations in flight that the next acknowledgement must wait for: the sync, any
-  /// write that zero-fills the file and, after a rotation, the write and sync of the [Seal].
+  /// The number of disk operations that must complete before `synced` can advance. Besides the sync
+  /// itself, this counts any write that zero-fills the file. After a rotation, it also counts the
+  /// write and sync of the [Seal].
   private int syncOperationsPending;
 
   /// The value of `submitted` when the current sync was submitted.
@@ -79,7 +80,7 @@ final class GroupCommit {
   /// of a header. It never exceeds `synced`.
   private long marked;
 
-  /// When the first write since the start of the last sync was submitted.
+  /// The submission time of the oldest write that no sync covers yet.
   private long firstUnsyncedNanos;
 
   private long lastWriteNanos;
@@ -92,26 +93,26 @@ final class GroupCommit {
   private long syncs;
 
   GroupCommit(
-      LogConfig config, Operations operations, IntFunction<ByteBuffer> memory, ZeroFill zeroFill) {
+      LogConfig config, Operations operations, IntFunction<ByteBuffer> allocator, ZeroFill zeroFill) {
     this.zeroFill = zeroFill;
     this.config = config;
     this.operations = operations;
-    this.memory = memory;
+    this.allocator = allocator;
   }
 
   /// Directs later batches to this segment, and seals the previous one.
   ///
   /// @param durable the log's last sequence, which must be synced
-  void continueIn(Segment segment, long durable) {
-    Invariant.check(quiescent(), "all records are synced before a new segment begins");
+  void switchTo(Segment segment, long durable) {
+    Invariant.check(quiescent(), "all records must be synced before a new segment begins");
     if (tail == null) {
       nextSequence = durable + 1;
       submitted = durable;
       written = durable;
       synced = durable;
     } else {
-      await(Seal.of(tail, segment.ordinal(), memory));
-      await(new DiskOperation.Sync(tail.file()));
+      submitForSync(Seal.of(tail, segment.ordinal(), allocator));
+      submitForSync(new DiskOperation.Sync(tail.file()));
     }
     tail = segment;
     marked = segment.header().durableThrough();
@@ -140,7 +141,7 @@ final class GroupCommit {
   }
 
   /// Returns the last submitted sequence. Later records go into other batches.
-  long sealed() {
+  long submitted() {
     return submitted;
   }
 
@@ -173,18 +174,18 @@ final class GroupCommit {
 
   private Batch acquireBuffer(int length) {
     if (!fitsRegularBuffer(length)) {
-      Invariant.check(largeFree, "one large record at a time");
+      Invariant.check(largeFree, "the buffer for large records is in use");
       largeFree = false;
       if (large == null) {
-        large = new Batch(memory.apply(config.batchBytesMax() + BatchHeader.BYTES));
+        large = new Batch(allocator.apply(config.batchBytesMax() + BatchHeader.BYTES));
       }
       return large;
     }
     Batch batch = free.poll();
     if (batch == null) {
-      Invariant.check(allocated < BATCHES_MAX, "a batch buffer is available");
+      Invariant.check(allocated < BATCHES_MAX, "no batch buffer is available");
       allocated++;
-      batch = new Batch(memory.apply(config.batchBytes() + BatchHeader.BYTES));
+      batch = new Batch(allocator.apply(config.batchBytes() + BatchHeader.BYTES));
     }
     return batch;
   }
@@ -238,8 +239,7 @@ final class GroupCommit {
     int length = bytes.position();
     bytes.limit(length);
     int checksum =
-        BatchHeader.seal(
-            bytes,
+        BatchHeader.encode(bytes,
             crc,
             segment.header().identity().tag(),
             segment.ordinal(),
@@ -254,7 +254,7 @@ final class GroupCommit {
     segment.add(length, checksum, batch.runs());
     bytes.limit(bytes.capacity());
     if (segment.header().recycled()) {
-      BatchHeader.blank(bytes);
+      BatchHeader.writeZeros(bytes);
     }
     submitted = Math.max(submitted, batch.lastSequence());
     writing.add(batch);
@@ -264,7 +264,7 @@ final class GroupCommit {
     bytes.flip();
     DiskOperation.Write zeros = zeroFill.onBatch(segment, length);
     if (zeros != null) {
-      await(zeros);
+      submitForSync(zeros);
     }
     operations.submit(
         Operations.Part.BATCHES, new DiskOperation.Write(segment.file(), offset, bytes));
@@ -315,11 +315,11 @@ final class GroupCommit {
     syncing = true;
     syncs++;
     syncCovers = submitted;
-    await(new DiskOperation.Sync(tail().file()));
+    submitForSync(new DiskOperation.Sync(tail().file()));
   }
 
-  /// Submits an operation that must complete before `synced` can advance. Does not block.
-  private void await(DiskOperation operation) {
+  /// Submits an operation that must complete before `synced` can advance.
+  private void submitForSync(DiskOperation operation) {
     syncOperationsPending++;
     operations.submit(Operations.Part.SYNC, operation);
   }
@@ -355,6 +355,6 @@ final class GroupCommit {
   }
 
   Segment tail() {
-    return Invariant.present(tail, "the log is open");
+    return Invariant.present(tail, "the log is not open");
   }
 }

@@ -40,9 +40,9 @@ public record Inspection(
   /// @param lastSequence the sequence of the last record, or `firstSequence - 1` if the segment is
   ///   empty
   /// @param usedBytes the offset at which the last batch ends
-  /// @param rewrittenThrough the sequence of the last record that recovery copied into this
-  ///   segment. Recovery copies the records that are not known to be synced. The value is less than
-  ///   `firstSequence` if recovery did not create this segment
+  /// @param rewrittenThrough the sequence of the last copied record, or `firstSequence - 1` if the
+  ///   segment has no copies. After a crash, recovery copies any records that may be unsynced into
+  ///   a new segment
   public record SegmentFacts(
       String file,
       long ordinal,

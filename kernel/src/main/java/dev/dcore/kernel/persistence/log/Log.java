@@ -56,16 +56,16 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   /// A prefix truncation that is not yet durable.
   ///
   /// @param sequence the sequence of the truncation record
-  /// @param start the log's start once that record is synced
+  /// @param start the first sequence that the log will retain once that record is synced
   private record PendingTruncation(long sequence, long start) {}
 
   private final LogConfig config;
-  private final IntFunction<ByteBuffer> memory;
+  private final IntFunction<ByteBuffer> allocator;
   private final Operations operations = new Operations();
   private final ZeroFill zeroFill;
   private final GroupCommit batches;
   private final SegmentPreallocator preallocator;
-  private final boolean ofReplica;
+  private final boolean forReplica;
   private final ArrayDeque<PendingTruncation> truncations = new ArrayDeque<>();
 
   private Stage stage = Stage.NEW;
@@ -103,28 +103,28 @@ public final class Log implements Protocol<LogInput, LogEffect> {
 
   private long wakeAtNanos = Long.MAX_VALUE;
 
-  /// @param memory the allocator for I/O buffers; pass [dev.dcore.kernel.persistence.Disk#buffer]
-  public Log(LogConfig config, IntFunction<ByteBuffer> memory) {
-    this(config, memory, false);
+  /// @param allocator the allocator for I/O buffers; pass [dev.dcore.kernel.persistence.Disk#buffer]
+  public Log(LogConfig config, IntFunction<ByteBuffer> allocator) {
+    this(config, allocator, false);
   }
 
   /// Creates a log. A Raft replica must know whether its log may have lost synced records
-  /// ([#doubtful]), so its log differs in two ways:
+  /// ([#doubtful]), so a replica's log differs in two ways:
   ///
-  /// - Opening a log erases the evidence of such a loss. So an empty or doubtful log first emits
-  ///   [LogEffect.Inspected], and changes nothing until it is opened a second time. In between, the
-  ///   owner can durably record the possible loss.
+  /// - If the log is empty or may have lost records, the first `Open` only emits
+  ///   [LogEffect.Inspected]. Going further would erase the evidence of the loss. The owner can now
+  ///   record the possible loss durably, and then send a second `Open`.
   /// - Segments are never recycled, because in a recycled file a write torn by a power loss can
   ///   look like corruption.
   ///
-  /// @param ofReplica whether the log belongs to a replica
-  public Log(LogConfig config, IntFunction<ByteBuffer> memory, boolean ofReplica) {
+  /// @param forReplica whether the log belongs to a replica
+  public Log(LogConfig config, IntFunction<ByteBuffer> allocator, boolean forReplica) {
     this.config = config;
-    this.memory = memory;
-    this.ofReplica = ofReplica;
-    this.zeroFill = new ZeroFill(config, memory);
-    this.batches = new GroupCommit(config, operations, memory, zeroFill);
-    this.preallocator = new SegmentPreallocator(config, operations, memory, !ofReplica);
+    this.allocator = allocator;
+    this.forReplica = forReplica;
+    this.zeroFill = new ZeroFill(config, allocator);
+    this.batches = new GroupCommit(config, operations, allocator, zeroFill);
+    this.preallocator = new SegmentPreallocator(config, operations, allocator, !forReplica);
   }
 
   /// Returns the sequence that the next appended record gets.
@@ -135,7 +135,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   /// Returns the last sequence whose batch is written or being written. Later records go into other
   /// batches.
   public long sealed() {
-    return batches.sealed();
+    return batches.submitted();
   }
 
   /// Returns the sequence up to which all records are as durable as the sync policy requires.
@@ -236,7 +236,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
 
   private void onOpen(LogIdentity identity, boolean adopt) {
     if (stage == Stage.AWAITING_REOPEN) {
-      rewriteTail(Invariant.present(recovery, "the log is being opened"));
+      rewriteTail(Invariant.present(recovery, "no recovery is in progress"));
       return;
     }
     recover(identity, adopt);
@@ -248,35 +248,35 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   }
 
   private void recover(@Nullable LogIdentity expected, boolean adopt) {
-    Invariant.check(stage == Stage.NEW, "a log is opened once");
+    Invariant.check(stage == Stage.NEW, "the log must be opened only once");
     stage = Stage.RECOVERING;
-    recovery = new LogRecovery(config, operations, memory, expected, adopt, null);
+    recovery = new LogRecovery(config, operations, allocator, expected, adopt, null);
     recovery.begin();
   }
 
   private void onAppend(LogInput.Append append) {
     int stream = append.stream();
-    Invariant.check(stream >= 0 && stream <= 0xffff, "a stream's number has two bytes");
-    Invariant.check(accepts(stream, append.length()), "the log has room for the record");
+    Invariant.check(stream >= 0 && stream <= 0xffff, "stream must be between 0 and 65535");
+    Invariant.check(accepts(stream, append.length()), "the log cannot accept the record");
     long next = streams.last(stream) + 1;
     long index = append.index() == 0 ? next : append.index();
-    boolean begins = !streams.knows(stream) || (streams.empty(stream) && index > next);
-    Invariant.check(index > 0 && (index == next || begins), "indexes have no gaps");
-    streams.data(stream, index);
+    boolean startsStream = !streams.knows(stream) || (streams.empty(stream) && index > next);
+    Invariant.check(index > 0 && (index == next || startsStream), "a stream's indexes must be consecutive");
+    streams.onAppend(stream, index);
     batches.append(
         stream, RecordKind.DATA, index, append.bytes(), append.offset(), append.length());
   }
 
   private void onTruncateSuffix(int stream, long from) {
-    Invariant.check(acceptsTruncation(stream), "the log has room for the record");
+    Invariant.check(acceptsTruncation(stream), "the log cannot accept the record");
     Invariant.check(
-        from >= streams.first(stream), "a suffix truncation begins at a retained index");
+        from >= streams.first(stream), "a suffix truncation must begin at a retained index");
     streams.truncateSuffix(stream, from);
     batches.append(stream, RecordKind.TRUNCATE_SUFFIX, from, new byte[0], 0, 0);
   }
 
   private void onTruncatePrefix(int stream, long through) {
-    Invariant.check(acceptsTruncation(stream), "the log has room for the record");
+    Invariant.check(acceptsTruncation(stream), "the log cannot accept the record");
     streams.truncatePrefix(stream, through);
     long from = start;
     for (Segment segment : segments) {
@@ -291,7 +291,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   }
 
   private void onDisk(long nowNanos, DiskEvent event) {
-    Operations.Part part = operations.ended(event.ticket());
+    Operations.Part part = operations.onCompleted(event.ticket());
     switch (part) {
       case RECOVERY -> onRecovery(nowNanos, event);
       case PREPARATION -> {
@@ -332,7 +332,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   }
 
   private void onRecovery(long nowNanos, DiskEvent event) {
-    LogRecovery recovered = Invariant.present(recovery, "the log is being opened");
+    LogRecovery recovered = Invariant.present(recovery, "no recovery is in progress");
     if (stage == Stage.RECOVERING) {
       recovered.on(event);
       LogEffect failure = recovered.failure();
@@ -343,7 +343,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
       if (failure != null) {
         stop(failure);
       } else if (recovered.ended()
-          && ofReplica
+          && forReplica
           && (recovered.doubtful() || recovered.segments().isEmpty())) {
         stage = Stage.AWAITING_REOPEN;
         operations.emit(new LogEffect.Inspected(recovered.inspection()));
@@ -351,7 +351,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
         rewriteTail(recovered);
       }
     } else if (stage == Stage.REWRITING) {
-      TailRewrite tailRewrite = Invariant.present(rewrite, "the tail is being rewritten");
+      TailRewrite tailRewrite = Invariant.present(rewrite, "no tail rewrite is in progress");
       tailRewrite.on(event);
       if (tailRewrite.ended()) {
         onTailRewritten(nowNanos, recovered, tailRewrite);
@@ -361,7 +361,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
 
   private void rewriteTail(LogRecovery recovered) {
     stage = Stage.REWRITING;
-    rewrite = new TailRewrite(config, operations, memory, recovered);
+    rewrite = new TailRewrite(config, operations, allocator, recovered);
     rewrite.begin();
   }
 
@@ -379,7 +379,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
       stop(new LogEffect.Refused(failure.reason()));
       return;
     }
-    segments = new ArrayList<>(recovered.segments().subList(0, recovered.needed()));
+    segments = new ArrayList<>(recovered.segments().subList(0, recovered.retainedSegmentCount()));
     streams = recovered.streams();
     long last = failure == null ? recovered.last() : recovered.durable();
     start = Math.min(recovered.start(), last + 1);
@@ -388,7 +388,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     if (failure == null) {
       trimLastSegment();
       segments.add(tailRewrite.segment());
-      batches.continueIn(tailRewrite.segment(), last);
+      batches.switchTo(tailRewrite.segment(), last);
       reclaimLeftovers(recovered, tailRewrite.reused());
       prepareNext();
       batches.mark(nowNanos);
@@ -400,7 +400,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
         new LogEffect.Opened(
             new Recovered(
                 recovered.segments().isEmpty(),
-                Invariant.present(recovered.identity(), "a log is opened with its identity"),
+                Invariant.present(recovered.identity(), "the log's identity is unknown"),
                 start,
                 last,
                 failure == null ? last - recovered.durable() : 0,
@@ -412,7 +412,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
 
   /// Frees the unused space of the last recovered segment, which receives no more writes.
   private void trimLastSegment() {
-    if (!segments.isEmpty() && segments.getLast().cut()) {
+    if (!segments.isEmpty() && segments.getLast().shrinkToFit()) {
       Segment last = segments.getLast();
       operations.submit(
           Operations.Part.REMOVAL, new DiskOperation.Truncate(last.file(), last.fileBytes()));
@@ -421,10 +421,10 @@ public final class Log implements Protocol<LogInput, LogEffect> {
 
   /// Recycles or deletes the files that are not part of the recovered log.
   private void reclaimLeftovers(LogRecovery recovered, @Nullable Long reusedOrdinal) {
-    for (long other : recovered.leftovers()) {
-      if (reusedOrdinal == null || other != reusedOrdinal) {
-        String file = Segment.path(config.directory(), other);
-        if (recovered.bytes(other) < config.segmentBytes() || !preallocator.keep(file)) {
+    for (long ordinal : recovered.leftovers()) {
+      if (reusedOrdinal == null || ordinal != reusedOrdinal) {
+        String file = Segment.path(config.directory(), ordinal);
+        if (recovered.bytes(ordinal) < config.segmentBytes() || !preallocator.offerSpare(file)) {
           operations.submit(Operations.Part.REMOVAL, new DiskOperation.Delete(file));
         }
       }
@@ -436,7 +436,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   private void prepareNext() {
     SegmentHeader header = batches.tail().header();
     preallocator.begin(
-        Segment.path(config.directory(), header.ordinal() + 1), header, zeroFill.pays());
+        Segment.path(config.directory(), header.ordinal() + 1), header, zeroFill.worthwhile());
   }
 
   private void onWake(long nowNanos) {
@@ -478,7 +478,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
       batches.drop();
       truncations.clear();
       stage = Stage.READ_ONLY;
-      operations.emit(new LogEffect.Full(batches.sealed(), full.reason()));
+      operations.emit(new LogEffect.Full(batches.submitted(), full.reason()));
     } else if (preallocator.ready()) {
       beginSegment();
     }
@@ -492,11 +492,11 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     headerWritten = false;
     operations.submit(
         Operations.Part.ROTATION,
-        new DiskOperation.Write(preallocator.file(), 0, header.image(memory)));
+        new DiskOperation.Write(preallocator.file(), 0, header.image(allocator)));
   }
 
   private void onHeader() {
-    Segment segment = Invariant.present(nextSegment, "a rotation is in progress");
+    Segment segment = Invariant.present(nextSegment, "no rotation is in progress");
     if (!headerWritten) {
       headerWritten = true;
       operations.submit(Operations.Part.ROTATION, new DiskOperation.Sync(segment.file()));
@@ -505,7 +505,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     nextSegment = null;
     preallocationRetried = false;
     segments.add(segment);
-    batches.continueIn(segment, batches.synced());
+    batches.switchTo(segment, batches.synced());
     zeroFill.onSegment(preallocator.unwritten());
     prepareNext();
     stage = Stage.OPEN;
@@ -519,7 +519,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     }
     while (segments.size() > 1 && segments.get(1).firstSequence() <= start) {
       Segment dead = segments.removeFirst();
-      if (dead.fileBytes() != config.segmentBytes() || !preallocator.keep(dead.file())) {
+      if (dead.fileBytes() != config.segmentBytes() || !preallocator.offerSpare(dead.file())) {
         operations.submit(Operations.Part.REMOVAL, new DiskOperation.Delete(dead.file()));
       }
     }
@@ -564,14 +564,15 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     return true;
   }
 
+  /// Stops the log permanently after a failed write or sync.
   private void poison(String reason) {
     if (stage != Stage.STOPPED) {
       stop(new LogEffect.Poisoned(acknowledged, reason));
     }
   }
 
-  private void stop(LogEffect why) {
+  private void stop(LogEffect failure) {
     stage = Stage.STOPPED;
-    operations.emit(why);
+    operations.emit(failure);
   }
 }

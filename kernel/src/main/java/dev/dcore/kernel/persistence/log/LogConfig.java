@@ -14,9 +14,9 @@ import dev.dcore.kernel.base.Invariant;
 @Api
 public record LogConfig(
     String directory, int segmentBytes, int batchBytes, int recordBytesMax, SyncPolicy policy) {
-  /// The defaults. Segments are sized so that two overheads each stay below one percent: the two
-  /// extra syncs when a new segment begins, and recovery's scan of the unused end of the last
-  /// segment.
+  /// The defaults. The segment size balances two costs: each new segment needs two extra syncs, and
+  /// recovery must scan the unused space of the last segment. At this size, each cost is below one
+  /// percent.
   public static final LogConfig DEFAULT =
       new LogConfig("wal", 64 << 20, 256 << 10, 1 << 20, SyncPolicy.EVERY_APPEND);
 
@@ -29,7 +29,7 @@ public record LogConfig(
     Invariant.require(
         segmentBytes
             >= SegmentHeader.BYTES + batchBytesMax(batchBytes, recordBytesMax) + BatchHeader.BYTES,
-        "segmentBytes must have room for the largest batch and the seal");
+        "segmentBytes must have room for the largest batch and the segment's end marker");
   }
 
   /// Returns a copy that keeps the log's files in another subdirectory.
@@ -44,8 +44,8 @@ public record LogConfig(
   }
 
   /// Returns a copy with another sync policy, which determines when records are acknowledged.
-  public LogConfig withPolicy(SyncPolicy other) {
-    return new LogConfig(directory, segmentBytes, batchBytes, recordBytesMax, other);
+  public LogConfig withPolicy(SyncPolicy newPolicy) {
+    return new LogConfig(directory, segmentBytes, batchBytes, recordBytesMax, newPolicy);
   }
 
   /// Returns the size of the largest possible batch. This can exceed `batchBytes`, because a single
@@ -59,9 +59,8 @@ public record LogConfig(
     return Math.max(batchBytes, BatchHeader.BYTES + RecordFormat.bytes(largest));
   }
 
-  /// Returns the size of the largest possible payload. This can exceed `recordBytesMax`, because
-  /// that limit does not apply to the internal record that the log writes when it discards its
-  /// oldest records.
+  /// Returns the size of the largest possible payload. When the log discards its oldest records, it
+  /// writes an internal record, which may be larger than `recordBytesMax`.
   int payloadBytesMax() {
     return payloadBytesMax(recordBytesMax);
   }

@@ -29,7 +29,7 @@ public final class LogFiles {
   private final Log log;
   private final long owner;
   private final Results results;
-  private final Effects<LogEffect> effects = this::carryOut;
+  private final Effects<LogEffect> effects = this::execute;
   private long stepNanos;
 
   /// @param owner a number below 128 that is unique among the users of this disk
@@ -58,7 +58,7 @@ public final class LogFiles {
     step(nowNanos, new LogInput.Disk(event));
   }
 
-  private void carryOut(LogEffect effect) {
+  private void execute(LogEffect effect) {
     if (effect instanceof LogEffect.Operation(long ticket, var operation)) {
       results.asked(operation);
       operation.carryOut(disk, owner | ticket);

@@ -17,7 +17,7 @@ public record LogIdentity(long high, long low, String cluster) {
   public LogIdentity {
     Invariant.check(
         cluster.getBytes(StandardCharsets.UTF_8).length <= CLUSTER_BYTES_MAX,
-        "a cluster's name has at most " + CLUSTER_BYTES_MAX + " bytes");
+        "the cluster name must have at most " + CLUSTER_BYTES_MAX + " bytes");
   }
 
   /// Returns the 64-bit digest of the id that each batch header carries.

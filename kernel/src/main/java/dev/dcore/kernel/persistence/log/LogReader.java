@@ -34,16 +34,16 @@ public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
 
   private boolean reading;
 
-  /// The segment being read; null if it and `place` must be looked up again.
+  /// The segment being read; null if it and `location` must be looked up again.
   private @Nullable Segment segment;
 
   /// The location of the next batch to read. That batch begins at or before sequence `next`.
-  private Segment.Place place = new Segment.Place(0, 0, 0);
+  private Segment.Location location = new Segment.Location(0, 0, 0);
 
   /// @param from the first sequence to read
   /// @param allocator allocates the disk's buffers
   public LogReader(Log log, long from, IntFunction<ByteBuffer> allocator) {
-    Invariant.check(from > 0, "sequences begin at 1");
+    Invariant.check(from > 0, "from must be at least 1");
     this.log = log;
     this.next = from;
     this.allocator = allocator;
@@ -59,11 +59,11 @@ public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
   public void step(long nowNanos, ReaderInput input, Effects<ReaderEffect> effects) {
     switch (input) {
       case ReaderInput.Next _ -> {
-        Invariant.check(!reading, "one read at a time");
+        Invariant.check(!reading, "a read is already in flight");
         read(effects);
       }
       case ReaderInput.Disk(DiskEvent event) -> {
-        Invariant.check(reading, "a completion without a read");
+        Invariant.check(reading, "no read is in flight");
         reading = false;
         onRead(event, effects);
       }
@@ -77,44 +77,44 @@ public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
       effects.add(new ReaderEffect.Dropped(next));
       return;
     }
-    Segment at = next > log.acknowledged() ? null : log.segment(next);
-    if (at == null) {
+    Segment target = next > log.acknowledged() ? null : log.segment(next);
+    if (target == null) {
       effects.add(new ReaderEffect.AtEnd());
       return;
     }
-    if (at != segment) {
-      segment = at;
-      place = at.place(next);
+    if (target != segment) {
+      segment = target;
+      location = target.locate(next);
     }
     reading = true;
-    int length = (int) Math.min(buffer.capacity(), at.end() - place.offset());
+    int length = (int) Math.min(buffer.capacity(), target.end() - location.offset());
     effects.add(
         new ReaderEffect.Operation(
-            new DiskOperation.Read(at.file(), place.offset(), buffer.slice(0, length))));
+            new DiskOperation.Read(target.file(), location.offset(), buffer.slice(0, length))));
   }
 
   private void onRead(DiskEvent event, Effects<ReaderEffect> effects) {
     switch (event) {
       case DiskEvent.Filled(long _, int bytes) -> onFilled(bytes, effects);
-      case DiskEvent.Failed(long _, String reason, boolean _) -> damaged(reason, effects);
+      case DiskEvent.Failed(long _, String reason, boolean _) -> onDamage(reason, effects);
       case DiskEvent.Done _, DiskEvent.Read _, DiskEvent.Listed _ ->
-          Invariant.check(false, "the reader only reads parts of files");
+          Invariant.check(false, "expected the result of a partial read");
     }
   }
 
   private void onFilled(int bytes, Effects<ReaderEffect> effects) {
-    Segment from = Invariant.present(segment, "a segment is being read");
+    Segment from = Invariant.present(segment, "no segment is being read");
     List<LogRecord> records = new ArrayList<>();
     BatchDefect defect = null;
     int at = 0;
-    while (defect == null && place.sequence() <= log.acknowledged()) {
+    while (defect == null && location.sequence() <= log.acknowledged()) {
       if (bytes - at < BatchHeader.BYTES) {
         break;
       }
       BatchHeader header = BatchHeader.decode(buffer, at, crc);
       if (header == null) {
         defect = BatchDefect.INVALID_HEADER;
-      } else if (!follows(header, from)) {
+      } else if (!isExpectedBatch(header, from)) {
         defect = BatchDefect.MISPLACED;
       } else if (header.bytes() > buffer.capacity()) {
         buffer = allocator.apply(header.bytes());
@@ -126,37 +126,37 @@ public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
         // The batch is acknowledged and fits the buffer, so a short read means that the file was
         // truncated.
         defect = BatchDefect.END_OF_FILE;
-      } else if (!header.eachIntact(buffer, at, crc, runs)) {
+      } else if (!header.allRecordsIntact(buffer, at, crc, runs)) {
         defect = BatchDefect.INVALID_BODY;
       } else if (header.lastSequence() > log.acknowledged()) {
         break;
       } else {
-        take(header, at, records);
+        collectRecords(header, at, records);
         at += header.bytes();
       }
     }
     if (!records.isEmpty()) {
       effects.add(new ReaderEffect.Records(records));
     } else if (defect != null) {
-      damaged(defect.reason(), effects);
-    } else if (at == 0 && bytes < BatchHeader.BYTES && place.sequence() <= log.acknowledged()) {
-      damaged(BatchDefect.END_OF_FILE.reason(), effects);
+      onDamage(defect.reason(), effects);
+    } else if (at == 0 && bytes < BatchHeader.BYTES && location.sequence() <= log.acknowledged()) {
+      onDamage(BatchDefect.END_OF_FILE.reason(), effects);
     } else {
       read(effects);
     }
   }
 
-  private boolean follows(BatchHeader header, Segment from) {
+  private boolean isExpectedBatch(BatchHeader header, Segment from) {
     return header.log() == from.header().identity().tag()
         && header.ordinal() == from.ordinal()
-        && header.offset() == place.offset()
-        && header.firstSequence() == place.sequence()
-        && header.previous() == place.chain();
+        && header.offset() == location.offset()
+        && header.firstSequence() == location.sequence()
+        && header.previous() == location.chain();
   }
 
   /// Adds the records of a verified batch to `records`, skipping those before sequence `next`. Then
   /// advances past the batch.
-  private void take(BatchHeader header, int at, List<LogRecord> records) {
+  private void collectRecords(BatchHeader header, int at, List<LogRecord> records) {
     int record = at + BatchHeader.BYTES;
     for (long sequence = header.firstSequence(); sequence <= header.lastSequence(); sequence++) {
       if (sequence >= next) {
@@ -164,9 +164,9 @@ public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
       }
       record += RecordFormat.bytes(RecordFormat.length(buffer, record));
     }
-    int chain = header.records() > 0 ? header.checksum() : place.chain();
-    place = new Segment.Place(place.offset() + header.bytes(), header.lastSequence() + 1, chain);
-    next = Math.max(next, place.sequence());
+    int chain = header.records() > 0 ? header.checksum() : location.chain();
+    location = new Segment.Location(location.offset() + header.bytes(), header.lastSequence() + 1, chain);
+    next = Math.max(next, location.sequence());
   }
 
   private void add(long sequence, int record, List<LogRecord> records) {
@@ -176,13 +176,13 @@ public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
     }
   }
 
-  private void damaged(String reason, Effects<ReaderEffect> effects) {
-    Segment from = Invariant.present(segment, "a segment is being read");
+  private void onDamage(String reason, Effects<ReaderEffect> effects) {
+    Segment from = Invariant.present(segment, "no segment is being read");
     segment = null;
     if (next < log.start()) {
       read(effects);
     } else {
-      effects.add(new ReaderEffect.Damaged(from.file(), place.offset(), next, reason));
+      effects.add(new ReaderEffect.Damaged(from.file(), location.offset(), next, reason));
     }
   }
 }

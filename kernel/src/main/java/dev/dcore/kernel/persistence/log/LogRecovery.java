@@ -51,9 +51,9 @@ final class LogRecovery {
 
   private final LogConfig config;
   private final Operations operations;
-  private final IntFunction<ByteBuffer> memory;
+  private final IntFunction<ByteBuffer> allocator;
   private final SegmentDirectory directory;
-  private final LogSalvage.@Nullable Finder salvage;
+  private final LogSalvage.@Nullable Collector salvage;
 
   private Stage stage = Stage.HEADERS;
 
@@ -83,15 +83,15 @@ final class LogRecovery {
   LogRecovery(
       LogConfig config,
       Operations operations,
-      IntFunction<ByteBuffer> memory,
+      IntFunction<ByteBuffer> allocator,
       @Nullable LogIdentity expected,
       boolean adopt,
-      LogSalvage.@Nullable Finder salvage) {
+      LogSalvage.@Nullable Collector salvage) {
     this.salvage = salvage;
     this.config = config;
     this.operations = operations;
-    this.memory = memory;
-    this.directory = new SegmentDirectory(config, operations, memory, expected, adopt);
+    this.allocator = allocator;
+    this.directory = new SegmentDirectory(config, operations, allocator, expected, adopt);
   }
 
   void begin() {
@@ -117,9 +117,9 @@ final class LogRecovery {
     return segments;
   }
 
-  /// Returns how many of the [#segments] remain part of the log. That is all of them, except that
-  /// the tip is dropped if none of its records is known to be synced.
-  int needed() {
+  /// Returns how many of the [#segments] remain part of the log. The tip is dropped if none of its
+  /// records is known to be synced. All other segments remain.
+  int retainedSegmentCount() {
     boolean tipNeeded = !segments.isEmpty() && segments.getLast().firstSequence() <= durable;
     return segments.isEmpty() || tipNeeded ? segments.size() : segments.size() - 1;
   }
@@ -153,18 +153,18 @@ final class LogRecovery {
   }
 
   SegmentScan scan() {
-    return Invariant.present(scan, "a recovery that found a log has scanned it");
+    return Invariant.present(scan, "the scan has not started");
   }
 
   /// Returns the length of a segment file.
   long bytes(long ordinal) {
-    return Invariant.present(directory.entries().get(ordinal), "the file was listed").bytes();
+    return Invariant.present(directory.entries().get(ordinal), "the file is not in the directory listing").bytes();
   }
 
   /// Returns the ordinals of all files that are not part of the log, in ascending order.
   List<Long> leftovers() {
     List<Long> others = new ArrayList<>(directory.entries().keySet());
-    segments.subList(0, needed()).forEach(segment -> others.remove(segment.ordinal()));
+    segments.subList(0, retainedSegmentCount()).forEach(segment -> others.remove(segment.ordinal()));
     return others;
   }
 
@@ -199,12 +199,12 @@ final class LogRecovery {
       scan().filled(bytes);
       advanceScan();
     } else {
-      Invariant.check(false, "a recovery only reads");
+      Invariant.check(false, "expected the result of a read");
     }
   }
 
   private NewestSegment search() {
-    return Invariant.present(search, "the search for the tip has begun");
+    return Invariant.present(search, "the search for the tip has not started");
   }
 
   private void onHeaders() {
@@ -217,7 +217,7 @@ final class LogRecovery {
       maxFileBytes = Math.max(maxFileBytes, entry.bytes());
     }
     // The batch size is rounded up to a multiple of 8.
-    scan = new SegmentScan(memory, (maxBatchBytes + 7) & -8, maxFileBytes);
+    scan = new SegmentScan(allocator, (maxBatchBytes + 7) & -8, maxFileBytes);
     search = new NewestSegment(directory, scan());
     stage = Stage.TIP;
     search().begin();
@@ -233,9 +233,9 @@ final class LogRecovery {
     if (tip != null) {
       segments.add(tip);
     }
-    LogEffect why = search().failure();
-    if (why != null && (salvage == null || tip == null)) {
-      fail(why);
+    LogEffect error = search().failure();
+    if (error != null && (salvage == null || tip == null)) {
+      fail(error);
       return;
     }
     stage = Stage.BATCHES;
@@ -269,15 +269,13 @@ final class LogRecovery {
       // corruption has destroyed some of them.
       durable = Math.max(durable, segment.header().rewrittenThrough());
     }
-    scan()
-        .chain(
-            segment,
-            segment.place(segment.firstSequence()),
+    scan().startChain(segment,
+            segment.locate(segment.firstSequence()),
             bytes(segment.ordinal()),
             last,
             salvage == null
                 ? (header, runs, buffer, _) -> onBatch(segment, header, runs, buffer)
-                : salvage.in(segment));
+                : salvage.visitorFor(segment));
     advanceScan();
   }
 
@@ -286,11 +284,11 @@ final class LogRecovery {
     for (int run = 0; run < runs.count(); run++) {
       int stream = runs.stream(run);
       if (runs.is(run, RecordKind.DATA)) {
-        streams.data(stream, runs.first(run), runs.last(run));
+        streams.onAppend(stream, runs.first(run), runs.last(run));
       } else if (runs.is(run, RecordKind.TRUNCATE_SUFFIX)) {
         streams.truncateSuffix(stream, runs.first(run));
       } else if (runs.is(run, RecordKind.TRUNCATE_PREFIX)) {
-        start = Math.max(start, streams.decode(RecordFormat.payload(buffer, runs.place(run))));
+        start = Math.max(start, streams.decode(RecordFormat.payload(buffer, runs.position(run))));
       }
     }
   }
@@ -305,13 +303,13 @@ final class LogRecovery {
     }
     Segment following = segments.get(next);
     if (salvage != null) {
-      salvage.in(segment).skipped(following.firstSequence() - segment.nextSequence());
+      salvage.visitorFor(segment).skipped(following.firstSequence() - segment.nextSequence());
       scanNextSegment();
     } else if (segment.nextSequence() != following.firstSequence()) {
       fail(scan().corrupt());
     } else if (segment.chain() != following.header().chain()) {
-      String why = "it is not the successor of " + segment.file();
-      fail(new LogEffect.Corrupt(following.file(), 0, following.firstSequence(), why));
+      String reason = "it is not the successor of " + segment.file();
+      fail(new LogEffect.Corrupt(following.file(), 0, following.firstSequence(), reason));
     } else {
       scanNextSegment();
     }
@@ -321,7 +319,7 @@ final class LogRecovery {
     if (!segments.isEmpty()) {
       Segment first = segments.getFirst();
       Segment tip = segments.getLast();
-      if (scan().next() > 0) {
+      if (scan().nextOrdinal() > 0) {
         // The tip ends with a seal, so a newer segment has been lost.
         fail(search().missingSuccessor(tip));
         return;
@@ -330,12 +328,12 @@ final class LogRecovery {
         fail(missingPredecessorError(first));
         return;
       }
-      if (last() < durable || scan().cutShort()) {
+      if (last() < durable || scan().fileWasTruncated()) {
         fail(scan().corrupt());
         return;
       }
       if (scan().torn()) {
-        truncated.add(scan().cut());
+        truncated.add(scan().tornTail());
         doubtful = !scan().tornForCertain();
       }
       dropTruncatedSegments();
@@ -347,48 +345,51 @@ final class LogRecovery {
   /// Reports what earlier, interrupted recoveries left behind. Each recovery copies the log's tail
   /// to a new segment, so an interrupted one leaves an incomplete copy.
   ///
-  /// The result becomes doubtful if such a copy might be corrupt rather than torn. It also becomes
-  /// doubtful if records that an earlier recovery read are now missing, because there is no way to
-  /// tell whether they were never synced or were corrupted.
+  /// Sets `doubtful` in two cases:
+  ///
+  /// - An incomplete copy might be corrupt rather than torn.
+  /// - Records that an earlier recovery could read are now missing. They may never have been
+  ///   synced, but they may also have been synced and then corrupted.
   private void reportInterruptedRecoveries() {
     for (NewestSegment.InterruptedRecovery attempt : search().attempts()) {
       if (attempt.torn()) {
-        truncated.add(attempt.cut());
+        truncated.add(attempt.tornTail());
         doubtful |= !attempt.tornForCertain();
       }
     }
     for (NewestSegment.InterruptedRecovery attempt : search().attempts()) {
-      long read = attempt.header().rewrittenThrough();
-      if (truncated.isEmpty() && read > last()) {
-        long lost = attempt.header().rewrites();
-        boolean inTip = !segments.isEmpty() && lost == segments.getLast().ordinal();
-        String why = "an earlier recovery read it through record " + read;
+      long lastRead = attempt.header().rewrittenThrough();
+      if (truncated.isEmpty() && lastRead > last()) {
+        long sourceOrdinal = attempt.header().rewrites();
+        boolean inTip = !segments.isEmpty() && sourceOrdinal == segments.getLast().ordinal();
+        String reason = "an earlier recovery could read this file through record " + lastRead;
         doubtful = true;
         truncated.add(
             new Recovered.Truncated(
-                Segment.path(config.directory(), lost),
+                Segment.path(config.directory(), sourceOrdinal),
                 inTip ? scan().end() : 0,
                 last() + 1,
                 0,
-                why));
+                reason));
       }
     }
   }
 
-  /// Returns the error for a log that lacks a required segment before `first`. If that segment's
-  /// file is gone and the log's tail is also invalid, the error points at the tail. The file was
-  /// then presumably deleted on purpose, and the damaged tail held the truncation record that
-  /// allowed this.
+  /// Returns the error to report when the segment before `first` is needed but unusable or missing.
+  ///
+  /// A missing file may be only a symptom. The log may have deleted it legitimately after a
+  /// truncation, and then lost the truncation record through damage to the tail. So if the file is
+  /// gone and the tail is invalid, the error points at the tail.
   private LogEffect.Corrupt missingPredecessorError(Segment first) {
     long missing = first.header().previous();
     List<NewestSegment.InterruptedRecovery> attempts = search().attempts();
-    NewestSegment.InterruptedRecovery blamed =
-        NewestSegment.InterruptedRecovery.blamed(attempts, last());
+    NewestSegment.InterruptedRecovery suspect =
+        NewestSegment.InterruptedRecovery.findSuspect(attempts, last());
     if (directory.entries().containsKey(missing)) {
       return directory.corrupt(missing, start);
     }
-    if (blamed != null) {
-      return blamed.corrupt();
+    if (suspect != null) {
+      return suspect.corrupt();
     }
     if (scan().torn()) {
       return scan().corrupt();
@@ -419,13 +420,13 @@ final class LogRecovery {
         onSearched();
       }
       case BATCHES -> onScanned();
-      case HEADERS, ENDED -> Invariant.check(false, "a scan in stage " + stage);
+      case HEADERS, ENDED -> Invariant.check(false, "unexpected scan in stage " + stage);
     }
   }
 
-  private void fail(LogEffect why) {
+  private void fail(LogEffect error) {
     stage = Stage.ENDED;
-    failure = why;
+    failure = error;
   }
 
   private void submit(DiskOperation operation) {

@@ -23,14 +23,14 @@ public final class LogSalvage {
   private final LogRecovery recovery;
 
   /// @param identity the log's identity
-  /// @param memory the allocator of buffers for disk operations
+  /// @param allocator the allocator of buffers for disk operations
   public LogSalvage(
-      LogConfig config, LogIdentity identity, IntFunction<ByteBuffer> memory, Finds finds) {
-    this.recovery = new LogRecovery(config, operations, memory, identity, false, new Finder(finds));
+      LogConfig config, LogIdentity identity, IntFunction<ByteBuffer> allocator, Finds listener) {
+    this.recovery = new LogRecovery(config, operations, allocator, identity, false, new Collector(listener));
   }
 
-  /// Returns the first sector of a segment file, modified so that the segment can be the first of a
-  /// log.
+  /// Returns a modified copy of a segment's header, which declares that the log starts at this
+  /// segment. With that header, recovery does not need any earlier segment.
   ///
   /// @param file the file's content, which must begin with an intact header
   public static byte[] asFirstSegment(byte[] file) {
@@ -50,7 +50,7 @@ public final class LogSalvage {
   /// Handles the completion of a disk operation.
   public void on(DiskEvent event, Effects<LogEffect> effects) {
     operations.begin(effects);
-    operations.ended(event.ticket());
+    operations.onCompleted(event.ticket());
     recovery.on(event);
     operations.end();
   }
@@ -59,23 +59,23 @@ public final class LogSalvage {
     return recovery.ended() && operations.idle();
   }
 
-  /// Returns whether the end of the log is certain: no synced record can follow the records that
-  /// were found or reported as lost.
+  /// Returns whether the scan has certainly reached the true end of the log. If so, every synced
+  /// record has been either delivered or reported as lost.
   public boolean endIsKnown() {
     return recovery.failure() == null && !recovery.doubtful();
   }
 
   /// Passes the records of each scanned segment to [Finds], and makes the scan skip corrupt
   /// batches.
-  static final class Finder {
-    private final Finds finds;
+  static final class Collector {
+    private final Finds listener;
 
-    private Finder(Finds finds) {
-      this.finds = finds;
+    private Collector(Finds listener) {
+      this.listener = listener;
     }
 
     /// Returns the visitor for the scan of this segment.
-    SegmentScan.Visitor in(Segment segment) {
+    SegmentScan.Visitor visitorFor(Segment segment) {
       return new SegmentScan.Visitor() {
         @Override
         public void batch(BatchHeader header, RecordRuns runs, ByteBuffer buffer, int at) {
@@ -84,7 +84,7 @@ public final class LogSalvage {
           for (int i = 0; i < header.records(); i++) {
             LogRecord found = RecordFormat.decode(buffer, record, header.firstSequence() + i);
             if (found != null) {
-              finds.record(found);
+              listener.record(found);
             }
             record += RecordFormat.bytes(RecordFormat.length(buffer, record));
           }
@@ -99,7 +99,7 @@ public final class LogSalvage {
         public void skipped(long records) {
           if (records > 0) {
             segment.skip(records);
-            finds.lost(records);
+            listener.lost(records);
           }
         }
       };

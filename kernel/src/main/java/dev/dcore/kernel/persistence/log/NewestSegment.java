@@ -8,17 +8,20 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /// The stage of [LogRecovery] that finds the *tip*, the newest valid segment. It examines the files
-/// from newest to oldest, and skips a file only if a crash explains its state. There are two such
-/// cases:
+/// from newest to oldest, and skips two kinds of files that a crash can leave behind:
 ///
-/// - The file has no intact header for its segment number. The segment was never started, so it is
-///   skipped. But if the file contains a batch with that segment number, the header must have been
-///   written and then damaged, so the file is corrupt.
-/// - The file is an incomplete copy. Recovery copies unsynced records into a new segment
-///   ([TailRewrite]), which is valid once the copy is complete. If an earlier recovery was
-///   interrupted ([InterruptedRecovery]), its copy is skipped, because the source segment still has
-///   the records. But if a [Seal] or a later batch header shows that the copy was once complete,
-///   the file is corrupt.
+/// - A segment that was never started. Its file has no intact header with its segment number.
+/// - An incomplete copy. Recovery copies unsynced records into a new segment ([TailRewrite]), and
+///   may crash while doing so ([InterruptedRecovery]). The source segment then still has the
+///   records.
+///
+/// Corruption can make a valid segment look like either kind, so each such file is scanned first.
+/// It is reported as corrupt in these cases:
+///
+/// - It has no header, but contains a batch of records with its segment number. Batches are written
+///   only after the header is durable.
+/// - It is an incomplete copy, but a [Seal] (an end marker that names the next segment) or a later
+///   batch header shows that the copy was once complete.
 final class NewestSegment {
   private final SegmentDirectory directory;
   private final SegmentScan scan;
@@ -44,7 +47,7 @@ final class NewestSegment {
   }
 
   void begin() {
-    next(directory.entries());
+    examineNewest(directory.entries());
   }
 
   /// Returns false while the search waits for a scan.
@@ -70,19 +73,18 @@ final class NewestSegment {
 
   /// Starts examining the newest of the remaining files.
   ///
-  /// @param rest the files that have not been examined yet, by segment number
-  private void next(NavigableMap<Long, Entry> rest) {
+  /// @param remaining the files that have not been examined yet, by segment number
+  private void examineNewest(NavigableMap<Long, Entry> remaining) {
     tip = null;
-    if (rest.isEmpty()) {
+    if (remaining.isEmpty()) {
       onNoTip();
       return;
     }
-    Entry entry = rest.lastEntry().getValue();
+    Entry entry = remaining.lastEntry().getValue();
     candidate = entry;
     if (!entry.started()) {
       LogIdentity logIdentity = directory.identity();
-      scan.search(
-          entry.path(),
+      scan.startSearch(entry.path(),
           entry.bytes(),
           logIdentity == null ? 0 : logIdentity.tag(),
           directory.anyIdentity(),
@@ -97,9 +99,8 @@ final class NewestSegment {
       ended = true;
       return;
     }
-    scan.chain(
-        segment,
-        segment.place(header.firstSequence()),
+    scan.startChain(segment,
+        segment.locate(header.firstSequence()),
         entry.bytes(),
         header.rewrittenThrough(),
         SegmentScan.Visitor.NONE);
@@ -111,34 +112,34 @@ final class NewestSegment {
     ended = true;
     if (!attempts.isEmpty()) {
       failure = attempts.getFirst().corrupt();
-    } else if (directory.lost() > 0) {
-      failure = directory.corrupt(directory.lost(), 1);
+    } else if (directory.lostOrdinal() > 0) {
+      failure = directory.corrupt(directory.lostOrdinal(), 1);
     }
   }
 
   /// Accepts, skips or rejects the candidate file once its scan has ended.
   void onScanned() {
-    Entry entry = Invariant.present(candidate, "a candidate is being examined");
+    Entry entry = Invariant.present(candidate, "no file is being examined");
     Segment segment = tip;
     if (segment == null) {
       if (scan.headersBeyond() > 0) {
         fail(directory.corrupt(entry.ordinal(), scan.firstBeyond()));
       } else {
-        next(directory.entries().headMap(entry.ordinal(), false));
+        examineNewest(directory.entries().headMap(entry.ordinal(), false));
       }
       return;
     }
     SegmentHeader header = segment.header();
     if (scan.nextSequence() > header.rewrittenThrough()) {
       ended = true;
-    } else if (scan.next() > 0) {
+    } else if (scan.nextOrdinal() > 0) {
       // The scan found a seal, which names a later segment.
       fail(missingSuccessor(segment));
     } else if (scan.durableThroughMax() > header.durableThrough()) {
       fail(scan.corrupt());
     } else {
       onIncompleteCopy(
-          new InterruptedRecovery(header, scan.cut(), scan.torn(), scan.tornForCertain()));
+          new InterruptedRecovery(header, scan.tornTail(), scan.torn(), scan.tornForCertain()));
     }
   }
 
@@ -153,14 +154,14 @@ final class NewestSegment {
       fail(directory.corrupt(source.ordinal(), header.firstSequence()));
     } else {
       attempts.add(attempt);
-      next(directory.entries().headMap(header.ordinal(), false));
+      examineNewest(directory.entries().headMap(header.ordinal(), false));
     }
   }
 
   /// Returns the corruption to report if a segment's [Seal] names a successor that is missing or
   /// unusable.
   LogEffect.Corrupt missingSuccessor(Segment sealed) {
-    long lost = scan.next();
+    long lost = scan.nextOrdinal();
     for (InterruptedRecovery attempt : attempts) {
       if (attempt.header().ordinal() == lost) {
         return attempt.corrupt();
@@ -169,27 +170,28 @@ final class NewestSegment {
     return directory.corrupt(lost, sealed.nextSequence());
   }
 
-  private void fail(LogEffect.Corrupt why) {
+  private void fail(LogEffect.Corrupt corruption) {
     ended = true;
-    failure = why;
+    failure = corruption;
   }
 
   /// An incomplete copy made by [TailRewrite]: the segment has an intact header, but lacks some of
   /// the copied records. Either the recovery that wrote it crashed, or it was corrupted later.
   ///
-  /// @param cut where the segment's valid batches end
+  /// @param tornTail where the segment's valid batches end
   /// @param torn whether any data follows the valid batches
   /// @param tornForCertain whether the first invalid batch is known never to have been written
   ///   completely; see [SegmentScan#tornForCertain]
   record InterruptedRecovery(
-      SegmentHeader header, Recovered.Truncated cut, boolean torn, boolean tornForCertain) {
-    /// Returns the newest interrupted recovery that can explain why the log is incomplete, or null.
+      SegmentHeader header, Recovered.Truncated tornTail, boolean torn, boolean tornForCertain) {
+    /// Returns the newest incomplete copy whose invalid tail may have held the log's missing
+    /// records, or null if there is none.
     ///
-    /// A recovery that read more records than the tip now holds is ruled out. The corruption is
-    /// then in the tip, or in the copy made by a later, completed recovery.
+    /// A copy is ruled out if its source had more records than the tip has now. In that case, the
+    /// damage is in the tip, or in the copy that a later recovery completed.
     ///
     /// @param last the last sequence (record number) that the tip still holds
-    static @Nullable InterruptedRecovery blamed(List<InterruptedRecovery> attempts, long last) {
+    static @Nullable InterruptedRecovery findSuspect(List<InterruptedRecovery> attempts, long last) {
       for (InterruptedRecovery attempt : attempts) {
         if (attempt.torn() && attempt.header().rewrittenThrough() <= last) {
           return attempt;
@@ -199,7 +201,7 @@ final class NewestSegment {
     }
 
     LogEffect.Corrupt corrupt() {
-      return new LogEffect.Corrupt(cut.file(), cut.offset(), cut.sequence(), cut.reason());
+      return new LogEffect.Corrupt(tornTail.file(), tornTail.offset(), tornTail.sequence(), tornTail.reason());
     }
   }
 }

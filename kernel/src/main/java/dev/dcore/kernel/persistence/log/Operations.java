@@ -6,9 +6,10 @@ import dev.dcore.kernel.persistence.DiskOperation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Submits disk operations for the components of a [Log], and adds their effects to the output of
-/// the step that the log is executing. Each operation gets a ticket (request id) that encodes which
-/// component submitted it, so that the completion can be routed back there.
+/// Submits disk operations for the parts of a [Log]. The log is a state machine that does no I/O
+/// itself, so each operation is emitted as an *effect*, an output of the current step. Each
+/// operation gets a ticket (request id) that encodes which part submitted it, so that the
+/// completion can be routed back to that part.
 final class Operations {
   /// The parts of a log that use the disk.
   enum Part {
@@ -39,7 +40,7 @@ final class Operations {
   }
 
   void emit(LogEffect effect) {
-    Invariant.present(effects, "effects are emitted only during a step").add(effect);
+    Invariant.present(effects, "cannot emit an effect outside a step").add(effect);
   }
 
   void submit(Part part, DiskOperation operation) {
@@ -51,9 +52,9 @@ final class Operations {
   /// Counts an operation as completed, and returns the part that submitted it.
   ///
   /// @param ticket the operation's ticket; only its lowest bits are used
-  Part ended(long ticket) {
+  Part onCompleted(long ticket) {
     inFlight--;
-    Invariant.check(inFlight >= 0, "an operation ends once");
+    Invariant.check(inFlight >= 0, "more operations completed than were submitted");
     return PARTS.get((int) (ticket & ((1 << PART_BITS) - 1)));
   }
 

@@ -55,23 +55,23 @@ final class RecordRuns {
   }
 
   /// Returns the buffer position of the run's first record.
-  int place(int run) {
+  int position(int run) {
     return positions[run];
   }
 
   /// Adds a record of a batch that is being filled.
-  void add(int stream, RecordKind kind, long index, int place) {
+  void add(int stream, RecordKind kind, long index, int position) {
     records++;
-    begin(stream, kind.code(), index, place);
+    begin(stream, kind.code(), index, position);
     lastIndexes[count - 1] = index;
   }
 
   /// Returns the stream's number plus one if the batch holds only data records of a single stream,
   /// and otherwise 0.
   int soleStream() {
-    boolean one =
+    boolean singleRun =
         count == 1 && is(0, RecordKind.DATA) && lastIndexes[0] - firstIndexes[0] == records - 1;
-    return one ? 1 + streams[0] : 0;
+    return singleRun ? 1 + streams[0] : 0;
   }
 
   /// Replaces the content with a single run, without reading the records.
@@ -79,9 +79,9 @@ final class RecordRuns {
   /// @param soleStream the stream's number plus one, as returned by `soleStream()`
   /// @param index the index of the first record
   /// @param recordCount the number of records, at least 1
-  void setSoleStream(int soleStream, long index, int recordCount, int place) {
+  void setSoleStream(int soleStream, long index, int recordCount, int position) {
     clear();
-    begin(soleStream - 1, RecordKind.DATA.code(), index, place);
+    begin(soleStream - 1, RecordKind.DATA.code(), index, position);
     lastIndexes[0] = index + recordCount - 1;
     records = recordCount;
   }
@@ -93,31 +93,31 @@ final class RecordRuns {
   boolean read(ByteBuffer from, int at, int bytes) {
     clear();
     // The values are only compared, so the native byte order saves a conversion.
-    LongBuffer heads = from.slice(at, bytes).order(ByteOrder.nativeOrder()).asLongBuffer();
-    int end = heads.limit();
+    LongBuffer words = from.slice(at, bytes).order(ByteOrder.nativeOrder()).asLongBuffer();
+    int end = words.limit();
     int next = 0;
     int last = 0;
     int recordWords = 0;
-    long head = 0;
+    long previousWord = 0;
     boolean inDataRun = false;
     while (next < end) {
-      long word = heads.get(next);
-      if (!inDataRun || word != head) {
-        int place = at + 8 * next;
+      long word = words.get(next);
+      if (!inDataRun || word != previousWord) {
+        int position = at + 8 * next;
         int room = 8 * (end - next) - RecordFormat.HEADER_BYTES;
         if (room < 0
-            || RecordFormat.length(from, place) < 0
-            || RecordFormat.length(from, place) > room) {
+            || RecordFormat.length(from, position) < 0
+            || RecordFormat.length(from, position) > room) {
           return false;
         }
         endRun(from, at + 8 * last);
         begin(
-            RecordFormat.stream(from, place),
-            RecordFormat.kind(from, place),
-            RecordFormat.index(from, place),
-            place);
-        recordWords = RecordFormat.bytes(RecordFormat.length(from, place)) / 8;
-        head = word;
+            RecordFormat.stream(from, position),
+            RecordFormat.kind(from, position),
+            RecordFormat.index(from, position),
+            position);
+        recordWords = RecordFormat.bytes(RecordFormat.length(from, position)) / 8;
+        previousWord = word;
         inDataRun = is(count - 1, RecordKind.DATA);
       }
       last = next;
@@ -133,15 +133,15 @@ final class RecordRuns {
 
   /// Records the last index of the current run, if there is a run.
   ///
-  /// @param place the buffer position of the run's last record
-  private void endRun(ByteBuffer from, int place) {
+  /// @param position the buffer position of the run's last record
+  private void endRun(ByteBuffer from, int position) {
     if (count > 0) {
-      lastIndexes[count - 1] = RecordFormat.index(from, place);
+      lastIndexes[count - 1] = RecordFormat.index(from, position);
     }
   }
 
   /// Starts a run, unless the record extends the last one.
-  private void begin(int stream, int kind, long index, int place) {
+  private void begin(int stream, int kind, long index, int position) {
     if (count > 0
         && kind == RecordKind.DATA.code()
         && kinds[count - 1] == kind
@@ -154,7 +154,7 @@ final class RecordRuns {
     streams[count] = stream;
     kinds[count] = kind;
     firstIndexes[count] = index;
-    positions[count] = place;
+    positions[count] = position;
     count++;
   }
 

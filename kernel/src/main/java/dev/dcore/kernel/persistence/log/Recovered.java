@@ -5,13 +5,13 @@ import java.util.List;
 
 /// The result of opening a write-ahead log. A record's *sequence* is its number in the log.
 ///
-/// @param anew whether the log is new, because none existed or nothing was left of the old one
+/// @param anew whether a new log was created, because no existing log was found
 /// @param identity the log's identity
 /// @param firstSequence the sequence of the first record, or `lastSequence + 1` if the log is empty
 /// @param lastSequence the sequence of the last record; all records are durable
 /// @param rewritten the number of records that were rewritten because they may not have been synced
-/// @param truncated the data that was discarded: a torn tail, and any incomplete data that an
-///   interrupted earlier recovery left behind
+/// @param truncated the partly written data that was discarded. It was left by a crash during an
+///   append or during an earlier recovery
 /// @param readOnly the reason why the log is read-only, or an empty string if it accepts appends
 @Api
 public record Recovered(

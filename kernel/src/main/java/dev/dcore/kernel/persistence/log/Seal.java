@@ -23,24 +23,23 @@ final class Seal {
 
   /// Returns the write that seals a segment.
   ///
-  /// @param last the segment to seal; each of its records must be durable in this segment or the
+  /// @param segment the segment to seal; each of its records must be durable in this segment or the
   ///   next
-  /// @param next the number of the next segment
-  static DiskOperation.Write of(Segment last, long next, IntFunction<ByteBuffer> memory) {
-    ByteBuffer bytes = memory.apply(BatchHeader.BYTES);
-    BatchHeader.blank(bytes);
+  /// @param nextOrdinal the number of the next segment
+  static DiskOperation.Write of(Segment segment, long nextOrdinal, IntFunction<ByteBuffer> allocator) {
+    ByteBuffer bytes = allocator.apply(BatchHeader.BYTES);
+    BatchHeader.writeZeros(bytes);
     bytes.flip();
-    BatchHeader.seal(
-        bytes,
+    BatchHeader.encode(bytes,
         new CRC32C(),
-        last.header().identity().tag(),
-        last.ordinal(),
-        Math.toIntExact(last.end()),
+        segment.header().identity().tag(),
+        segment.ordinal(),
+        Math.toIntExact(segment.end()),
         0,
-        last.nextSequence(),
-        last.nextSequence() - 1,
-        last.chain(),
-        Math.toIntExact(next - last.ordinal()));
-    return new DiskOperation.Write(last.file(), last.end(), bytes);
+        segment.nextSequence(),
+        segment.nextSequence() - 1,
+        segment.chain(),
+        Math.toIntExact(nextOrdinal - segment.ordinal()));
+    return new DiskOperation.Write(segment.file(), segment.end(), bytes);
   }
 }

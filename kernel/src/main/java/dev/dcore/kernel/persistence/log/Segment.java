@@ -14,7 +14,7 @@ import java.util.HexFormat;
 final class Segment {
   /// The number of entries in the sparse index. Finding a record reads about 1/64 of the segment at
   /// most.
-  private static final int PLACES = 64;
+  private static final int SPARSE_INDEX_SIZE = 64;
 
   private final SegmentHeader header;
   private final String file;
@@ -23,12 +23,12 @@ final class Segment {
   private long nextSequence;
   private int chain;
 
-  // The sparse index, held in three parallel arrays. Each entry is the `Place` of one batch, and
+  // The sparse index, held in three parallel arrays. Each entry is the location of one batch, and
   // the entries are spaced about evenly through the file.
-  private final long[] placeSequences = new long[PLACES];
-  private final int[] placeOffsets = new int[PLACES];
-  private final int[] placeChains = new int[PLACES];
-  private int placeCount;
+  private final long[] sparseSequences = new long[SPARSE_INDEX_SIZE];
+  private final int[] sparseOffsets = new int[SPARSE_INDEX_SIZE];
+  private final int[] sparseChains = new int[SPARSE_INDEX_SIZE];
+  private int sparseCount;
 
   /// The streams that have data in this segment; `lastIndexes` has the highest index of each.
   private int[] streams = new int[2];
@@ -47,7 +47,7 @@ final class Segment {
   /// A segment's file name is its *ordinal*, or number, in 16 hexadecimal digits, followed by
   /// `.log`. Names therefore sort by ordinal.
   static String path(String directory, long ordinal) {
-    Invariant.check(ordinal > 0, "ordinals begin at 1");
+    Invariant.check(ordinal > 0, "ordinal must be at least 1");
     String name = HexFormat.of().toHexDigits(ordinal) + ".log";
     return directory.isEmpty() ? name : directory + "/" + name;
   }
@@ -75,7 +75,7 @@ final class Segment {
   /// the segment's end marker. No batch may be added afterwards.
   ///
   /// @return whether the length changed, in which case the caller must truncate the file
-  boolean cut() {
+  boolean shrinkToFit() {
     long oldFileBytes = fileBytes;
     fileBytes = Math.min(fileBytes, end + BatchHeader.BYTES);
     return fileBytes < oldFileBytes;
@@ -111,16 +111,16 @@ final class Segment {
 
   /// Records a batch that was written or found at the segment's end.
   void add(int batchBytes, int checksum, RecordRuns runs) {
-    if (placeCount < PLACES
-        && end - SegmentHeader.BYTES >= placeCount * (header.capacity() / PLACES)) {
-      placeSequences[placeCount] = nextSequence;
-      placeOffsets[placeCount] = Math.toIntExact(end);
-      placeChains[placeCount] = chain;
-      placeCount++;
+    if (sparseCount < SPARSE_INDEX_SIZE
+        && end - SegmentHeader.BYTES >= sparseCount * (header.capacity() / SPARSE_INDEX_SIZE)) {
+      sparseSequences[sparseCount] = nextSequence;
+      sparseOffsets[sparseCount] = Math.toIntExact(end);
+      sparseChains[sparseCount] = chain;
+      sparseCount++;
     }
     for (int run = 0; run < runs.count(); run++) {
       if (runs.is(run, RecordKind.DATA)) {
-        index(runs.stream(run), runs.last(run));
+        updateLastIndex(runs.stream(run), runs.last(run));
       }
     }
     end += batchBytes;
@@ -137,20 +137,20 @@ final class Segment {
 
   /// Returns where to start reading in order to find the record with this sequence. This is the
   /// nearest batch in the sparse index that begins at or before the record.
-  Place place(long sequence) {
-    Invariant.check(sequence >= header.firstSequence(), "the sequence belongs to this segment");
-    int found = Arrays.binarySearch(placeSequences, 0, placeCount, sequence);
-    int i = found >= 0 ? firstOf(found) : -found - 2;
+  Location locate(long sequence) {
+    Invariant.check(sequence >= header.firstSequence(), "the sequence precedes this segment");
+    int found = Arrays.binarySearch(sparseSequences, 0, sparseCount, sequence);
+    int i = found >= 0 ? firstDuplicate(found) : -found - 2;
     return i < 0
-        ? new Place(SegmentHeader.BYTES, header.firstSequence(), header.chain())
-        : new Place(placeOffsets[i], placeSequences[i], placeChains[i]);
+        ? new Location(SegmentHeader.BYTES, header.firstSequence(), header.chain())
+        : new Location(sparseOffsets[i], sparseSequences[i], sparseChains[i]);
   }
 
   /// Returns the first index entry with the same sequence as entry `found`. Duplicates occur
   /// because an empty batch has the same sequence as the batch that follows.
-  private int firstOf(int found) {
+  private int firstDuplicate(int found) {
     int i = found;
-    while (i > 0 && placeSequences[i - 1] == placeSequences[i]) {
+    while (i > 0 && sparseSequences[i - 1] == sparseSequences[i]) {
       i--;
     }
     return i;
@@ -167,7 +167,7 @@ final class Segment {
     return true;
   }
 
-  private void index(int stream, long index) {
+  private void updateLastIndex(int stream, long index) {
     for (int i = 0; i < streamCount; i++) {
       if (streams[i] == stream) {
         lastIndexes[i] = Math.max(lastIndexes[i], index);
@@ -187,5 +187,5 @@ final class Segment {
   ///
   /// @param sequence the sequence of its first record
   /// @param chain the checksum of the preceding batch
-  record Place(long offset, long sequence, int chain) {}
+  record Location(long offset, long sequence, int chain) {}
 }

@@ -54,14 +54,14 @@ final class SegmentDirectory {
   SegmentDirectory(
       LogConfig config,
       Operations operations,
-      IntFunction<ByteBuffer> memory,
+      IntFunction<ByteBuffer> allocator,
       @Nullable LogIdentity expected,
       boolean adopt) {
     this.config = config;
     this.operations = operations;
     this.expected = expected;
     this.adopt = adopt;
-    this.headerBytes = memory.apply(SegmentHeader.BYTES);
+    this.headerBytes = allocator.apply(SegmentHeader.BYTES);
   }
 
   void begin() {
@@ -115,22 +115,22 @@ final class SegmentDirectory {
 
   /// Creates a segment from the header of a started file, without reading its records.
   Segment segment(Entry entry) {
-    SegmentHeader header = Invariant.present(entry.header(), "the segment has a header");
+    SegmentHeader header = Invariant.present(entry.header(), "the segment has no header");
     return new Segment(config.directory(), header, entry.bytes());
   }
 
   /// Distinguishes a new log from one that has lost a segment. Returns the ordinal of the lost
   /// segment, or 0 if there is no sign of a loss. Call it only if no segment is started.
   ///
-  /// The evidence is a preallocated file, which can be recognized by its copy of an older segment's
-  /// header. The log preallocates the file that follows its newest segment, so that segment must
-  /// have existed.
-  long lost() {
-    long headless = 0;
+  /// The log preallocates file N + 1 only after it has started segment N. A preallocated file
+  /// therefore proves that a segment has been lost. Such a file is recognized by its header, which
+  /// is a copy of an older segment's.
+  long lostOrdinal() {
+    long withoutHeader = 0;
     long preallocated = 0;
     for (Entry entry : entries.values()) {
       if (entry.header() == null) {
-        headless = entry.ordinal();
+        withoutHeader = entry.ordinal();
       } else {
         preallocated = entry.ordinal();
       }
@@ -138,7 +138,7 @@ final class SegmentDirectory {
     if (preallocated == 0) {
       return 0;
     }
-    return headless > 0 ? headless : preallocated - 1;
+    return withoutHeader > 0 ? withoutHeader : preallocated - 1;
   }
 
   /// Returns the error for a segment that was once started, but whose file or header is now lost.
@@ -146,13 +146,13 @@ final class SegmentDirectory {
   /// @param sequence the sequence number of the first lost record
   LogEffect.Corrupt corrupt(long ordinal, long sequence) {
     Entry entry = entries.get(ordinal);
-    String why = "its header is damaged";
+    String reason = "its header is damaged";
     if (entry == null) {
-      why = "this segment is missing";
+      reason = "this segment is missing";
     } else if (entry.bytes() == 0) {
-      why = "this segment is empty";
+      reason = "this segment is empty";
     }
-    return new LogEffect.Corrupt(Segment.path(config.directory(), ordinal), 0, sequence, why);
+    return new LogEffect.Corrupt(Segment.path(config.directory(), ordinal), 0, sequence, reason);
   }
 
   void on(DiskEvent event) {
@@ -167,7 +167,7 @@ final class SegmentDirectory {
       }
       case DiskEvent.Filled(long _, int bytes) -> onHeader(bytes);
       case DiskEvent.Read _, DiskEvent.Done _, DiskEvent.Failed _ ->
-          Invariant.check(false, "a directory is listed and read");
+          Invariant.check(false, "expected a listing or the result of a read");
     }
   }
 
@@ -185,31 +185,31 @@ final class SegmentDirectory {
   }
 
   private void onHeader(int bytes) {
-    byte[] read = new byte[bytes];
-    headerBytes.get(0, read);
-    SegmentHeader header = SegmentHeader.decode(read);
+    byte[] encoded = new byte[bytes];
+    headerBytes.get(0, encoded);
+    SegmentHeader header = SegmentHeader.decode(encoded);
     long ordinal = ordinal();
     String path = Segment.path(config.directory(), ordinal);
-    if (SegmentHeader.newer(read)) {
-      refused = new LogEffect.Refused(path + " was written by a newer release; use that one");
+    if (SegmentHeader.newer(encoded)) {
+      refused = new LogEffect.Refused(path + " was written by a newer release; open it with that release");
       return;
     }
     entries.put(ordinal, new Entry(ordinal, path, files.get(next).bytes(), header));
     next++;
-    if (header != null && !belongs(header.identity())) {
+    if (header != null && !acceptIdentity(header.identity())) {
       refused =
           new LogEffect.Refused(
               path
                   + ", offset 0: it belongs to the log "
                   + header.identity().text()
                   + ", not to "
-                  + Invariant.present(identity(), "the log's identity is known").text());
+                  + Invariant.present(identity(), "the log's identity is unknown").text());
       return;
     }
     readNext();
   }
 
-  private boolean belongs(LogIdentity found) {
+  private boolean acceptIdentity(LogIdentity found) {
     LogIdentity required = expected;
     if (identity == null
         && (required == null || (adopt && found.cluster().equals(required.cluster())))) {

@@ -77,16 +77,16 @@ record SegmentHeader(
   private static final int RECYCLED = 1;
 
   SegmentHeader {
-    Invariant.check(ordinal > 0 && previous < ordinal, "segments are numbered upwards from 1");
+    Invariant.check(ordinal > 0 && previous < ordinal, "ordinal must be positive and above previous");
     Invariant.check(
-        firstSequence > 0 && start > 0 && start <= firstSequence, "sequences begin at 1");
-    Invariant.check(durableThrough == firstSequence - 1, "all records before a segment are synced");
-    Invariant.check(rewrittenThrough >= firstSequence - 1, "rewrittenThrough >= firstSequence - 1");
+        firstSequence > 0 && start > 0 && start <= firstSequence, "start must be between 1 and firstSequence");
+    Invariant.check(durableThrough == firstSequence - 1, "all records before a segment must be synced");
+    Invariant.check(rewrittenThrough >= firstSequence - 1, "rewrittenThrough must be at least firstSequence - 1");
     Invariant.check(
-        rewrites >= 0 && rewrites < ordinal, "rewritten records come from an older segment");
+        rewrites >= 0 && rewrites < ordinal, "rewritten records must come from an older segment");
     Invariant.check(
         batchBytesMax > 0 && capacity >= BYTES + batchBytesMax,
-        "a segment has room for its largest batch");
+        "a segment must have room for its largest batch");
   }
 
   /// Returns the header of the segment that follows `last`, which must be fully synced.
@@ -112,10 +112,10 @@ record SegmentHeader(
   }
 
   /// Returns the first bytes of the file: the header, and zeros in place of the first batch header.
-  ByteBuffer image(IntFunction<ByteBuffer> memory) {
-    ByteBuffer bytes = memory.apply(BYTES + BatchHeader.BYTES);
+  ByteBuffer image(IntFunction<ByteBuffer> allocator) {
+    ByteBuffer bytes = allocator.apply(BYTES + BatchHeader.BYTES);
     encode(bytes);
-    BatchHeader.blank(bytes);
+    BatchHeader.writeZeros(bytes);
     return bytes.flip();
   }
 
@@ -144,7 +144,7 @@ record SegmentHeader(
     to.put(bytes);
   }
 
-  /// @return null unless the bytes are an intact header of a known version
+  /// Decodes a header. Returns null unless it is intact and has a known version.
   static @Nullable SegmentHeader decode(byte[] bytes) {
     if (!intact(bytes) || version(bytes) < 1 || version(bytes) > VERSION) {
       return null;
@@ -172,7 +172,7 @@ record SegmentHeader(
           buffer.getLong(),
           buffer.getLong(),
           (flags & RECYCLED) != 0);
-    } catch (Invariant.Violation impossible) {
+    } catch (Invariant.Violation invalidFields) {
       return null;
     }
   }
@@ -180,7 +180,7 @@ record SegmentHeader(
   /// Rewrites an intact, encoded header in place so that the log starts at this segment's first
   /// record. Earlier segments are then no longer needed.
   static void startHere(byte[] bytes) {
-    Invariant.check(intact(bytes), "only an intact header is changed");
+    Invariant.check(intact(bytes), "cannot modify a damaged header");
     ByteBuffer header = ByteBuffer.wrap(bytes);
     header.putLong(START_OFFSET, header.getLong(FIRST_SEQUENCE_OFFSET));
     header.putInt(CHECKSUM_OFFSET, checksum(bytes));

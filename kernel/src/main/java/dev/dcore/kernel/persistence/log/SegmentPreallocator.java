@@ -34,14 +34,14 @@ final class SegmentPreallocator {
     RESERVING,
     WRITING_HEADER,
     SYNCING,
-    SYNCING_NAME,
+    SYNCING_DIRECTORY,
     READY,
     FULL
   }
 
   private final LogConfig config;
   private final Operations operations;
-  private final IntFunction<ByteBuffer> memory;
+  private final IntFunction<ByteBuffer> allocator;
   private final boolean recycles;
   private final ArrayDeque<String> spares = new ArrayDeque<>();
   private Stage stage = Stage.IDLE;
@@ -54,17 +54,17 @@ final class SegmentPreallocator {
 
   /// @param recycles whether obsolete files may be reused
   SegmentPreallocator(
-      LogConfig config, Operations operations, IntFunction<ByteBuffer> memory, boolean recycles) {
+      LogConfig config, Operations operations, IntFunction<ByteBuffer> allocator, boolean recycles) {
     this.recycles = recycles;
     this.config = config;
     this.operations = operations;
-    this.memory = memory;
+    this.allocator = allocator;
   }
 
   /// Offers an obsolete file of full segment length for recycling.
   ///
   /// @return false if the caller must delete the file
-  boolean keep(String spare) {
+  boolean offerSpare(String spare) {
     if (!recycles || spares.size() >= SPARES_MAX) {
       return false;
     }
@@ -94,8 +94,8 @@ final class SegmentPreallocator {
 
   /// Tries again after the disk was full.
   void retry() {
-    Invariant.check(stage == Stage.FULL, "only an allocation on a full disk is retried");
-    begin(file(), Invariant.present(activeHeader, "preallocation has begun"), zeroFills);
+    Invariant.check(stage == Stage.FULL, "can retry only after the disk was full");
+    begin(file(), Invariant.present(activeHeader, "preallocation has not started"), zeroFills);
   }
 
   boolean ready() {
@@ -108,7 +108,7 @@ final class SegmentPreallocator {
   }
 
   String file() {
-    return Invariant.present(file, "preallocation has begun");
+    return Invariant.present(file, "preallocation has not started");
   }
 
   boolean recycled() {
@@ -135,12 +135,12 @@ final class SegmentPreallocator {
       return null;
     }
     switch (stage) {
-      case RENAMING -> syncName();
+      case RENAMING -> syncDirectory();
       case RESERVING -> {
         if (reserved <= PIECE_BYTES) {
           stage = Stage.WRITING_HEADER;
-          SegmentHeader header = Invariant.present(activeHeader, "preallocation has begun");
-          submit(new DiskOperation.Write(file(), 0, header.image(memory)));
+          SegmentHeader header = Invariant.present(activeHeader, "preallocation has not started");
+          submit(new DiskOperation.Write(file(), 0, header.image(allocator)));
         } else {
           sync();
         }
@@ -150,11 +150,11 @@ final class SegmentPreallocator {
         if (reserved < config.segmentBytes()) {
           reserve();
         } else {
-          syncName();
+          syncDirectory();
         }
       }
-      case SYNCING_NAME -> stage = Stage.READY;
-      case IDLE, READY, FULL -> Invariant.check(false, "a completion in stage " + stage);
+      case SYNCING_DIRECTORY -> stage = Stage.READY;
+      case IDLE, READY, FULL -> Invariant.check(false, "unexpected disk event in stage " + stage);
     }
     return null;
   }
@@ -175,8 +175,8 @@ final class SegmentPreallocator {
     submit(new DiskOperation.Sync(file()));
   }
 
-  private void syncName() {
-    stage = Stage.SYNCING_NAME;
+  private void syncDirectory() {
+    stage = Stage.SYNCING_DIRECTORY;
     submit(new DiskOperation.SyncDirectory(config.directory()));
   }
 

@@ -104,22 +104,22 @@ final class SegmentScan {
   private boolean tornForCertain;
 
   private long durableThroughMax;
-  private long next;
+  private long nextOrdinal;
   private int headersBeyond;
   private long firstBeyond;
 
   /// The offset of the last non-zero word that the search saw, or -1.
   private long lastNonZero;
 
-  /// @param memory allocates the disk's buffers
+  /// @param allocator allocates the disk's buffers
   /// @param batchBytesMax the size of the largest possible batch
   /// @param fileBytesMax the length of the largest file, which limits the size of the buffers
-  SegmentScan(IntFunction<ByteBuffer> memory, int batchBytesMax, long fileBytesMax) {
+  SegmentScan(IntFunction<ByteBuffer> allocator, int batchBytesMax, long fileBytesMax) {
     this.batchBytesMax = batchBytesMax;
     this.chunkBytes = Math.clamp(fileBytesMax, SegmentHeader.BYTES, CHUNK_BYTES);
     this.buffers =
         new ByteBuffer[] {
-          memory.apply(batchBytesMax + chunkBytes), memory.apply(batchBytesMax + chunkBytes)
+          allocator.apply(batchBytesMax + chunkBytes), allocator.apply(batchBytesMax + chunkBytes)
         };
   }
 
@@ -132,7 +132,7 @@ final class SegmentScan {
   /// @param bytes the file's length
   /// @param last the last sequence to read, after which the scan ends without a `SEARCH` phase; or
   ///   `Long.MAX_VALUE` to scan the whole file
-  void chain(Segment segment, Segment.Place from, long bytes, long last, Visitor visitor) {
+  void startChain(Segment segment, Segment.Location from, long bytes, long last, Visitor visitor) {
     begin(
         segment.file(), bytes, segment.header().identity().tag(), segment.ordinal(), from.offset());
     mode = Mode.CHAIN;
@@ -150,20 +150,20 @@ final class SegmentScan {
 
   /// Starts a search for batch headers in a file that has no intact segment header.
   ///
-  /// @param any whether to accept batches of any log, because the tag is unknown
-  void search(String name, long bytes, long tag, boolean any, long number) {
-    begin(name, bytes, tag, number, 0);
+  /// @param acceptAnyLog whether to accept batches of any log, because the tag is unknown
+  void startSearch(String name, long bytes, long tag, boolean acceptAnyLog, long segmentOrdinal) {
+    begin(name, bytes, tag, segmentOrdinal, 0);
     visitor = Visitor.NONE;
-    anyLog = any;
+    anyLog = acceptAnyLog;
     mode = Mode.SEARCH;
   }
 
-  private void begin(String name, long bytes, long tag, long number, long from) {
-    Invariant.check(mode == Mode.ENDED, "one scan at a time");
+  private void begin(String name, long bytes, long tag, long segmentOrdinal, long from) {
+    Invariant.check(mode == Mode.ENDED, "a scan is already in progress");
     file = name;
     fileBytes = bytes;
     log = tag;
-    ordinal = number;
+    ordinal = segmentOrdinal;
     readOffset = from;
     chunkOffset = from;
     position = from;
@@ -171,7 +171,7 @@ final class SegmentScan {
     completed = 0;
     carry = 0;
     durableThroughMax = 0;
-    next = 0;
+    nextOrdinal = 0;
     headersBeyond = 0;
     firstBeyond = Long.MAX_VALUE;
     lastNonZero = -1;
@@ -192,11 +192,11 @@ final class SegmentScan {
   }
 
   DiskOperation read() {
-    ByteBuffer area = buffers[submitted & 1];
+    ByteBuffer buffer = buffers[submitted & 1];
     int length = (int) Math.clamp(fileBytes - readOffset, 0L, chunkBytes);
-    area.clear().position(batchBytesMax).limit(batchBytesMax + length);
-    DiskOperation read = new DiskOperation.Read(file(), readOffset, area.slice());
-    area.clear();
+    buffer.clear().position(batchBytesMax).limit(batchBytesMax + length);
+    DiskOperation read = new DiskOperation.Read(file(), readOffset, buffer.slice());
+    buffer.clear();
     readOffset += length;
     submitted++;
     return read;
@@ -205,8 +205,8 @@ final class SegmentScan {
   /// Processes the data of the oldest outstanding read, which has just completed with this many
   /// bytes.
   void filled(int bytes) {
-    Invariant.check(submitted > completed, "a completion without a read");
-    ByteBuffer area = buffers[completed & 1];
+    Invariant.check(submitted > completed, "no read is in flight");
+    ByteBuffer buffer = buffers[completed & 1];
     completed++;
     long before = chunkOffset;
     chunkOffset += chunkBytes;
@@ -219,11 +219,11 @@ final class SegmentScan {
     boolean found;
     do {
       if (mode == Mode.CHAIN) {
-        at = follow(area, at, limit, last);
+        at = followChain(buffer, at, limit, last);
       }
       found = false;
       if (mode == Mode.SEARCH) {
-        at = seek(area, at, limit);
+        at = searchHeaders(buffer, at, limit);
         found = mode == Mode.CHAIN;
       }
     } while (found);
@@ -232,48 +232,47 @@ final class SegmentScan {
     }
     if (mode != Mode.ENDED) {
       carry = limit - at;
-      buffers[completed & 1].put(batchBytesMax - carry, area, at, carry);
+      buffers[completed & 1].put(batchBytesMax - carry, buffer, at, carry);
     }
   }
 
   /// The `CHAIN` phase: verifies batches, and returns the buffer position at which it stopped.
-  private int follow(ByteBuffer area, int from, int limit, boolean last) {
+  private int followChain(ByteBuffer buffer, int from, int limit, boolean last) {
     int at = from;
     while (mode == Mode.CHAIN) {
       if (limit - at < BatchHeader.BYTES) {
         if (last) {
           // The space after the last batch of a full segment is never written.
           boolean full = fileBytes >= capacity;
-          end(full ? null : fileTruncated(), full, full);
+          endChain(full ? null : fileTruncated(), full, full);
         }
         return at;
       }
-      BatchHeader header = BatchHeader.decode(area, at, crc);
-      BatchDefect found = header == null ? defectUnlessBlank(area, at) : defectOf(header);
+      BatchHeader header = BatchHeader.decode(buffer, at, crc);
+      BatchDefect found = header == null ? defectUnlessBlank(buffer, at) : defectOf(header);
       if (header == null || found != null) {
-        end(
-            found,
+        endChain(found,
             header == null && found == null,
-            header == null && BatchHeader.headerIsTorn(area, at, limit, expected()));
+            header == null && BatchHeader.headerIsTorn(buffer, at, limit, expected()));
         return at;
       }
       if (limit - at < header.bytes()) {
         if (last) {
-          end(fileBytes < capacity ? fileTruncated() : BatchDefect.INCOMPLETE, false, false);
+          endChain(fileBytes < capacity ? fileTruncated() : BatchDefect.INCOMPLETE, false, false);
         }
         return at;
       }
-      if (!header.bodyIntact(area, at, crc, runs)) {
-        if (visitor.skipsDamage() && !header.bodyIsTorn(area, at)) {
+      if (!header.bodyIntact(buffer, at, crc, runs)) {
+        if (visitor.skipsDamage() && !header.bodyIsTorn(buffer, at)) {
           visitor.skipped(header.records());
           advancePast(header);
           at += header.bytes();
           continue;
         }
-        end(BatchDefect.INVALID_BODY, false, header.bodyIsTorn(area, at));
+        endChain(BatchDefect.INVALID_BODY, false, header.bodyIsTorn(buffer, at));
         return at;
       }
-      visitor.batch(header, runs, area, at);
+      visitor.batch(header, runs, buffer, at);
       advancePast(header);
       at += header.bytes();
     }
@@ -291,7 +290,7 @@ final class SegmentScan {
 
   private void advancePast(BatchHeader header) {
     durableThroughMax = Math.max(durableThroughMax, header.durableThrough());
-    next = Math.max(next, header.next());
+    nextOrdinal = Math.max(nextOrdinal, header.nextOrdinal());
     position += header.bytes();
     if (header.records() > 0) {
       chain = header.checksum();
@@ -302,9 +301,9 @@ final class SegmentScan {
     }
   }
 
-  private static @Nullable BatchDefect defectUnlessBlank(ByteBuffer area, int at) {
+  private static @Nullable BatchDefect defectUnlessBlank(ByteBuffer buffer, int at) {
     for (int i = 0; i < BatchHeader.BYTES; i += 8) {
-      if (area.getLong(at + i) != 0) {
+      if (buffer.getLong(at + i) != 0) {
         return BatchDefect.INVALID_HEADER;
       }
     }
@@ -340,31 +339,31 @@ final class SegmentScan {
     return (anyLog || header.log() == log) && header.ordinal() == ordinal;
   }
 
-  private void end(@Nullable BatchDefect why, boolean blank, boolean certainlyTorn) {
-    defect = why;
+  private void endChain(@Nullable BatchDefect cause, boolean blank, boolean certainlyTorn) {
+    defect = cause;
     endIsBlank = blank;
     tornForCertain = certainlyTorn;
     mode = Mode.SEARCH;
   }
 
   /// The `SEARCH` phase: looks for headers, and returns the buffer position at which it stopped.
-  private int seek(ByteBuffer area, int from, int limit) {
+  private int searchHeaders(ByteBuffer buffer, int from, int limit) {
     int at = from;
     long offset = chunkOffset - chunkBytes - (batchBytesMax - at);
     while (limit - at >= BatchHeader.BYTES) {
-      long word = area.getLong(at);
+      long word = buffer.getLong(at);
       if (word == 0) {
-        int zeros = zeros(area, at, limit - BatchHeader.BYTES + BatchHeader.ALIGNMENT);
+        int zeros = zeros(buffer, at, limit - BatchHeader.BYTES + BatchHeader.ALIGNMENT);
         at += zeros;
         offset += zeros;
       } else {
         lastNonZero = offset;
-        if (BatchHeader.mayBeAt(area, at)) {
-          BatchHeader header = BatchHeader.decode(area, at, crc);
+        if (BatchHeader.hasMagicAt(buffer, at)) {
+          BatchHeader header = BatchHeader.decode(buffer, at, crc);
           if (header != null && belongsToSegment(header)) {
             durableThroughMax = Math.max(durableThroughMax, header.durableThrough());
-            next = Math.max(next, header.next());
-            if (resumesAt(header, offset)) {
+            nextOrdinal = Math.max(nextOrdinal, header.nextOrdinal());
+            if (tryResumeAt(header, offset)) {
               return at;
             }
             headersBeyond++;
@@ -378,9 +377,10 @@ final class SegmentScan {
     return at;
   }
 
-  /// Resumes the chain at this header, if the visitor skips damage and the batch can follow the
-  /// lost ones.
-  private boolean resumesAt(BatchHeader header, long offset) {
+  /// Resumes the `CHAIN` phase at this header, and returns whether it did. This requires a visitor
+  /// that skips damage, and a header whose offset and sequences are plausible after the damaged
+  /// batches.
+  private boolean tryResumeAt(BatchHeader header, long offset) {
     boolean follows =
         mode == Mode.SEARCH
             && visitor.skipsDamage()
@@ -404,9 +404,9 @@ final class SegmentScan {
 
   /// Counts the zero bytes from a position on, in multiples of the alignment. Most of a tail is
   /// zeros, so this is a bulk comparison.
-  private static int zeros(ByteBuffer area, int at, int limit) {
+  private static int zeros(ByteBuffer buffer, int at, int limit) {
     int length = Math.min(limit - at, ZEROS.capacity()) & -BatchHeader.ALIGNMENT;
-    int different = area.slice(at, length).mismatch(ZEROS.slice(0, length));
+    int different = buffer.slice(at, length).mismatch(ZEROS.slice(0, length));
     return different < 0 ? length : different & -BatchHeader.ALIGNMENT;
   }
 
@@ -424,7 +424,7 @@ final class SegmentScan {
   }
 
   /// Describes the end of the chain as a torn tail.
-  Recovered.Truncated cut() {
+  Recovered.Truncated tornTail() {
     return new Recovered.Truncated(file(), position, nextSequence, bytesBeyond(), reason());
   }
 
@@ -438,7 +438,7 @@ final class SegmentScan {
   }
 
   private String file() {
-    return Invariant.present(file, "a scan has begun");
+    return Invariant.present(file, "no scan has started");
   }
 
   /// Returns whether there is data after the last valid batch, ignoring stale data in a recycled
@@ -449,7 +449,7 @@ final class SegmentScan {
 
   /// Returns whether the file was truncated, possibly losing batches. A crash cannot cause this,
   /// because the file's full length is durable before its header is written.
-  boolean cutShort() {
+  boolean fileWasTruncated() {
     return fileBytes < capacity && !endIsBlank;
   }
 
@@ -467,8 +467,8 @@ final class SegmentScan {
 
   /// Returns the number of the next segment, as recorded in the [Seal] that closes this segment.
   /// Returns 0 if no seal was found.
-  long next() {
-    return next;
+  long nextOrdinal() {
+    return nextOrdinal;
   }
 
   /// Returns the number of intact headers after the chain.

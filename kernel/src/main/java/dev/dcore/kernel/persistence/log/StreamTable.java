@@ -23,8 +23,8 @@ final class StreamTable {
   static final int BYTES_MAX = 8 + STREAMS_MAX * ENTRY_BYTES;
 
   private int[] numbers = new int[4];
-  private long[] firsts = new long[4];
-  private long[] lasts = new long[4];
+  private long[] firstIndexes = new long[4];
+  private long[] lastIndexes = new long[4];
   private int count;
 
   /// The row of the last lookup, which is tried first.
@@ -33,13 +33,13 @@ final class StreamTable {
   /// Returns the first index that is not truncated; 1 for an unknown stream.
   long first(int stream) {
     int row = row(stream);
-    return row < 0 ? 1 : firsts[row];
+    return row < 0 ? 1 : firstIndexes[row];
   }
 
   /// Returns the last index; 0 for an unknown stream.
   long last(int stream) {
     int row = row(stream);
-    return row < 0 ? 0 : lasts[row];
+    return row < 0 ? 0 : lastIndexes[row];
   }
 
   boolean knows(int stream) {
@@ -54,30 +54,30 @@ final class StreamTable {
   /// Returns whether the stream is known and has no live record.
   boolean empty(int stream) {
     int row = row(stream);
-    return row >= 0 && lasts[row] < firsts[row];
+    return row >= 0 && lastIndexes[row] < firstIndexes[row];
   }
 
-  void data(int stream, long index) {
-    data(stream, index, index);
+  void onAppend(int stream, long index) {
+    onAppend(stream, index, index);
   }
 
   /// Notes that data records with the indexes `first` through `last` were appended to the stream.
-  void data(int stream, long first, long last) {
+  void onAppend(int stream, long first, long last) {
     int row = row(stream);
     if (row < 0) {
       add(stream, first, last);
       return;
     }
-    if (lasts[row] < firsts[row]) {
-      firsts[row] = Math.max(firsts[row], first);
+    if (lastIndexes[row] < firstIndexes[row]) {
+      firstIndexes[row] = Math.max(firstIndexes[row], first);
     }
-    lasts[row] = last;
+    lastIndexes[row] = last;
   }
 
   void truncateSuffix(int stream, long from) {
     int row = row(stream);
     if (row >= 0) {
-      lasts[row] = Math.min(lasts[row], from - 1);
+      lastIndexes[row] = Math.min(lastIndexes[row], from - 1);
     }
   }
 
@@ -86,8 +86,8 @@ final class StreamTable {
   /// @param through the last index to remove
   void truncatePrefix(int stream, long through) {
     int row = row(stream);
-    Invariant.check(row >= 0, "the stream is known");
-    firsts[row] = Math.max(firsts[row], Math.min(through, lasts[row]) + 1);
+    Invariant.check(row >= 0, "the stream is unknown");
+    firstIndexes[row] = Math.max(firstIndexes[row], Math.min(through, lastIndexes[row]) + 1);
   }
 
   /// Returns the encoded size.
@@ -98,7 +98,7 @@ final class StreamTable {
   byte[] encode(long start) {
     ByteBuffer bytes = ByteBuffer.allocate(bytes()).putLong(start);
     for (int row = 0; row < count; row++) {
-      bytes.putInt(numbers[row]).putLong(firsts[row]).putLong(lasts[row]);
+      bytes.putInt(numbers[row]).putLong(firstIndexes[row]).putLong(lastIndexes[row]);
     }
     return bytes.array();
   }
@@ -124,8 +124,8 @@ final class StreamTable {
         }
         add(stream, first, last);
       } else {
-        firsts[row] = first;
-        lasts[row] = last;
+        firstIndexes[row] = first;
+        lastIndexes[row] = last;
       }
     }
     return Math.max(start, 0);
@@ -145,15 +145,15 @@ final class StreamTable {
   }
 
   private void add(int stream, long first, long last) {
-    Invariant.check(hasRoom(), "at most " + STREAMS_MAX + " streams");
+    Invariant.check(hasRoom(), "a log can have at most " + STREAMS_MAX + " streams");
     if (count == numbers.length) {
       numbers = Arrays.copyOf(numbers, 2 * count);
-      firsts = Arrays.copyOf(firsts, 2 * count);
-      lasts = Arrays.copyOf(lasts, 2 * count);
+      firstIndexes = Arrays.copyOf(firstIndexes, 2 * count);
+      lastIndexes = Arrays.copyOf(lastIndexes, 2 * count);
     }
     numbers[count] = stream;
-    firsts[count] = first;
-    lasts[count] = last;
+    firstIndexes[count] = first;
+    lastIndexes[count] = last;
     cachedRow = count;
     count++;
   }

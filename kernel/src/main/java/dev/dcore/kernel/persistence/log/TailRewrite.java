@@ -47,11 +47,11 @@ final class TailRewrite {
   private final LogConfig config;
   private final Operations operations;
   private final LogRecovery recovery;
-  private final IntFunction<ByteBuffer> memory;
+  private final IntFunction<ByteBuffer> allocator;
   private final CRC32C crc = new CRC32C();
 
   /// The sizes of the completed reads that the scan has not yet processed.
-  private final ArrayDeque<Integer> filled = new ArrayDeque<>();
+  private final ArrayDeque<Integer> completedReads = new ArrayDeque<>();
 
   private final long ordinal;
   private final String file;
@@ -72,9 +72,9 @@ final class TailRewrite {
   private @Nullable Segment created;
 
   /// The copied batches that are not yet submitted.
-  private @Nullable ByteBuffer copy;
+  private @Nullable ByteBuffer copyBuffer;
 
-  /// Whether a write from `copy` is in flight.
+  /// Whether a write from `copyBuffer` is in flight.
   private boolean writing;
 
   private DiskEvent.@Nullable Failed failure;
@@ -82,17 +82,17 @@ final class TailRewrite {
   TailRewrite(
       LogConfig config,
       Operations operations,
-      IntFunction<ByteBuffer> memory,
+      IntFunction<ByteBuffer> allocator,
       LogRecovery recovery) {
     this.config = config;
     this.operations = operations;
     this.recovery = recovery;
-    this.memory = memory;
+    this.allocator = allocator;
     this.ordinal = recovery.directory().unusedOrdinal();
     this.file = Segment.path(config.directory(), ordinal);
     this.tip = recovery.segments().isEmpty() ? null : recovery.segments().getLast();
     this.predecessor =
-        recovery.needed() == 0 ? null : recovery.segments().get(recovery.needed() - 1);
+        recovery.retainedSegmentCount() == 0 ? null : recovery.segments().get(recovery.retainedSegmentCount() - 1);
     this.batchBytesMax =
         Math.max(config.batchBytesMax(), tip == null ? 0 : tip.header().batchBytesMax());
     this.reused = largestLeftover();
@@ -104,15 +104,15 @@ final class TailRewrite {
             SegmentHeader.BYTES
                 + 2 * BatchHeader.BYTES
                 + batchBytesMax
-                + (rewrites() ? tipBytes() : 0));
+                + (needsCopy() ? tipBytes() : 0));
   }
 
-  /// Chooses a file to reuse: returns the ordinal of the largest leftover file that is newer than
-  /// the tip, or null.
+  /// Chooses a file to reuse. Returns the ordinal of the largest leftover file that is newer than
+  /// the tip, or null if there is none.
   ///
-  /// Older files are excluded, because the truncation that made them obsolete may not be synced
-  /// yet. Partly allocated files are included, because their space could otherwise keep the disk
-  /// full forever.
+  /// Older files are not reused, because the truncation that made them obsolete may not be synced
+  /// yet. A partly allocated file may be reused. On a full disk, it may hold the only space
+  /// available for the new segment.
   private @Nullable Long largestLeftover() {
     long newest = tip == null ? 0 : tip.ordinal();
     Long found = null;
@@ -125,7 +125,7 @@ final class TailRewrite {
   }
 
   /// Whether the log ends in records that are not known to be synced, and so must be copied.
-  private boolean rewrites() {
+  private boolean needsCopy() {
     return recovery.last() > recovery.durable();
   }
 
@@ -155,7 +155,7 @@ final class TailRewrite {
   }
 
   Segment segment() {
-    return Invariant.present(created, "the segment has been created");
+    return Invariant.present(created, "the segment has not been created");
   }
 
   void on(DiskEvent event) {
@@ -169,11 +169,11 @@ final class TailRewrite {
       }
       case DiskEvent.Done _ -> onDone();
       case DiskEvent.Filled(long _, int bytes) -> {
-        filled.add(bytes);
+        completedReads.add(bytes);
         scan();
       }
       case DiskEvent.Read _, DiskEvent.Listed _ ->
-          Invariant.check(false, "a rewrite does not list files or read them whole");
+          Invariant.check(false, "unexpected result of a listing or a whole-file read");
     }
   }
 
@@ -187,9 +187,10 @@ final class TailRewrite {
       case RESERVING -> {
         stage = Stage.SYNCING_ALLOCATION;
         if (reused != null) {
-          // After a failed sync, the reused file's length may not be on the disk, so write its last
-          // byte again. A file that is shorter than its header says counts as damaged.
-          submit(new DiskOperation.Write(file, capacity - 1, memory.apply(1).put((byte) 0).flip()));
+          // An earlier sync of the reused file may have failed, so its length may not be durable.
+          // Rewrite its last byte, so that the next sync persists the length. Otherwise a later
+          // recovery could find the file too short, and report it as damaged.
+          submit(new DiskOperation.Write(file, capacity - 1, allocator.apply(1).put((byte) 0).flip()));
         }
         submit(new DiskOperation.Sync(file));
         submit(new DiskOperation.SyncDirectory(config.directory()));
@@ -218,7 +219,7 @@ final class TailRewrite {
           stage = Stage.ENDED;
         }
       }
-      case LOCATING, ENDED -> Invariant.check(false, "a completion in stage " + stage);
+      case LOCATING, ENDED -> Invariant.check(false, "unexpected disk event in stage " + stage);
     }
   }
 
@@ -231,18 +232,17 @@ final class TailRewrite {
   /// chained checksum at that offset.
   private void locate() {
     stage = Stage.LOCATING;
-    Segment old = tip;
-    if (old == null || !rewrites()) {
-      writeHeader(old == null ? 0 : old.chain());
+    Segment source = tip;
+    if (source == null || !needsCopy()) {
+      writeHeader(source == null ? 0 : source.chain());
       return;
     }
     long first = recovery.durable() + 1;
     recovery
         .scan()
-        .chain(
-            old,
-            old.place(first),
-            recovery.bytes(old.ordinal()),
+        .startChain(source,
+            source.locate(first),
+            recovery.bytes(source.ordinal()),
             recovery.durable(),
             SegmentScan.Visitor.NONE);
     scan();
@@ -252,7 +252,7 @@ final class TailRewrite {
     stage = Stage.WRITING_HEADER;
     SegmentHeader header =
         new SegmentHeader(
-            Invariant.present(recovery.identity(), "a log is opened with its identity"),
+            Invariant.present(recovery.identity(), "the log's identity is unknown"),
             ordinal,
             recovery.durable() + 1,
             Math.min(recovery.start(), recovery.durable() + 1),
@@ -262,24 +262,24 @@ final class TailRewrite {
             chain,
             batchBytesMax,
             capacity,
-            rewrites() ? Invariant.present(tip, "there are records to rewrite").ordinal() : 0,
+            needsCopy() ? Invariant.present(tip, "there is no segment to copy from").ordinal() : 0,
             reused != null);
     created = new Segment(config.directory(), header, capacity);
-    submit(new DiskOperation.Write(file, 0, header.image(memory)));
+    submit(new DiskOperation.Write(file, 0, header.image(allocator)));
   }
 
   private void copy() {
-    if (!rewrites()) {
+    if (!needsCopy()) {
       // There is nothing to copy, and the header is synced.
       seal();
       return;
     }
     stage = Stage.COPYING;
-    Segment old = Invariant.present(tip, "there are records to rewrite");
-    copy = memory.apply(batchBytesMax + recovery.scan().chunkBytes() + BatchHeader.BYTES);
+    Segment source = Invariant.present(tip, "there is no segment to copy from");
+    copyBuffer = allocator.apply(batchBytesMax + recovery.scan().chunkBytes() + BatchHeader.BYTES);
     SegmentScan scan = recovery.scan();
-    Segment.Place from = new Segment.Place(scan.end(), recovery.durable() + 1, scan.chain());
-    scan.chain(old, from, recovery.bytes(old.ordinal()), recovery.last(), this::onBatch);
+    Segment.Location from = new Segment.Location(scan.end(), recovery.durable() + 1, scan.chain());
+    scan.startChain(source, from, recovery.bytes(source.ordinal()), recovery.last(), this::onBatch);
     scan();
   }
 
@@ -287,13 +287,12 @@ final class TailRewrite {
     if (header.records() == 0) {
       return;
     }
-    ByteBuffer to = Invariant.present(copy, "the copy buffer is allocated");
+    ByteBuffer to = Invariant.present(copyBuffer, "the copy buffer is not allocated");
     Segment segment = segment();
     ByteBuffer batch = to.slice(to.position(), header.bytes());
     batch.put(0, buffer, at, header.bytes());
     int checksum =
-        BatchHeader.seal(
-            batch,
+        BatchHeader.encode(batch,
             crc,
             segment.header().identity().tag(),
             segment.ordinal(),
@@ -310,8 +309,8 @@ final class TailRewrite {
   /// Processes the completed reads, unless the previous copy is still being written.
   private void scan() {
     SegmentScan scan = recovery.scan();
-    while (!writing && !filled.isEmpty()) {
-      scan.filled(filled.remove());
+    while (!writing && !completedReads.isEmpty()) {
+      scan.filled(completedReads.remove());
       write();
     }
     while (scan.wantsRead()) {
@@ -331,7 +330,7 @@ final class TailRewrite {
       failure =
           new DiskEvent.Failed(
               0,
-              Invariant.present(tip, "there is a tip").file()
+              Invariant.present(tip, "there is no segment to copy from").file()
                   + ": the segment changed between two reads");
       stage = Stage.ENDED;
       return;
@@ -341,15 +340,15 @@ final class TailRewrite {
   }
 
   private void write() {
-    ByteBuffer bytes = copy;
+    ByteBuffer bytes = copyBuffer;
     if (bytes == null || bytes.position() == 0) {
       return;
     }
-    int batches = bytes.position();
-    BatchHeader.blank(bytes);
+    int batchBytes = bytes.position();
+    BatchHeader.writeZeros(bytes);
     int length = bytes.position();
     writing = true;
-    submit(new DiskOperation.Write(file, segment().end() - batches, bytes.slice(0, length)));
+    submit(new DiskOperation.Write(file, segment().end() - batchBytes, bytes.slice(0, length)));
     bytes.clear();
   }
 
@@ -357,12 +356,12 @@ final class TailRewrite {
   /// and all later segments. The old tip's seal is placed after its records, so that a torn write
   /// cannot damage them.
   private void seal() {
-    long kept = 0;
+    long predecessorOrdinal = 0;
     if (predecessor != null) {
       seal(predecessor);
-      kept = predecessor.ordinal();
+      predecessorOrdinal = predecessor.ordinal();
     }
-    for (Segment each : recovery.directory().startedAfter(kept)) {
+    for (Segment each : recovery.directory().startedAfter(predecessorOrdinal)) {
       if (reused == null || each.ordinal() != reused) {
         seal(tip != null && each.ordinal() == tip.ordinal() ? tip : each);
       }
@@ -370,10 +369,10 @@ final class TailRewrite {
     stage = operations.idle() ? Stage.ENDED : Stage.SEALING;
   }
 
-  private void seal(Segment before) {
-    if (Seal.fits(before)) {
-      submit(Seal.of(before, ordinal, memory));
-      submit(new DiskOperation.Sync(before.file()));
+  private void seal(Segment segment) {
+    if (Seal.fits(segment)) {
+      submit(Seal.of(segment, ordinal, allocator));
+      submit(new DiskOperation.Sync(segment.file()));
     }
   }
 

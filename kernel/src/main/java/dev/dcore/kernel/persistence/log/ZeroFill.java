@@ -31,7 +31,7 @@ final class ZeroFill {
 
   private final int largeBatchBytes;
   private final int pieceBytes;
-  private final IntFunction<ByteBuffer> memory;
+  private final IntFunction<ByteBuffer> allocator;
 
   /// Allocated on first use, and never modified.
   private @Nullable ByteBuffer zeros;
@@ -42,14 +42,14 @@ final class ZeroFill {
   /// the whole segment needs none.
   private long filledEnd = Long.MAX_VALUE;
 
-  ZeroFill(LogConfig config, IntFunction<ByteBuffer> memory) {
+  ZeroFill(LogConfig config, IntFunction<ByteBuffer> allocator) {
     this.largeBatchBytes = Math.min(LARGE_BATCH_BYTES, config.batchBytes() / 2);
     this.pieceBytes = Math.min(PIECE_BYTES, config.batchBytes());
-    this.memory = memory;
+    this.allocator = allocator;
   }
 
   /// Returns whether zero-filling is worthwhile, because recent batches were small.
-  boolean pays() {
+  boolean worthwhile() {
     return averageBatchBytes < largeBatchBytes;
   }
 
@@ -65,11 +65,11 @@ final class ZeroFill {
   /// @param tail the current segment, to which the batch has already been added
   DiskOperation.@Nullable Write onBatch(Segment tail, int batchBytes) {
     averageBatchBytes += (batchBytes - averageBatchBytes) / AVERAGED_BATCHES;
-    if (!pays() || tail.end() < filledEnd) {
+    if (!worthwhile() || tail.end() < filledEnd) {
       return null;
     }
     if (zeros == null) {
-      zeros = memory.apply(pieceBytes);
+      zeros = allocator.apply(pieceBytes);
     }
     int length = (int) Math.min(pieceBytes, tail.header().capacity() - tail.end());
     filledEnd = tail.end() + length;

@@ -37,10 +37,10 @@ public final class ByteWrites {
 
   /// Compares keys as unsigned bytes. It has a fast path for the first byte, in which most keys of
   /// a batch differ ([StateKeys]).
-  private static int compare(byte[] one, byte[] other) {
-    return one.length > 0 && other.length > 0 && one[0] != other[0]
-        ? Byte.compareUnsigned(one[0], other[0])
-        : Arrays.compareUnsigned(one, other);
+  private static int compare(byte[] left, byte[] right) {
+    return left.length > 0 && right.length > 0 && left[0] != right[0]
+        ? Byte.compareUnsigned(left[0], right[0])
+        : Arrays.compareUnsigned(left, right);
   }
 
   /// Sets a key, replacing any earlier change to it in this batch.
@@ -59,9 +59,9 @@ public final class ByteWrites {
   @SuppressWarnings("NullAway") // the slot of a value may be null
   private void set(byte[] key, byte @Nullable [] value) {
     if (largeBatch == null && smallBatchSize == SMALL_BATCH_MAX) {
-      TreeMap<byte[], byte @Nullable []> all = new TreeMap<>(ByteWrites::compare);
-      forEach(all::put);
-      largeBatch = all;
+      TreeMap<byte[], byte @Nullable []> tree = new TreeMap<>(ByteWrites::compare);
+      forEach(tree::put);
+      largeBatch = tree;
     }
     if (largeBatch != null) {
       largeBatch.put(key, value);

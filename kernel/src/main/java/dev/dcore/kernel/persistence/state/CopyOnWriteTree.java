@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyOnWriteTree {
   /// Whether leaves that were filled in ascending key order are converted to [PackedLeaf]s, which
   /// store all their keys and values in one array.
-  private final boolean packs;
+  private final boolean packLeaves;
 
   private long edit;
   private TreeNode root;
@@ -30,8 +30,8 @@ final class CopyOnWriteTree {
   /// without a search. It is null if that leaf is unknown or belongs to an earlier edit.
   private TreeNode.@Nullable Leaf rightmostLeaf;
 
-  CopyOnWriteTree(boolean packs) {
-    this.packs = packs;
+  CopyOnWriteTree(boolean packLeaves) {
+    this.packLeaves = packLeaves;
     edit = 1;
     root = new TreeNode.Leaf(edit);
   }
@@ -39,8 +39,8 @@ final class CopyOnWriteTree {
   /// Creates a modifiable copy of a snapshot, with which it shares its nodes. The root has the
   /// highest edit number in the snapshot, and the copy starts with the next one. It therefore never
   /// modifies a shared node in place.
-  CopyOnWriteTree(boolean packs, TreeNode frozen) {
-    this.packs = packs;
+  CopyOnWriteTree(boolean packLeaves, TreeNode frozen) {
+    this.packLeaves = packLeaves;
     edit = frozen.edit + 1;
     root = frozen;
   }
@@ -91,14 +91,14 @@ final class CopyOnWriteTree {
       end.insert(end.size, key, value);
       return;
     }
-    root = root.owned(edit);
+    root = root.writable(edit);
     if (root.full()) {
       root = new TreeNode.Inner(edit, root, root.split(edit));
     }
     TreeNode node = root;
     boolean atEnd = true;
     while (node instanceof TreeNode.Inner inner) {
-      node = inner.childWithRoom(key, edit, packs);
+      node = inner.childWithRoom(key, edit, packLeaves);
       atEnd &= node == inner.children[inner.size - 1];
     }
     ((TreeNode.Leaf) node).put(key, value);
@@ -110,7 +110,7 @@ final class CopyOnWriteTree {
     if (root.edit != edit && root.get(key) == null) {
       return; // Avoids copying nodes for an absent key.
     }
-    root = root.owned(edit);
+    root = root.writable(edit);
     var _ = root.remove(key, edit);
     while (root instanceof TreeNode.Inner inner && inner.size == 1) {
       root = inner.children[0];

@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Finds the entries whose deadline has passed, in an index that is sorted by deadline. A
-/// [StateStore] has two such indexes ([StateKeys]). One lists keys by their expiry time. The other
-/// lists old versions of keys, and uses as deadline the log position at which each was replaced.
+/// [StateStore] has two such indexes ([StateKeys]):
+///
+/// - In the index of expiring keys, the deadline is the expiry time.
+/// - In the index of old versions, the deadline is the log position at which the version was
+///   replaced.
 ///
 /// This class caches a lower bound on the deadlines, so that it need not read the storage backend
 /// when nothing is due.
@@ -28,18 +31,18 @@ final class DueKeys {
   }
 
   /// Must be called for each new entry, with its deadline.
-  void added(long number) {
-    deadlineLowerBound = Math.min(deadlineLowerBound, number);
+  void added(long deadline) {
+    deadlineLowerBound = Math.min(deadlineLowerBound, deadline);
   }
 
   /// Returns the entries with a deadline up to `upTo`, in order. The caller must remove them from
   /// the index.
   ///
-  /// This method recomputes the cached bound from the backend. If an entry is not in the backend
-  /// yet, call [#added] for it after this method, or its deadline would be forgotten.
+  /// This method recomputes the cached bound from the backend, so it overlooks new entries that
+  /// have not been written there yet. Report such entries to [#added] after this call, not before.
   ///
   /// @param max the maximum number of entries to return
-  List<Due> due(OrderedView base, long upTo, int max) {
+  List<Due> due(OrderedView backend, long upTo, int max) {
     if (upTo < deadlineLowerBound) {
       return List.of();
     }
@@ -50,12 +53,12 @@ final class DueKeys {
         deadlineLowerBound < 0 ? new byte[] {kind} : StateKeys.from(kind, deadlineLowerBound);
     byte[] end = {(byte) (kind + 1)};
     deadlineLowerBound = Long.MAX_VALUE;
-    try (OrderedView.Cursor cursor = base.cursor(from, end, OrderedView.Order.ASCENDING)) {
+    try (OrderedView.Cursor cursor = backend.cursor(from, end, OrderedView.Order.ASCENDING)) {
       while (cursor.next()) {
         byte[] key = cursor.key();
-        long number = StateKeys.number(key);
-        if (number > upTo || due.size() == max) {
-          deadlineLowerBound = number;
+        long deadline = StateKeys.positionOrTime(key);
+        if (deadline > upTo || due.size() == max) {
+          deadlineLowerBound = deadline;
           break;
         }
         due.add(new Due(key, cursor.value()));

@@ -32,8 +32,8 @@ public record Entry(
   ///
   /// @hidden
   @Internal
-  public Entry withKey(byte[] other) {
-    return new Entry(other, value, position, createdPosition, version, expiresAtNanos);
+  public Entry withKey(byte[] newKey) {
+    return new Entry(newKey, value, position, createdPosition, version, expiresAtNanos);
   }
 
   /// Returns whether this version records the deletion of the key.

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// That is safe if the requested keys did not change in the discarded part of the history, which
 /// this class tries to prove. When in doubt, it assumes that they changed.
 ///
-/// The [Journal] is the history of the keys, and its *horizon* is the oldest position that it can
-/// serve. The [JournalSummary] records what the journal has discarded, with a [Mark] for each
-/// deleted key or key prefix. The summary covers the *visible* keys: all journaled keys except
-/// those with one hidden prefix.
+/// The *horizon* is the oldest position that has not expired. A change at or before the horizon can
+/// be found in one of two places:
 ///
-/// The journal removes old records lazily. A change at or before the horizon is therefore either in
-/// the summary or still in the journal.
+/// - The [Journal], which is the history of the keys. It removes expired records lazily.
+/// - The [JournalSummary], which summarizes the records that the journal has removed. It has a
+///   [Mark] with the position of the last deletion of each key or key prefix.
+///
+/// The summary ignores the keys under one configured prefix. All other journaled keys are called
+/// *visible*.
 final class ExpiredChanges {
   /// Maximum number of journal records to examine before giving up on a proof. Reading this many
   /// takes a few milliseconds.
@@ -47,16 +49,17 @@ final class ExpiredChanges {
   /// Returns true if it can prove that no visible key changed between `position` (exclusive) and
   /// the horizon (inclusive).
   boolean noneAfter(long position) {
-    // The summary knows only the changes after `floor`. `discarded` is the position of the newest
-    // change that the journal has discarded, and no visible key has changed after `latest`.
+    // No proof is possible if the summary starts after the position (`floor`), or if the journal
+    // has already discarded a later change (`discarded`).
     if (position < summary.floor() || position < summary.discarded()) {
       return false;
     }
+    // `latest` is an upper bound on the position of the last change to a visible key.
     if (position >= summary.latest()) {
       return true;
     }
-    byte[] from = StateKeys.upTo(StateKeys.JOURNAL, position);
-    byte[] to = StateKeys.upTo(StateKeys.JOURNAL, horizon);
+    byte[] from = StateKeys.after(StateKeys.JOURNAL, position);
+    byte[] to = StateKeys.after(StateKeys.JOURNAL, horizon);
     try (var records = backend.cursor(from, to, Order.ASCENDING)) {
       for (int seen = 0; records.next(); seen++) {
         if (seen == RECORDS_MAX || summary.covers(StateKeys.keyOfJournal(records.key()))) {
@@ -72,14 +75,14 @@ final class ExpiredChanges {
   /// [StateView#lastExpiredChanges].
   ///
   /// @param puts whether to consider puts as well as deletions
-  /// @param examine the work budget. It is called for each key and each deletion, and the search
+  /// @param budget the work budget. It is called for each key and each deletion, and the search
   ///   gives up when it returns false.
   @Nullable List<Entry> lastAt(
-      KeyRange range, long position, boolean puts, BooleanSupplier examine) {
+      KeyRange range, long position, boolean puts, BooleanSupplier budget) {
     if (position <= summary.floor()) {
       return null;
     }
-    Search search = new Search(position, examine);
+    Search search = new Search(position, budget);
     // If the range is a single key that has existed since the position, it cannot have been
     // deleted. Skip the marks then, because a mark for a whole prefix could give a false positive.
     boolean oneKey =
@@ -90,7 +93,7 @@ final class ExpiredChanges {
       search.readIndex(range);
     }
     if (puts && search.proven) {
-      view.walkAt(range, Order.ASCENDING, horizon, 0, search::mayContinue, search::onPresent);
+      view.walkAt(range, Order.ASCENDING, horizon, 0, search::mayContinue, search::onExistingKey);
     }
     return search.proven ? new ArrayList<>(search.changes.values()) : null;
   }
@@ -100,16 +103,16 @@ final class ExpiredChanges {
   private final class Search {
     private final SortedMap<byte[], Entry> changes = new TreeMap<>(Arrays::compareUnsigned);
     private final long position;
-    private final BooleanSupplier examine;
+    private final BooleanSupplier budget;
     private boolean proven = true;
 
-    Search(long position, BooleanSupplier examine) {
+    Search(long position, BooleanSupplier budget) {
       this.position = position;
-      this.examine = examine;
+      this.budget = budget;
     }
 
     boolean mayContinue() {
-      proven = proven && examine.getAsBoolean();
+      proven = proven && budget.getAsBoolean();
       return proven;
     }
 
@@ -156,14 +159,14 @@ final class ExpiredChanges {
       }
     }
 
-    boolean onPresent(Entry head) {
-      if (head.position() == position) {
-        Entry whole = Invariant.present(view.get(head.key(), horizon), "a listed key exists");
-        changes.put(head.key(), whole);
-      } else if (head.position() > position) {
+    boolean onExistingKey(Entry metadata) {
+      if (metadata.position() == position) {
+        Entry entry = Invariant.present(view.get(metadata.key(), horizon), "a key that the scan returned is missing");
+        changes.put(metadata.key(), entry);
+      } else if (metadata.position() > position) {
         proven = false;
       }
-      // Call `examine` only once per key. If the horizon is older than the view, `walkAt` has
+      // Call `budget` only once per key. If the horizon is older than the view, `walkAt` has
       // already called it for this key.
       return horizon < view.position() ? proven : mayContinue();
     }

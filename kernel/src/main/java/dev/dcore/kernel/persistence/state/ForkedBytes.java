@@ -36,7 +36,7 @@ final class ForkedBytes implements OrderedBytes {
       range = written.subMap(from, true, end, false);
     }
     boolean ascending = order == Order.ASCENDING;
-    return new Merged(
+    return new MergingCursor(
         base.cursor(from, to, order),
         (ascending ? range : range.descendingMap()).entrySet().iterator(),
         ascending ? 1 : -1);
@@ -59,10 +59,10 @@ final class ForkedBytes implements OrderedBytes {
 
   @Override
   public void clear() {
-    try (Cursor all = base.cursor(new byte[0], null, Order.ASCENDING)) {
+    try (Cursor cursor = base.cursor(new byte[0], null, Order.ASCENDING)) {
       written.clear();
-      while (all.next()) {
-        written.put(all.key(), null);
+      while (cursor.next()) {
+        written.put(cursor.key(), null);
       }
     }
   }
@@ -73,9 +73,10 @@ final class ForkedBytes implements OrderedBytes {
   }
 
   /// Merges the base and the overlay in key order. The overlay wins for a key that is in both.
-  private static final class Merged implements Cursor {
+  private static final class MergingCursor implements Cursor {
     private final Cursor baseCursor;
     private final Iterator<Map.Entry<byte[], byte @Nullable []>> overlay;
+    /// 1 for ascending order, and -1 for descending order.
     private final int sign;
     private Map.@Nullable Entry<byte[], byte @Nullable []> next;
     private boolean baseHasKey;
@@ -84,7 +85,7 @@ final class ForkedBytes implements OrderedBytes {
     private byte[] key = {};
     private byte[] value = {};
 
-    Merged(Cursor baseCursor, Iterator<Map.Entry<byte[], byte @Nullable []>> overlay, int sign) {
+    MergingCursor(Cursor baseCursor, Iterator<Map.Entry<byte[], byte @Nullable []>> overlay, int sign) {
       this.baseCursor = baseCursor;
       this.overlay = overlay;
       this.sign = sign;
@@ -103,6 +104,8 @@ final class ForkedBytes implements OrderedBytes {
           advanceOverlay = false;
           return false;
         }
+        // Negative if the base's key comes next, positive if the overlay's does, and 0 if they are
+        // equal.
         int order =
             overlayEntry == null
                 ? -1

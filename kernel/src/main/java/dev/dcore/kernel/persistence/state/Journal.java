@@ -35,14 +35,14 @@ final class Journal {
   /// compute the same size.
   private static final int ENTRY_OVERHEAD_BYTES = 96;
 
-  /// Each batch may trim at least this many bytes from the journal, however small the batch is.
-  /// That is only a few dozen records, so the batch stays fast. The same amount serves as a margin:
-  /// an oversized journal is trimmed to this far below its limit, so that the next few batches need
-  /// not trim.
+  /// The number of bytes that even the smallest batch may trim from the journal. That is only a few
+  /// dozen records, so the batch stays fast.
+  ///
+  /// This constant is also the *slack*: an oversized journal is trimmed to this many bytes below
+  /// its limit, so that the next few batches need not trim.
   private static final long CLEANUP_BYTES = 4 << 10;
 
-  /// Caps the margin by which the journal is trimmed below its limit, at `limit / SLACK_DIVISOR`.
-  /// This matters only for small limits.
+  /// The slack is at most `limit / SLACK_DIVISOR`. This matters only for small limits.
   private static final int SLACK_DIVISOR = 16;
 
   /// The journal is guaranteed `limit / RESERVE_DIVISOR` bytes. Old versions of non-journaled keys
@@ -100,7 +100,7 @@ final class Journal {
     if (!meta.exists()) {
       meta = new JournalMeta(prefix, since, 0, 0, 0);
     }
-    Invariant.check(Arrays.equals(prefix, meta.prefix()), "a journal keeps its prefix");
+    Invariant.check(Arrays.equals(prefix, meta.prefix()), "the journal's prefix must not change");
   }
 
   /// Raises the horizon to this position. Later batches remove the records up to it.
@@ -114,7 +114,7 @@ final class Journal {
   }
 
   /// Whether the next batch would remove records, given this size limit.
-  boolean exceeds(long bytesMax) {
+  boolean needsTrimming(long bytesMax) {
     return meta.exists()
         && (oldest <= horizon || (oldest != Long.MAX_VALUE && bytes > limit(bytesMax)));
   }
@@ -128,8 +128,9 @@ final class Journal {
     return ENTRY_OVERHEAD_BYTES + keyBytes + valueBytes;
   }
 
-  /// Counts history that is outside the journal but shares its limit.
-  void count(long addedBytes) {
+  /// Adjusts the size of the old versions of non-journaled keys, which share the journal's size
+  /// limit. The argument is negative when such versions are discarded.
+  void addOtherBytes(long addedBytes) {
     bytes += addedBytes;
     otherBytes += addedBytes;
   }
@@ -190,7 +191,7 @@ final class Journal {
       long position,
       long batchBytes,
       int changes) {
-    if (!exceeds(rule.bytesMax())) {
+    if (!needsTrimming(rule.bytesMax())) {
       return 0;
     }
     long limit = limit(rule.bytesMax());
@@ -200,12 +201,12 @@ final class Journal {
     // Start at the oldest record, so that a disk backend need not skip the tombstones of removed
     // records.
     byte[] from = StateKeys.from(StateKeys.JOURNAL, oldest);
-    byte[] to = StateKeys.upTo(StateKeys.JOURNAL, Long.MAX_VALUE);
+    byte[] to = StateKeys.after(StateKeys.JOURNAL, Long.MAX_VALUE);
     oldest = changes > 0 ? position : Long.MAX_VALUE;
     try (OrderedView.Cursor cursor = backend.cursor(from, to, OrderedView.Order.ASCENDING)) {
       while (cursor.next()) {
         byte[] recordKey = cursor.key();
-        long recordPosition = StateKeys.number(recordKey);
+        long recordPosition = StateKeys.positionOrTime(recordKey);
         boolean due = recordPosition <= horizon || bytes > target;
         if (!due || bytes <= stopAtBytes || removed == CLEANUP_RECORDS_MAX + 2 * changes) {
           oldest = recordPosition;
@@ -228,9 +229,9 @@ final class Journal {
     bytes -= size(recordKey.length, recordBytes);
     byte kind = StateKeys.kindOfJournal(recordKey);
     byte[] key = StateKeys.keyOfJournal(recordKey);
-    summary.onDiscarded(writes, key, StateKeys.number(recordKey), kind == DELETE);
+    summary.onDiscarded(writes, key, StateKeys.positionOrTime(recordKey), kind == DELETE);
     if (kind != PUT) {
-      byte[] indexed = StateKeys.version(StateKeys.JOURNAL_INDEX, key, StateKeys.number(recordKey));
+      byte[] indexed = StateKeys.version(StateKeys.JOURNAL_INDEX, key, StateKeys.positionOrTime(recordKey));
       writes.remove(indexed);
       bytes -= size(indexed.length, 1);
     }

@@ -4,9 +4,10 @@ import dev.dcore.kernel.base.Bytes;
 import java.util.Arrays;
 
 /// The metadata of a [Journal], which records the change history of all keys under one prefix. It
-/// says which log positions the journal covers, and how large it is. These fields are not part of
-/// [StateMeta], because older releases must still be able to decode that record, to find out that
-/// the state is too new for them.
+/// says which log positions the journal covers, and how large it is.
+///
+/// These fields are stored separately because the format of [StateMeta] must not change. An older
+/// release has to decode that record before it can detect that the state is too new for it.
 ///
 /// ```text
 /// offset  0       8         16      24           32

@@ -31,12 +31,13 @@ final class JournalSummary {
   private final TreeMap<byte[], Mark> marks = new TreeMap<>(Arrays::compareUnsigned);
   private SummaryMeta meta = SummaryMeta.NONE;
 
-  /// Working copies of three log positions in [SummaryMeta], updated for the batch in progress. The
-  /// summary knows only the changes after `floor`. No tracked key has changed after `latest`.
-  /// `discarded` is the newest change that the journal has discarded.
+  /// The summary knows only the changes after this log position. This field and the next two are
+  /// copied into `meta` at the end of each write batch.
   private long floor;
 
+  /// No tracked key has changed after this position.
   private long latest;
+  /// The position of the newest change that the journal has discarded.
   private long discarded;
 
   /// Records that a key, or some key with a prefix, was deleted.
@@ -62,7 +63,7 @@ final class JournalSummary {
       return new Mark(Bytes.getLong(encoded, 0), encoded[Long.BYTES] == 1);
     }
 
-    Mark and(Mark other) {
+    Mark mergedWith(Mark other) {
       return new Mark(Math.max(position, other.position), exact && other.exact);
     }
   }
@@ -112,7 +113,8 @@ final class JournalSummary {
     }
   }
 
-  /// Called for each change that leaves the journal, or never enters it.
+  /// Records a change that the journal has discarded. This includes a change that expired
+  /// immediately, and so was never written to the journal.
   void onDiscarded(ByteWrites writes, byte[] key, long position, boolean deleted) {
     if (!meta.covers(key) || position <= floor) {
       return;
@@ -128,7 +130,7 @@ final class JournalSummary {
   }
 
   private void mark(ByteWrites writes, byte[] key, Mark mark) {
-    writes.put(StateKeys.deletion(key), marks.merge(key, mark, Mark::and).encode());
+    writes.put(StateKeys.deletion(key), marks.merge(key, mark, Mark::mergedWith).encode());
   }
 
   private byte[] longestSharedPrefix() {
@@ -148,16 +150,18 @@ final class JournalSummary {
     SortedMap<byte[], Mark> group = end == null ? marks.tailMap(prefix) : marks.subMap(prefix, end);
     Mark merged = new Mark(0, false);
     for (Map.Entry<byte[], Mark> each : group.entrySet()) {
-      merged = merged.and(each.getValue());
+      merged = merged.mergedWith(each.getValue());
       writes.remove(StateKeys.deletion(each.getKey()));
     }
     group.clear();
     mark(writes, prefix, merged);
   }
 
-  /// Ends the write batch at this position. Clients start watches at `latest`, but the summary can
-  /// only serve positions above `floor`. So `latest` is raised above `floor` as soon as the log has
-  /// advanced that far.
+  /// Ends the write batch at this position, and updates `meta`.
+  ///
+  /// Clients use `latest` as the starting position of a watch, and a watch can start only above
+  /// `floor`. This method therefore raises `latest` to at least `floor + 1`, once the log has
+  /// reached that position.
   void commit(long position) {
     if (meta.exists()) {
       latest = Math.max(latest, Math.min(floor + 1, position));

@@ -69,7 +69,7 @@ public final class MemoryBytes implements OrderedBytes {
     for (int at = first; at <= last; at++) {
       parts.add(TreeCursor.of(roots.apply(at), from, to, order));
     }
-    return new Joined(order == Order.ASCENDING ? parts : parts.reversed());
+    return new ConcatenatedCursor(order == Order.ASCENDING ? parts : parts.reversed());
   }
 
   @Override
@@ -88,7 +88,7 @@ public final class MemoryBytes implements OrderedBytes {
 
   @Override
   public OrderedView snapshot() {
-    return new Frozen(freeze());
+    return new Snapshot(freeze());
   }
 
   private TreeNode[] freeze() {
@@ -110,7 +110,7 @@ public final class MemoryBytes implements OrderedBytes {
     clear();
   }
 
-  private record Frozen(TreeNode[] roots) implements OrderedView {
+  private record Snapshot(TreeNode[] roots) implements OrderedView {
     @Override
     public byte @Nullable [] get(byte[] key) {
       return roots[treeOf(key)].get(key);
@@ -127,7 +127,7 @@ public final class MemoryBytes implements OrderedBytes {
 
   /// A cursor that concatenates the cursors of several trees. Exhausted cursors are removed, so the
   /// first one in `parts` is always the current one.
-  private record Joined(Deque<Cursor> parts) implements Cursor {
+  private record ConcatenatedCursor(Deque<Cursor> parts) implements Cursor {
     @Override
     public boolean next() {
       while (!parts.isEmpty() && !parts.getFirst().next()) {

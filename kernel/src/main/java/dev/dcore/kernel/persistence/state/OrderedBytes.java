@@ -39,8 +39,9 @@ public interface OrderedBytes extends OrderedView {
     return false;
   }
 
-  /// Returns an in-memory fork of the current content. Neither side sees the other's later writes.
-  /// Closing the fork, or a snapshot of it, releases the fork.
+  /// Returns a writable copy of the current content, which keeps its own writes in memory. The fork
+  /// and this backend do not see each other's later writes. Closing a snapshot of the fork has the
+  /// same effect as closing the fork: both release its resources.
   default OrderedBytes fork() {
     return new ForkedBytes(snapshot());
   }

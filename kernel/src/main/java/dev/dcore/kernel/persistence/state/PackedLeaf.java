@@ -82,9 +82,9 @@ final class PackedLeaf extends TreeNode.Leaf {
     return offset(at, 2) - offset(at, 1);
   }
 
-  /// Returns an unpacked copy that the given edit may modify.
+  /// Returns an unpacked, modifiable copy that belongs to the tree's current generation, `edit`.
   @Override
-  TreeNode.Leaf owned(long edit) {
+  TreeNode.Leaf writable(long edit) {
     byte[][] allKeys = new byte[size][];
     byte[][] allValues = new byte[size][];
     Arrays.setAll(allKeys, this::key);
@@ -97,7 +97,10 @@ final class PackedLeaf extends TreeNode.Leaf {
     return Arrays.compareUnsigned(bytes, offset(at, 0), offset(at, 1), key, 0, key.length);
   }
 
-  /// @param part 0 for the start of the record's key, 1 for that of its value, and 2 for its end
+  /// Returns an offset in `bytes` for the record at index `at`.
+  ///
+  /// @param part 0 for the start of the key, 1 for the start of the value, or 2 for the end of the
+  ///   value
   private int offset(int at, int part) {
     return offsets[2 * (removed + at) + part];
   }

@@ -62,12 +62,12 @@ final class PageBuilder {
   }
 
   ChangePage build() {
-    List<Changed> all = new ArrayList<>();
+    List<Changed> ordered = new ArrayList<>();
     for (List<Changed> changes : byPosition.values()) {
       changes.sort(BY_KEY);
-      all.addAll(changes);
+      ordered.addAll(changes);
     }
-    return new ChangePage(all, through);
+    return new ChangePage(ordered, through);
   }
 
   private static long bytes(Changed change) {

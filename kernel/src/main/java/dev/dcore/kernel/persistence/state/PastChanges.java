@@ -76,12 +76,12 @@ final class PastChanges {
   }
 
   /// Returns the intersection of two ranges, or null if they do not overlap.
-  private static @Nullable KeyRange intersect(KeyRange one, KeyRange other) {
-    byte[] from = Arrays.compareUnsigned(one.from(), other.from()) > 0 ? one.from() : other.from();
-    byte[] to = one.to();
-    byte[] otherTo = other.to();
-    if (to == null || (otherTo != null && Arrays.compareUnsigned(otherTo, to) < 0)) {
-      to = otherTo;
+  private static @Nullable KeyRange intersect(KeyRange first, KeyRange second) {
+    byte[] from = Arrays.compareUnsigned(first.from(), second.from()) > 0 ? first.from() : second.from();
+    byte[] to = first.to();
+    byte[] secondTo = second.to();
+    if (to == null || (secondTo != null && Arrays.compareUnsigned(secondTo, to) < 0)) {
+      to = secondTo;
     }
     return to != null && Arrays.compareUnsigned(from, to) >= 0 ? null : new KeyRange(from, to);
   }
@@ -112,13 +112,13 @@ final class PastChanges {
   }
 
   private void readJournal(KeyRange range, long since, long recordsMax) {
-    byte[] from = StateKeys.upTo(StateKeys.JOURNAL, since);
-    byte[] to = StateKeys.upTo(StateKeys.JOURNAL, Long.MAX_VALUE);
+    byte[] from = StateKeys.after(StateKeys.JOURNAL, since);
+    byte[] to = StateKeys.after(StateKeys.JOURNAL, Long.MAX_VALUE);
     try (OrderedView.Cursor cursor = backend.cursor(from, to, Order.ASCENDING)) {
       long last = 0;
       for (long records = 0; cursor.next(); records++) {
         byte[] journalKey = cursor.key();
-        long position = StateKeys.number(journalKey);
+        long position = StateKeys.positionOrTime(journalKey);
         if (last != 0 && position != last && records >= recordsMax) {
           page.endBefore(position);
         }
@@ -142,29 +142,31 @@ final class PastChanges {
   private Entry entryWrittenAt(byte[] key, long position, byte kind) {
     return kind == Journal.DELETE
         ? StateRecord.decode(key, StateRecord.tombstone(position))
-        : Invariant.present(view.get(key, position), "a journaled put has its version");
+        : Invariant.present(view.get(key, position), "the version of a journaled put is missing");
   }
 
   // ------------------------------------------------------------------------------------------ scan
 
-  /// Adds the changes up to position `upTo` without using the journal. It scans the versions that
-  /// were current at `upTo`, and then the replaced versions, which the garbage index ([StateKeys])
-  /// lists in order of replacement.
+  /// Adds the changes up to position `upTo` without using the journal. It first scans the versions
+  /// that were current at `upTo`. It then scans the replaced versions, which it finds through the
+  /// *garbage index*, the list of old versions that await deletion ([StateKeys]).
+  ///
+  /// @return false if the scan limit is exceeded
   private boolean scan(@Nullable KeyRange range, long upTo) {
     if (range == null || after >= upTo) {
       return true;
     }
-    OrderedView whole = view.bytes();
+    OrderedView flushedBackend = view.bytes();
     view.walkRecords(range, Order.ASCENDING, upTo, Integer.MAX_VALUE, () -> true, this::addScanned);
-    byte[] from = StateKeys.upTo(StateKeys.GARBAGE, after);
-    byte[] to = StateKeys.upTo(StateKeys.GARBAGE, Long.MAX_VALUE);
-    try (OrderedView.Cursor cursor = whole.cursor(from, to, Order.ASCENDING)) {
+    byte[] from = StateKeys.after(StateKeys.GARBAGE, after);
+    byte[] to = StateKeys.after(StateKeys.GARBAGE, Long.MAX_VALUE);
+    try (OrderedView.Cursor cursor = flushedBackend.cursor(from, to, Order.ASCENDING)) {
       while (scansLeft >= 0 && cursor.next()) {
         byte[] garbage = cursor.key();
         byte[] key = StateKeys.keyOfGarbage(garbage);
         if (isInPage(StateKeys.positionOfGarbage(garbage)) && range.contains(key)) {
-          byte[] version = whole.get(StateKeys.historyOfGarbage(garbage));
-          addScanned(key, Invariant.present(version, "a garbage entry has its version"));
+          byte[] version = flushedBackend.get(StateKeys.historyOfGarbage(garbage));
+          addScanned(key, Invariant.present(version, "the version of a garbage entry is missing"));
         } else {
           scansLeft--;
         }

@@ -14,7 +14,7 @@ final class PastRange {
   private final PastVersions versions;
   private final KeyRange range;
   private final Order order;
-  private final long at;
+  private final long position;
   private final boolean onlyJournal;
 
   /// @param backend the storage, which must still contain all versions needed for this range and
@@ -27,50 +27,50 @@ final class PastRange {
       PastVersions versions,
       KeyRange range,
       Order order,
-      long at,
+      long position,
       boolean onlyJournal) {
     this.backend = backend;
     this.versions = versions;
     this.range = range;
     this.order = order;
-    this.at = at;
+    this.position = position;
     this.onlyJournal = onlyJournal;
   }
 
   /// Visits the keys that existed at the position, in order.
   ///
   /// @param headBytes how many leading bytes of each record the visitor needs
-  /// @param examine a callback that limits the work, as in [StateView#walkAt]. It is called before
+  /// @param budget a callback that limits the work, as in [StateView#walkAt]. It is called before
   ///   a key is examined, and the walk stops if it returns false
   /// @param visitor a callback that receives each key and its [StateRecord], and returns whether to
   ///   continue
-  void walk(int headBytes, BooleanSupplier examine, BiPredicate<byte[], byte[]> visitor) {
+  void walk(int headBytes, BooleanSupplier budget, BiPredicate<byte[], byte[]> visitor) {
     try (OrderedView.Cursor cursor =
         backend.cursor(StateKeys.current(range.from()), StateKeys.currentEnd(range.to()), order)) {
       byte[] current = next(cursor);
-      byte[] nextJournalKey = first(StateKeys.JOURNAL_INDEX, range);
-      byte[] nextHistoryKey = onlyJournal ? null : first(StateKeys.HISTORY, range);
+      byte[] nextJournalKey = firstKeyWithHistory(StateKeys.JOURNAL_INDEX, range);
+      byte[] nextHistoryKey = onlyJournal ? null : firstKeyWithHistory(StateKeys.HISTORY, range);
       while (true) {
         byte[] key = firstInOrder(current, firstInOrder(nextJournalKey, nextHistoryKey));
         if (key == null) {
           return;
         }
         boolean exists = Arrays.equals(key, current);
-        if ((exists || Arrays.equals(key, nextJournalKey)) && !examine.getAsBoolean()) {
+        if ((exists || Arrays.equals(key, nextJournalKey)) && !budget.getAsBoolean()) {
           return;
         }
-        byte[] pastRecord = versions.at(key, exists ? cursor.head(headBytes) : null, at);
+        byte[] pastRecord = versions.at(key, exists ? cursor.head(headBytes) : null, position);
         if (pastRecord != null && !visitor.test(key, pastRecord)) {
           return;
         }
         current = exists ? next(cursor) : current;
         nextJournalKey =
             Arrays.equals(key, nextJournalKey)
-                ? first(StateKeys.JOURNAL_INDEX, remainingRange(key))
+                ? firstKeyWithHistory(StateKeys.JOURNAL_INDEX, remainingRange(key))
                 : nextJournalKey;
         nextHistoryKey =
             Arrays.equals(key, nextHistoryKey)
-                ? first(StateKeys.HISTORY, remainingRange(key))
+                ? firstKeyWithHistory(StateKeys.HISTORY, remainingRange(key))
                 : nextHistoryKey;
       }
     }
@@ -86,7 +86,7 @@ final class PastRange {
 
   /// Returns the first key in `keys` that has a history entry of the given kind (see [StateKeys]),
   /// or null if there is none.
-  private byte @Nullable [] first(byte kind, KeyRange keys) {
+  private byte @Nullable [] firstKeyWithHistory(byte kind, KeyRange keys) {
     byte[] from = StateKeys.versionsFrom(kind, keys.from());
     try (OrderedView.Cursor cursor =
         backend.cursor(from, StateKeys.versionsTo(kind, keys.to()), order)) {
@@ -94,10 +94,10 @@ final class PastRange {
     }
   }
 
-  private byte @Nullable [] firstInOrder(byte @Nullable [] one, byte @Nullable [] other) {
-    if (one == null || other == null) {
-      return one == null ? other : one;
+  private byte @Nullable [] firstInOrder(byte @Nullable [] left, byte @Nullable [] right) {
+    if (left == null || right == null) {
+      return left == null ? right : left;
     }
-    return (Arrays.compareUnsigned(one, other) <= 0) == (order == Order.ASCENDING) ? one : other;
+    return (Arrays.compareUnsigned(left, right) <= 0) == (order == Order.ASCENDING) ? left : right;
   }
 }

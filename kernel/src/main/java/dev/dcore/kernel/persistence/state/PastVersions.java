@@ -26,24 +26,24 @@ final class PastVersions {
   ///
   /// @param newest the key's current version, or null if it has none
   /// @return null if the key did not exist
-  byte @Nullable [] at(byte[] key, byte @Nullable [] newest, long at) {
-    if (newest != null && StateRecord.position(newest) <= at) {
+  byte @Nullable [] at(byte[] key, byte @Nullable [] newest, long position) {
+    if (newest != null && StateRecord.position(newest) <= position) {
       return newest;
     }
     if (journal.covers(key)) {
-      byte[] found = journaled(key, newest, Math.max(at, journal.since()));
-      if (at >= journal.since() || (found != null && StateRecord.position(found) <= at)) {
+      byte[] found = fromJournal(key, newest, Math.max(position, journal.since()));
+      if (position >= journal.since() || (found != null && StateRecord.position(found) <= position)) {
         return found;
       }
     }
-    try (OrderedView.Cursor cursor = replaced(key, at)) {
+    try (OrderedView.Cursor cursor = replacedVersions(key, position)) {
       byte[] found = cursor.next() ? cursor.value() : null;
       return found == null || StateRecord.version(found) == 0 ? null : found;
     }
   }
 
   /// Opens a cursor over the key's replaced versions up to a position, newest first.
-  OrderedView.Cursor replaced(byte[] key, long upTo) {
+  OrderedView.Cursor replacedVersions(byte[] key, long upTo) {
     return view.bytes()
         .cursor(
             StateKeys.version(StateKeys.HISTORY, key, upTo),
@@ -51,18 +51,20 @@ final class PastVersions {
             Order.ASCENDING);
   }
 
-  /// Like [#at], but reads only the journal. It starts from a later version and undoes one put at a
-  /// time. The starting point is the key's first indexed change after the position, or `newest` if
-  /// there is no such change.
-  byte @Nullable [] journaled(byte[] key, byte @Nullable [] newest, long at) {
-    if (newest != null && StateRecord.position(newest) <= at) {
+  /// Like [#at], but reads only the journal. It starts from a later version, and undoes one put at
+  /// a time until it reaches the position.
+  ///
+  /// To keep this walk short, the journal indexes all deletions and some puts by key. The walk
+  /// starts at the first indexed change after the position, or at `newest` if there is none.
+  byte @Nullable [] fromJournal(byte[] key, byte @Nullable [] newest, long position) {
+    if (newest != null && StateRecord.position(newest) <= position) {
       return newest;
     }
     byte[] version = newest;
     try (OrderedView.Cursor laterChanges =
         backend.cursor(
             StateKeys.version(StateKeys.JOURNAL_INDEX, key, Long.MAX_VALUE),
-            StateKeys.version(StateKeys.JOURNAL_INDEX, key, at),
+            StateKeys.version(StateKeys.JOURNAL_INDEX, key, position),
             Order.DESCENDING)) {
       if (laterChanges.next()) {
         version =
@@ -70,19 +72,19 @@ final class PastVersions {
                 key, StateKeys.positionOfVersion(laterChanges.key()), laterChanges.value()[0]);
       }
     }
-    while (version != null && StateRecord.position(version) > at) {
+    while (version != null && StateRecord.position(version) > position) {
       version = versionBefore(key, StateRecord.position(version), Journal.PUT);
     }
     return version;
   }
 
-  /// Returns the position of the key's latest deletion up to `at`, or 0 if the journal has none.
+  /// Returns the position of the key's latest deletion up to `position`, or 0 if the journal has none.
   ///
-  /// @param at a position at which the key did not exist
-  long deleted(byte[] key, long at) {
+  /// @param position a position at which the key did not exist
+  long lastDeletion(byte[] key, long position) {
     try (OrderedView.Cursor earlierChanges =
         backend.cursor(
-            StateKeys.version(StateKeys.JOURNAL_INDEX, key, at),
+            StateKeys.version(StateKeys.JOURNAL_INDEX, key, position),
             StateKeys.versionsEnd(StateKeys.JOURNAL_INDEX, key),
             Order.ASCENDING)) {
       return earlierChanges.next() ? StateKeys.positionOfVersion(earlierChanges.key()) : 0;

@@ -39,7 +39,8 @@ final class ShortLivedKeys {
     return Byte.toUnsignedInt(first) >= firstByteMin;
   }
 
-  /// Returns whether this key, or a range that ends at it, may involve buffered keys.
+  /// Returns whether this key sorts at or after the first possible short-lived key. If not, a read
+  /// of this key, or of a range that ends at it, can ignore the buffer.
   boolean mayCover(byte[] key) {
     return firstByteMin != NONE
         && (key[0] > StateKeys.CURRENT

@@ -15,8 +15,8 @@ import java.util.List;
 @Api
 public record StateBatch(long position, long nowNanos, long horizon, List<Change> changes) {
   public StateBatch {
-    Invariant.check(position > 0, "positions begin with 1");
-    Invariant.check(horizon >= 0 && horizon <= position, "the horizon is not in the future");
+    Invariant.check(position > 0, "position must be at least 1");
+    Invariant.check(horizon >= 0 && horizon <= position, "horizon must be between 0 and position");
     changes = List.copyOf(changes);
   }
 

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// value is given in parentheses.
 ///
 /// ```text
-/// 00                                        the progress record            (StateMeta)
+/// 00                                        the log position and totals    (StateMeta)
 /// 01 key                                    the newest version of a key    (StateRecord)
 /// 02 escaped key, 00 01, ~position:8        a replaced version, newest first (StateRecord)
 /// 03 replaced at:8, position:8, key         the garbage index: versions to discard
 /// 04 expires at:8, key                      the expiry index                         (empty)
-/// 05                                        the extent of the journal      (JournalMeta)
+/// 05                                        the journal's metadata         (JournalMeta)
 /// 06 position:8, kind:1, key                the version that a change replaced (StateRecord)
 /// 07 escaped key, 00 01, ~position:8        sparse index into 06, newest first       (kind:1)
-/// 08                                        the positions of the summary   (SummaryMeta)
+/// 08                                        the journal summary's header   (SummaryMeta)
 /// 09 key or prefix                          a deletion trimmed from the journal (JournalSummary)
 /// ```
 ///
@@ -110,7 +110,7 @@ final class StateKeys {
   /// Returns the exclusive upper bound for a scan of all versions of one key.
   static byte[] versionsEnd(byte kind, byte[] key) {
     byte[] end = KeyRange.successor(versionPrefix(kind, key, 0));
-    return Invariant.present(end, "a version prefix has a successor");
+    return Invariant.present(end, "a version prefix must have a successor");
   }
 
   static byte[] journal(long position, byte kind, byte[] key) {
@@ -165,7 +165,7 @@ final class StateKeys {
   }
 
   /// Returns the position or time with which a garbage, expiry or journal key begins.
-  static long number(byte[] key) {
+  static long positionOrTime(byte[] key) {
     return Bytes.getLong(key, 1);
   }
 
@@ -180,7 +180,7 @@ final class StateKeys {
 
   /// Returns the exclusive upper bound of the backend keys that start with `kind` followed by
   /// `number`.
-  static byte[] upTo(byte kind, long number) {
+  static byte[] after(byte kind, long number) {
     return number == Long.MAX_VALUE ? new byte[] {(byte) (kind + 1)} : from(kind, number + 1);
   }
 

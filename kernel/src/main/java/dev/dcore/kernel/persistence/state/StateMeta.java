@@ -34,7 +34,7 @@ record StateMeta(long position, long nowNanos, long horizon, long keys, long byt
   }
 
   static StateMeta decode(byte[] bytes) {
-    Invariant.check(bytes.length == BYTES, "a progress record has the right length");
+    Invariant.check(bytes.length == BYTES, "a progress record has the wrong length");
     ByteBuffer in = ByteBuffer.wrap(bytes);
     return new StateMeta(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
   }

@@ -70,7 +70,7 @@ final class StateRecord {
 
   /// Decodes a record, and truncates its value to at most `valueBytesMax` bytes.
   static Entry decode(byte[] key, byte[] bytes, int valueBytesMax) {
-    Invariant.check(bytes.length >= VALUE_OFFSET, "a record has a complete header");
+    Invariant.check(bytes.length >= VALUE_OFFSET, "the record's header is incomplete");
     int copied = Math.min(valueBytes(bytes), valueBytesMax);
     return new Entry(
         key,

@@ -45,13 +45,15 @@ public final class StateStore {
   /// a millisecond.
   static final int BACKLOG_PER_BATCH = 256;
 
-  /// Maximum total size of the replaced versions that one batch keeps as history, in a store
-  /// created by [#late]. The limit is needed because a disk backend must copy each of these
-  /// versions into memory, and one batch may delete more data than the heap can hold. A store that
-  /// has a [JournalSummary] uses [MemoryBudget#HISTORY_PER_COMMAND_BYTES_MAX] instead.
+  /// Maximum total size of the replaced versions that one batch keeps as history. A disk backend
+  /// must copy each of these versions into memory, and one batch may delete more data than the heap
+  /// can hold.
+  ///
+  /// The limit applies to stores with write-behind buffering ([#late]). A store that has a
+  /// [JournalSummary] uses [MemoryBudget#HISTORY_PER_COMMAND_BYTES_MAX] instead.
   static final long REPLACED_BYTES_MAX = 16L << 20;
 
-  private final OrderedBytes bytes;
+  private final OrderedBytes backend;
 
   /// Whether replaced versions, short-lived keys and the progress record are buffered until
   /// [#settle].
@@ -79,20 +81,20 @@ public final class StateStore {
   ///
   /// @param expired the number of keys that expired
   /// @param forgotten the number of replaced versions that were discarded
-  /// @param found the previous version number of the key in the batch's final change, or 0 if that
+  /// @param found the version number that the batch's last change overwrote or deleted, or 0 if its
   ///   key did not exist
   public record Applied(long position, int expired, int forgotten, int found) {}
 
   /// Creates a store that writes every batch straight to the backend.
   ///
-  /// @param bytes the backend. The caller must close it after the store's last use
-  public StateStore(OrderedBytes bytes) {
-    this(bytes, false, ShortLivedKeys.NONE, Long.MAX_VALUE);
+  /// @param backend the backend. The caller must close it after the store's last use
+  public StateStore(OrderedBytes backend) {
+    this(backend, false, ShortLivedKeys.NONE, Long.MAX_VALUE);
   }
 
   private StateStore(
-      OrderedBytes bytes, boolean defersWrites, int shortLivedFrom, long replacedBytesMax) {
-    this.bytes = bytes;
+      OrderedBytes backend, boolean defersWrites, int shortLivedFrom, long replacedBytesMax) {
+    this.backend = backend;
     this.replacedBytesLimit = replacedBytesMax;
     this.shortLived = new ShortLivedKeys(defersWrites ? shortLivedFrom : ShortLivedKeys.NONE);
     this.mayBeBuffered = shortLived::mayCover;
@@ -116,8 +118,8 @@ public final class StateStore {
   ///   byte, unsigned, is at least this value
   /// @hidden
   @Internal
-  public static StateStore late(OrderedBytes bytes, int shortLivedFrom) {
-    return new StateStore(bytes, !bytes.durable(), shortLivedFrom, REPLACED_BYTES_MAX);
+  public static StateStore late(OrderedBytes backend, int shortLivedFrom) {
+    return new StateStore(backend, !backend.durable(), shortLivedFrom, REPLACED_BYTES_MAX);
   }
 
   /// Returns the backend key of the progress record, which holds the state's position.
@@ -201,10 +203,10 @@ public final class StateStore {
   /// @hidden
   @Internal
   public Applied apply(StateBatch batch, JournalRule rule, byte[] hidden, long compacted) {
-    Invariant.check(batch.position() > meta.position(), "a batch is applied once, in order");
-    Invariant.check(rule.horizon() <= batch.position(), "the horizon is not in the future");
+    Invariant.check(batch.position() > meta.position(), "batch positions must increase");
+    Invariant.check(rule.horizon() <= batch.position(), "the horizon must not exceed the batch's position");
     if (rule.prefix().length > 0) {
-      Invariant.check(!shortLived.includes(rule.prefix()[0]), "journaled keys are not brief");
+      Invariant.check(!shortLived.includes(rule.prefix()[0]), "journaled keys must not be short-lived");
       journal.start(rule.prefix(), meta.position());
       if (hidden.length > 0) {
         summary.start(hidden, journal.meta(), batch.position());
@@ -247,11 +249,11 @@ public final class StateStore {
   /// @hidden
   @Internal
   public boolean journalExceeds(long bytesMax) {
-    return journal.exceeds(bytesMax);
+    return journal.needsTrimming(bytesMax);
   }
 
   private void write(ByteWrites writes) {
-    bytes.write(writes);
+    backend.write(writes);
     onWritten.accept(writes);
   }
 
@@ -278,14 +280,14 @@ public final class StateStore {
 
   /// Returns a view of the current state, valid until the next batch. It need not be closed.
   public StateView latest() {
-    return new StateView(bytes, meta, journal.meta(), summary.meta(), mayBeBuffered, flushDeferred);
+    return new StateView(backend, meta, journal.meta(), summary.meta(), mayBeBuffered, flushDeferred);
   }
 
   /// Returns a snapshot that later batches do not affect. The caller must close it.
   public StateView snapshot() {
     settle();
     return new StateView(
-        bytes.snapshot(), meta, journal.meta(), summary.meta(), _ -> false, () -> {});
+        backend.snapshot(), meta, journal.meta(), summary.meta(), _ -> false, () -> {});
   }
 
   /// Rereads the progress record after other code has filled the backend.
@@ -294,13 +296,13 @@ public final class StateStore {
   @Internal
   public void reload() {
     recent.clear();
-    shortLived.reload(bytes);
+    shortLived.reload(backend);
     hasDeferredWrites = false;
     expiries.reload();
     garbage.reload();
-    journal.load(bytes);
-    summary.load(bytes);
-    byte[] found = bytes.get(StateKeys.META);
+    journal.load(backend);
+    summary.load(backend);
+    byte[] found = backend.get(StateKeys.META);
     meta = found == null ? StateMeta.NONE : StateMeta.decode(found);
   }
 
@@ -310,7 +312,7 @@ public final class StateStore {
   /// @hidden
   @Internal
   public void moveTo(long position) {
-    Invariant.check(position >= meta.position(), "a state is not moved back");
+    Invariant.check(position >= meta.position(), "the position must not decrease");
     settle();
     StateMeta moved = new StateMeta(position, meta.nowNanos(), position, meta.keys(), meta.bytes());
     ByteWrites writes = new ByteWrites();
@@ -323,7 +325,7 @@ public final class StateStore {
       summary.commit(position);
       summary.writeMeta(writes);
     }
-    bytes.write(writes);
+    backend.write(writes);
     meta = moved;
   }
 
@@ -333,7 +335,7 @@ public final class StateStore {
   /// @hidden
   @Internal
   public void annotate(byte[] key, byte[] value) {
-    Invariant.check(latest().get(key) == null, "an annotation replaces nothing");
+    Invariant.check(latest().get(key) == null, "the key already exists");
     settle();
     long position = meta.position();
     long length = meta.bytes() + key.length + value.length;
@@ -341,7 +343,7 @@ public final class StateStore {
     ByteWrites writes = new ByteWrites();
     writes.put(StateKeys.current(key), StateRecord.encode(value, position, position, 1, NEVER));
     writes.put(StateKeys.META, meta.encode());
-    bytes.write(writes);
+    backend.write(writes);
   }
 
   /// Replaces the whole content with entries from another store. They keep their positions and
@@ -352,31 +354,31 @@ public final class StateStore {
   @Internal
   public void replace(long position, long nowNanos, List<Entry> entries) {
     long length = 0;
-    bytes.clear();
+    backend.clear();
     for (Entry entry : entries) {
-      Invariant.check(entry.expiresAtNanos() == NEVER, "imported entries do not expire");
+      Invariant.check(entry.expiresAtNanos() == NEVER, "imported entries must not expire");
       length += entry.key().length + entry.value().length;
       ByteWrites writes = new ByteWrites();
       writes.put(
           StateKeys.current(entry.key()),
           StateRecord.encode(
               entry.value(), entry.position(), entry.createdPosition(), entry.version(), NEVER));
-      bytes.write(writes);
+      backend.write(writes);
     }
     // The progress record goes last, so that an incomplete state never looks complete.
     ByteWrites progress = new ByteWrites();
-    StateMeta whole = new StateMeta(position, nowNanos, position, entries.size(), length);
-    progress.put(StateKeys.META, whole.encode());
-    bytes.write(progress);
+    StateMeta newMeta = new StateMeta(position, nowNanos, position, entries.size(), length);
+    progress.put(StateKeys.META, newMeta.encode());
+    backend.write(progress);
     reload();
   }
 
   /// A journaled key that a batch changes.
   ///
-  /// @param at the backend key under which the key's current version is stored
+  /// @param backendKey the backend key under which the key's current version is stored
   /// @param before the key's version before the batch. It is null if the key did not exist, or if
   ///   the batch replaces too much data to keep history
-  private record Touched(byte[] key, byte[] at, byte @Nullable [] before) {}
+  private record JournaledChange(byte[] key, byte[] backendKey, byte @Nullable [] before) {}
 
   /// Turns one batch into writes to the backend.
   private final class Edit {
@@ -392,10 +394,10 @@ public final class StateStore {
     /// The superseded versions and tombstones that this batch adds to the history.
     private final List<Replaced> replaced = new ArrayList<>();
 
-    private final List<Touched> touched = new ArrayList<>();
+    private final List<JournaledChange> journaledChanges = new ArrayList<>();
 
-    /// The size of the versions to be retained. Above `replacedBytesMax` the batch retains none,
-    /// and the horizon moves to its position.
+    /// The total size of the replaced versions. If it exceeds `replacedBytesMax`, the batch retains
+    /// no history, and the horizon advances to the batch's position.
     private long replacedBytes;
 
     private long readBytes;
@@ -421,7 +423,7 @@ public final class StateStore {
     Applied run() {
       // Find the discardable versions before applying the changes. Any versions that this batch
       // replaces are newer, and so are discarded later.
-      List<Due> discardable = garbage.due(bytes, horizon, backlogMax);
+      List<Due> discardable = garbage.due(backend, horizon, backlogMax);
       int expired = expire();
       int found = 0;
       for (Change change : batch.changes()) {
@@ -434,7 +436,7 @@ public final class StateStore {
               case Change.Erase(byte[] key) -> delete(key, false);
             };
       }
-      int forgotten = forget(discardable) + (journal.meta().exists() ? writeJournal() : 0);
+      int forgotten = discard(discardable) + (journal.meta().exists() ? writeJournal() : 0);
       return new Applied(position, expired, forgotten, found);
     }
 
@@ -447,9 +449,9 @@ public final class StateStore {
       for (Replaced each : replaced) {
         added += each.bytes();
       }
-      journal.count(added);
-      for (Touched each : touched) {
-        byte[] after = writes.valueOf(each.at);
+      journal.addOtherBytes(added);
+      for (JournaledChange each : journaledChanges) {
+        byte[] after = writes.valueOf(each.backendKey);
         summary.onChanged(each.key, position);
         if (journal.hasPassed(position)) {
           summary.onDiscarded(writes, each.key, position, after == null);
@@ -457,23 +459,20 @@ public final class StateStore {
           added += journal.append(writes, position, each.key, each.before, after);
         }
       }
-      int changes = replacedBytes > replacedBytesMax ? 0 : touched.size();
-      return journal.trim(bytes, writes, rule, position, added + writtenBytes, changes);
+      int changes = replacedBytes > replacedBytesMax ? 0 : journaledChanges.size();
+      return journal.trim(backend, writes, rule, position, added + writtenBytes, changes);
     }
 
-    /// Decides whether the key's history is kept in the journal or as ordinary old versions. For a
-    /// journaled key, this also adds the version from before this batch to `touched`.
+    /// If the key is journaled, adds it to `journaledChanges`, together with its version from
+    /// before this batch.
     ///
-    /// @return true if the key is not journaled, in which case the caller must retain the replaced
-    ///   version
-    private boolean keptAsVersions(byte[] key, byte[] at, byte @Nullable [] old) {
-      if (!journal.meta().covers(key)) {
-        return true;
+    /// @return whether the key is journaled. If not, the caller must retain the replaced version
+    ///   itself
+    private boolean trackIfJournaled(byte[] key, byte[] backendKey, byte @Nullable [] old) {
+      if (!journal.meta().covers(key)) { return false;
       }
-      if (!writes.touches(at)) {
-        touched.add(new Touched(key, at, countReplaced(old == null ? 0 : old.length) ? old : null));
-      }
-      return false;
+      if (!writes.touches(backendKey)) {
+        journaledChanges.add(new JournaledChange(key, backendKey, countReplaced(old == null ? 0 : old.length) ? old : null)); } return true;
     }
 
     /// Accounts for a replaced version.
@@ -484,8 +483,8 @@ public final class StateStore {
       replacedBytes += length;
       if (wasWithinLimit && replacedBytes > replacedBytesMax) {
         // Keep the tombstones, which hide older versions that are not yet discarded.
-        replaced.removeIf(each -> each.written() < position);
-        touched.replaceAll(each -> new Touched(each.key, each.at, null));
+        replaced.removeIf(each -> each.writtenAt() < position);
+        journaledChanges.replaceAll(each -> new JournaledChange(each.key, each.backendKey, null));
       }
       return replacedBytes <= replacedBytesMax;
     }
@@ -496,7 +495,7 @@ public final class StateStore {
     }
 
     private int expire() {
-      List<Due> due = expiries.due(bytes, nowNanos, backlogMax);
+      List<Due> due = expiries.due(backend, nowNanos, backlogMax);
       for (Due entry : due) {
         var _ = delete(StateKeys.keyOfExpiry(entry.key()), true);
       }
@@ -504,13 +503,13 @@ public final class StateStore {
     }
 
     /// Discards old versions: first those in the backend, and then buffered ones, which are newer.
-    private int forget(List<Due> due) {
+    private int discard(List<Due> due) {
       for (Due entry : due) {
         writes.remove(entry.key());
         writes.remove(StateKeys.historyOfGarbage(entry.key()));
-        journal.count(-Replaced.bytes(entry.value()));
+        journal.addOtherBytes(-Replaced.bytes(entry.value()));
       }
-      return due.size() + recent.forget(horizon, backlogMax - due.size(), journal);
+      return due.size() + recent.discard(horizon, backlogMax - due.size(), journal);
     }
 
     /// Writes a new version of a key.
@@ -518,26 +517,26 @@ public final class StateStore {
     /// @param history whether to retain the replaced version
     /// @return the key's previous version number, or 0 if it did not exist
     private int put(byte[] key, byte[] value, long expiresAtNanos, boolean history) {
-      byte[] at = StateKeys.current(key);
-      byte[] old = release(key, at, history);
-      boolean retainOldVersion = history && keptAsVersions(key, at, old);
+      byte[] backendKey = StateKeys.current(key);
+      byte[] old = readAndUncount(key, backendKey, history);
+      boolean retainOldVersion = history && !trackIfJournaled(key, backendKey, old);
       int found = old == null ? 0 : StateRecord.version(old);
       long created = old == null ? position : StateRecord.createdPosition(old);
       if (old != null) {
         replace(key, old, retainOldVersion);
       } else {
         keys++;
-        if (writes.touches(at) || (retainOldVersion && shortLived.mayCover(at))) {
+        if (writes.touches(backendKey) || (retainOldVersion && shortLived.mayCover(backendKey))) {
           // If this batch deleted the key, no reader saw the deletion, so drop its tombstone.
-          replaced.removeIf(each -> each.written() == position && Arrays.equals(each.key(), key));
+          replaced.removeIf(each -> each.writtenAt() == position && Arrays.equals(each.key(), key));
         }
       }
       keyAndValueBytes += key.length + value.length;
       writtenBytes += key.length + value.length;
       byte[] record =
           StateRecord.encode(value, position, created, Entry.nextVersion(found), expiresAtNanos);
-      if (!shortLived.put(at, record, old == null && !writes.touches(at))) {
-        writes.put(at, record);
+      if (!shortLived.put(backendKey, record, old == null && !writes.touches(backendKey))) {
+        writes.put(backendKey, record);
       }
       if (expiresAtNanos != NEVER) {
         writes.put(StateKeys.expiry(expiresAtNanos, key), new byte[0]);
@@ -550,16 +549,16 @@ public final class StateStore {
     ///
     /// @return the key's previous version number, or 0 if it did not exist
     private int delete(byte[] key, boolean history) {
-      byte[] at = StateKeys.current(key);
-      byte[] old = release(key, at, history);
+      byte[] backendKey = StateKeys.current(key);
+      byte[] old = readAndUncount(key, backendKey, history);
       if (old == null) {
         return 0;
       }
-      boolean retainOldVersion = history && keptAsVersions(key, at, old);
+      boolean retainOldVersion = history && !trackIfJournaled(key, backendKey, old);
       replace(key, old, retainOldVersion);
       keys--;
-      if (!shortLived.remove(at)) {
-        writes.remove(at);
+      if (!shortLived.remove(backendKey)) {
+        writes.remove(backendKey);
       }
       if (retainOldVersion && position > horizon) {
         keep(position, key, StateRecord.tombstone(position));
@@ -573,17 +572,17 @@ public final class StateStore {
       if (expires != NEVER) {
         writes.remove(StateKeys.expiry(expires, key));
       }
-      long written = StateRecord.position(old);
+      long writtenAt = StateRecord.position(old);
       if (retainOldVersion
           && position > horizon
-          && written < position
+          && writtenAt < position
           && countReplaced(old.length)) {
-        keep(written, key, old);
+        keep(writtenAt, key, old);
       }
     }
 
-    private void keep(long written, byte[] key, byte[] record) {
-      replaced.add(new Replaced(position, written, key, record, journal.meta().exists()));
+    private void keep(long writtenAt, byte[] key, byte[] record) {
+      replaced.add(new Replaced(position, writtenAt, key, record, journal.meta().exists()));
     }
 
     /// Reads the current version of a key that is about to be replaced or deleted, and subtracts
@@ -594,17 +593,17 @@ public final class StateStore {
     /// state.
     ///
     /// @return the version, possibly with a truncated value, or null if the key does not exist
-    private byte @Nullable [] release(byte[] key, byte[] at, boolean history) {
-      byte[] old = shortLived.get(at);
+    private byte @Nullable [] readAndUncount(byte[] key, byte[] backendKey, boolean history) {
+      byte[] old = shortLived.get(backendKey);
       int unread = 0;
-      if (old == null && !shortLived.beyondBackend(at)) {
-        if (writes.touches(at)) {
-          old = writes.valueOf(at);
+      if (old == null && !shortLived.beyondBackend(backendKey)) {
+        if (writes.touches(backendKey)) {
+          old = writes.valueOf(backendKey);
         } else if (history ? replacedBytes > replacedBytesMax : readBytes > REPLACED_BYTES_MAX) {
-          old = bytes.head(at, StateRecord.headBytes(0));
-          unread = old == null ? 0 : bytes.length(at) - old.length;
+          old = backend.head(backendKey, StateRecord.headBytes(0));
+          unread = old == null ? 0 : backend.length(backendKey) - old.length;
         } else {
-          old = bytes.get(at);
+          old = backend.get(backendKey);
         }
       }
       if (old != null) {

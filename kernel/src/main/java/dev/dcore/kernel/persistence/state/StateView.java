@@ -29,27 +29,30 @@ public final class StateView implements AutoCloseable {
   /// reading one.
   private static final int SKIPS_PER_CHANGE = 16;
 
-  private final OrderedView bytes;
+  private final OrderedView backend;
   private final StateMeta meta;
   private final JournalMeta journal;
   private final SummaryMeta summary;
-  private final Predicate<byte[]> shortLived;
+  private final Predicate<byte[]> needsFlush;
   private final Runnable flushDeferredWrites;
 
-  /// @param shortLived a test of whether the store may have deferred writes to backend keys up to a
-  ///   given key; see [ShortLivedKeys#mayCover]
-  /// @param flushDeferredWrites an action that applies the store's deferred writes to the backend
+  /// Creates a view. The store may buffer some writes, which the view flushes before a read that
+  /// needs them.
+  ///
+  /// @param needsFlush tests whether a read up to a given backend key needs a flush; see
+  ///   [ShortLivedKeys#mayCover]
+  /// @param flushDeferredWrites applies the store's buffered writes to the backend
   StateView(
-      OrderedView bytes,
+      OrderedView backend,
       StateMeta meta,
       JournalMeta journal,
       SummaryMeta summary,
-      Predicate<byte[]> shortLived,
+      Predicate<byte[]> needsFlush,
       Runnable flushDeferredWrites) {
     this.journal = journal;
     this.summary = summary;
-    this.shortLived = shortLived;
-    this.bytes = bytes;
+    this.needsFlush = needsFlush;
+    this.backend = backend;
     this.meta = meta;
     this.flushDeferredWrites = flushDeferredWrites;
   }
@@ -79,8 +82,8 @@ public final class StateView implements AutoCloseable {
     return outsideJournal ? meta.horizon() : horizon();
   }
 
-  /// Returns the oldest position at which journaled keys can be read. Their versions from before
-  /// the journal began are discarded together with those of non-journaled keys.
+  /// Returns the oldest position at which journaled keys can be read. The journal does not cover
+  /// the positions before it began, so the store's ordinary horizon applies to those.
   private long journalHorizon() {
     return Math.max(Math.min(meta.horizon(), journal.since()), journal.horizon());
   }
@@ -111,11 +114,11 @@ public final class StateView implements AutoCloseable {
   @Internal
   public long nextExpiryNanos() {
     try (OrderedView.Cursor cursor =
-        bytes.cursor(
+        backend.cursor(
             new byte[] {StateKeys.EXPIRY},
-            StateKeys.upTo(StateKeys.EXPIRY, Long.MAX_VALUE),
+            StateKeys.after(StateKeys.EXPIRY, Long.MAX_VALUE),
             OrderedView.Order.ASCENDING)) {
-      return cursor.next() ? StateKeys.number(cursor.key()) : StateStore.NEVER;
+      return cursor.next() ? StateKeys.positionOrTime(cursor.key()) : StateStore.NEVER;
     }
   }
 
@@ -143,18 +146,18 @@ public final class StateView implements AutoCloseable {
 
   private byte @Nullable [] record(byte[] key, int valueBytesMin) {
     byte[] at = StateKeys.current(key);
-    return upTo(at).head(at, StateRecord.headBytes(valueBytesMin));
+    return flushedUpTo(at).head(at, StateRecord.headBytes(valueBytesMin));
   }
 
   /// Opens a cursor over the current versions of a range.
   private OrderedView.Cursor current(KeyRange range, OrderedView.Order order) {
     byte[] end = StateKeys.currentEnd(range.to());
-    return upTo(end).cursor(StateKeys.current(range.from()), end, order);
+    return flushedUpTo(end).cursor(StateKeys.current(range.from()), end, order);
   }
 
   /// Returns the backend, after applying any deferred writes to keys up to this one.
-  private OrderedView upTo(byte[] key) {
-    return shortLived.test(key) ? bytes() : bytes;
+  private OrderedView flushedUpTo(byte[] key) {
+    return needsFlush.test(key) ? bytes() : backend;
   }
 
   /// Returns a key's entry as of an earlier position.
@@ -162,13 +165,13 @@ public final class StateView implements AutoCloseable {
   /// @return null if the key did not exist then
   /// @throws Forgotten if the position is before the horizon
   public @Nullable Entry get(byte[] key, long at) {
-    check(at, journal.covers(key) ? journalHorizon() : meta.horizon());
+    requireRetained(at, journal.covers(key) ? journalHorizon() : meta.horizon());
     byte[] found = past().at(key, record(key), at);
     return found == null ? null : StateRecord.decode(key, found);
   }
 
   private PastVersions past() {
-    return new PastVersions(this, bytes, journal);
+    return new PastVersions(this, backend, journal);
   }
 
   /// Returns the retained versions of a key, newest first, including tombstones.
@@ -183,8 +186,8 @@ public final class StateView implements AutoCloseable {
     long at = newest == null ? position() : StateRecord.position(newest) - 1;
     long oldest = journal.covers(key) ? Math.max(journal.since(), journal.horizon()) : at + 1;
     while (versions.size() < limit && at >= oldest) {
-      byte[] found = past().journaled(key, newest, at);
-      long position = found == null ? past().deleted(key, at) : StateRecord.position(found);
+      byte[] found = past().fromJournal(key, newest, at);
+      long position = found == null ? past().lastDeletion(key, at) : StateRecord.position(found);
       if (position == 0) {
         break;
       }
@@ -195,7 +198,7 @@ public final class StateView implements AutoCloseable {
     if (versions.size() >= limit || (journal.covers(key) && horizon() > journal.since())) {
       return versions;
     }
-    try (OrderedView.Cursor cursor = past().replaced(key, Long.MAX_VALUE)) {
+    try (OrderedView.Cursor cursor = past().replacedVersions(key, Long.MAX_VALUE)) {
       while (versions.size() < limit && cursor.next()) {
         versions.add(StateRecord.decode(key, cursor.value()));
       }
@@ -242,7 +245,7 @@ public final class StateView implements AutoCloseable {
   /// @throws Forgotten if the position is before the horizon
   public List<Entry> list(KeyRange range, int limit, OrderedView.Order order, long at) {
     List<Entry> entries = new ArrayList<>();
-    check(at, horizon(range));
+    requireRetained(at, horizon(range));
     if (limit > 0) {
       walkAt(range, order, at, entry -> entries.add(entry) && entries.size() < limit);
     }
@@ -261,7 +264,7 @@ public final class StateView implements AutoCloseable {
 
   /// Visits the entries of a range as of an earlier position, with truncated values.
   ///
-  /// @param examine a callback that limits the work of reading an earlier position, by returning
+  /// @param budget a callback that limits the work of reading an earlier position, by returning
   ///   false to stop. It is called before each key that exists now or has a journaled change, even
   ///   if the key did not exist at position `at`
   /// @hidden
@@ -271,15 +274,15 @@ public final class StateView implements AutoCloseable {
       OrderedView.Order order,
       long at,
       int valueBytesMax,
-      BooleanSupplier examine,
+      BooleanSupplier budget,
       Predicate<Entry> visitor) {
-    check(at, horizon(range));
+    requireRetained(at, horizon(range));
     walkRecords(
         range,
         order,
         at,
         valueBytesMax,
-        examine,
+        budget,
         (key, record) -> visitor.test(StateRecord.decode(key, record, valueBytesMax)));
   }
 
@@ -289,13 +292,13 @@ public final class StateView implements AutoCloseable {
       OrderedView.Order order,
       long at,
       int valueBytesMin,
-      BooleanSupplier examine,
+      BooleanSupplier budget,
       BiPredicate<byte[], byte[]> visitor) {
     int headBytes = StateRecord.headBytes(valueBytesMin);
     if (at < meta.position()) {
       boolean onlyJournal = journal.covers(range) && at >= journal.since();
-      new PastRange(onlyJournal ? bytes : bytes(), past(), range, order, at, onlyJournal)
-          .walk(headBytes, examine, visitor);
+      new PastRange(onlyJournal ? backend : bytes(), past(), range, order, at, onlyJournal)
+          .walk(headBytes, budget, visitor);
       return;
     }
     try (OrderedView.Cursor cursor = current(range, order)) {
@@ -321,19 +324,21 @@ public final class StateView implements AutoCloseable {
   /// @param bytesMax the maximum total size of the returned keys and values
   /// @return null if either limit is exceeded
   public @Nullable List<Entry> changes(KeyRange range, long after, int scanMax, long bytesMax) {
-    check(after, horizon(range));
+    requireRetained(after, horizon(range));
     PageBuilder page = new PageBuilder(position(), scanMax, bytesMax);
     boolean scanned =
-        new PastChanges(this, bytes, journal, after, page, false, scanMax).find(range, scanMax);
+        new PastChanges(this, backend, journal, after, page, false, scanMax).find(range, scanMax);
     return scanned && page.through() == position() && !page.overflows()
         ? page.build().changes().stream().map(ChangePage.Changed::entry).toList()
         : null;
   }
 
   /// Returns one page of the changes to a range after a position. Each change comes with the
-  /// version that it replaced. A page never splits the changes of one position, and it covers at
-  /// least one position if there is any after `after`. It may still be empty, because the scan also
-  /// stops after skipping too many changes to other keys.
+  /// version that it replaced.
+  ///
+  /// A page never splits the changes of one position. It advances by at least one position, unless
+  /// `after` is already the newest. It may still be empty, because the scan also stops after
+  /// skipping too many changes to other keys.
   ///
   /// For journaled keys, the cost depends only on the limits.
   ///
@@ -345,21 +350,21 @@ public final class StateView implements AutoCloseable {
   /// @hidden
   @Internal
   public ChangePage changesAfter(KeyRange range, long after, int changesMax, long bytesMax) {
-    check(after, horizon(range));
+    requireRetained(after, horizon(range));
     PageBuilder page = new PageBuilder(position(), changesMax, bytesMax);
-    if (!new PastChanges(this, bytes, journal, after, page, true, UNINDEXED_SCAN_MAX)
+    if (!new PastChanges(this, backend, journal, after, page, true, UNINDEXED_SCAN_MAX)
         .find(range, (long) SKIPS_PER_CHANGE * changesMax)) {
       throw new Forgotten(after, journal.covers(range) ? journal.since() : position());
     }
     return page.build();
   }
 
-  /// Returns a position after which no visible key has changed. The journal can keep a *summary* of
-  /// the changes that it has discarded, and a journaled key is called *visible* if that summary
-  /// covers it.
+  /// Returns an upper bound on the position of the last change to a visible key. The *visible* keys
+  /// are the journaled keys, except those under the `hidden` prefix that is passed to
+  /// `StateStore.apply`.
   ///
-  /// The result advances only when a visible key changes, or when the history is compacted beyond
-  /// the result. Without a summary, the result is the state's position.
+  /// The bound advances only when a visible key changes, or when the history is compacted past it.
+  /// If the store keeps no `JournalSummary`, this method returns the view's position.
   ///
   /// @hidden
   @Internal
@@ -381,21 +386,21 @@ public final class StateView implements AutoCloseable {
   /// the horizon.
   ///
   /// @param puts whether to consider puts. If false, only deletions are looked for and returned
-  /// @param examine a callback that limits the work, by returning false to stop. It is called
+  /// @param budget a callback that limits the work, by returning false to stop. It is called
   ///   before each key and each deletion
   /// @return null if the range has changed again, or if that is unknown
   /// @hidden
   @Internal
   public @Nullable List<Entry> lastExpiredChanges(
-      KeyRange range, long at, boolean puts, BooleanSupplier examine) {
-    return expiredChanges().lastAt(range, at, puts, examine);
+      KeyRange range, long at, boolean puts, BooleanSupplier budget) {
+    return expiredChanges().lastAt(range, at, puts, budget);
   }
 
   private ExpiredChanges expiredChanges() {
-    return new ExpiredChanges(this, bytes, summary, journalHorizon());
+    return new ExpiredChanges(this, backend, summary, journalHorizon());
   }
 
-  private static void check(long at, long horizon) {
+  private static void requireRetained(long at, long horizon) {
     if (at < horizon) {
       throw new Forgotten(at, horizon);
     }
@@ -407,7 +412,7 @@ public final class StateView implements AutoCloseable {
   @Internal
   public OrderedView bytes() {
     flushDeferredWrites.run();
-    return bytes;
+    return backend;
   }
 
   /// Opens a cursor over the backend's entries, for a backup. A state with a journal is returned
@@ -423,6 +428,6 @@ public final class StateView implements AutoCloseable {
 
   @Override
   public void close() {
-    bytes.close();
+    backend.close();
   }
 }

@@ -7,9 +7,10 @@ import java.util.Arrays;
 /// The stored header of a [JournalSummary].
 ///
 /// The [Journal] records the changes to all keys with a given prefix, and discards the oldest
-/// changes over time. A read or a watch can still start in the discarded range if no key changed
-/// there. [ExpiredChanges] uses the three log positions in this header to help prove that. It
-/// considers only *visible* keys, which are the journaled keys that do not start with `hidden`.
+/// changes over time. A read or a watch can still start at a discarded log position, provided that
+/// it would miss no change. [ExpiredChanges] uses the three log positions in this header to check
+/// that. It considers only *visible* keys, which are the journaled keys that do not start with
+/// `hidden`.
 ///
 /// ```text
 /// offset  0       8        16          24
@@ -20,9 +21,10 @@ import java.util.Arrays;
 ///
 /// @param hidden the prefix of the keys that the summary ignores; empty if there is no summary
 /// @param floor the summary's lower bound. It knows only the changes after this position.
-/// @param latest a position after which no visible key has changed, normally that of the last
-///   change. The etcd API reports it as the current revision. Its initial value is the position at
-///   which the summary began. Once the log has passed `floor`, it is raised above `floor` too.
+/// @param latest an upper bound on the position of the last change to a visible key. It starts at
+///   the position where the summary was created. The etcd API reports it as the current revision,
+///   so clients start watches there. For that reason it is kept above `floor`, unless the log
+///   itself ends at `floor`.
 /// @param discarded the position of the newest discarded change to a visible key
 record SummaryMeta(byte[] hidden, long floor, long latest, long discarded) {
   static final SummaryMeta NONE = new SummaryMeta(new byte[0], Long.MAX_VALUE, 0, 0);

@@ -27,9 +27,9 @@ final class TreeCursor implements OrderedView.Cursor {
   /// @param seek where the cursor starts, or null to start beyond the tree's highest key
   /// @param bound where the cursor ends: exclusive if ascending, inclusive if descending, or null
   ///   for no limit
-  private TreeCursor(TreeNode root, byte @Nullable [] seek, byte @Nullable [] bound, boolean up) {
+  private TreeCursor(TreeNode root, byte @Nullable [] seek, byte @Nullable [] bound, boolean ascending) {
     this.bound = bound;
-    this.ascending = up;
+    this.ascending = ascending;
     TreeNode node = root;
     while (node instanceof TreeNode.Inner inner) {
       int index = seek == null ? inner.size - 1 : inner.find(seek);
@@ -40,7 +40,7 @@ final class TreeCursor implements OrderedView.Cursor {
     int found = seek == null ? -1 - leaf.size : leaf.search(seek);
     int firstNotBelow = found >= 0 ? found : -1 - found;
     // Start one step before the first key, in the cursor's direction.
-    this.indexInLeaf = up ? firstNotBelow - 1 : firstNotBelow;
+    this.indexInLeaf = ascending ? firstNotBelow - 1 : firstNotBelow;
   }
 
   static TreeCursor of(TreeNode root, byte[] from, byte @Nullable [] to, OrderedView.Order order) {

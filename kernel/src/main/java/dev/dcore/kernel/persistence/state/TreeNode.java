@@ -42,7 +42,7 @@ abstract sealed class TreeNode {
   long[] heads;
 
   /// A prefix that all keys in use share; not necessarily the longest.
-  byte[] shared;
+  byte[] commonPrefix;
 
   /// @param keys sorted; the first `size` slots are occupied
   TreeNode(long edit, byte[][] keys, int size) {
@@ -50,12 +50,12 @@ abstract sealed class TreeNode {
     computeHeads();
   }
 
-  private TreeNode(long edit, byte[][] keys, int size, long[] heads, byte[] shared) {
+  private TreeNode(long edit, byte[][] keys, int size, long[] heads, byte[] commonPrefix) {
     this.edit = edit;
     this.keys = keys;
     this.size = size;
     this.heads = heads;
-    this.shared = shared;
+    this.commonPrefix = commonPrefix;
   }
 
   /// Returns the leaf whose range contains the key.
@@ -75,9 +75,9 @@ abstract sealed class TreeNode {
 
   /// Returns a node that the given edit may modify: this node if that edit created it, and
   /// otherwise a copy.
-  abstract TreeNode owned(long edit);
+  abstract TreeNode writable(long edit);
 
-  /// @return whether the key existed
+  /// Removes a key from this subtree, and returns whether it existed.
   abstract boolean remove(byte[] key, long edit);
 
   /// Moves the upper half into a new node.
@@ -87,24 +87,24 @@ abstract sealed class TreeNode {
   abstract byte[] firstKey();
 
   /// Returns the index of the first key in use: 0 in a leaf, 1 in an inner node.
-  abstract int lowest();
+  abstract int firstIndex();
 
   boolean full() {
     return size == SIZE_MAX;
   }
 
-  static int grown(int capacity) {
+  static int nextCapacity(int capacity) {
     return Math.min(SIZE_MAX, capacity * 2);
   }
 
-  /// @return the key's index, or `-1 - insertionPoint` if it is absent
+  /// Returns the key's index, or `-1 - insertionPoint` if it is absent.
   int search(byte[] key) {
-    int low = lowest();
+    int low = firstIndex();
     int compareToPrefix = compareToPrefix(key);
     if (compareToPrefix != 0) {
       return -1 - (compareToPrefix < 0 ? low : size);
     }
-    long head = head(key, shared.length);
+    long head = head(key, commonPrefix.length);
     // A linear scan lets the processor prefetch; a binary search would wait for each load.
     while (low < size && heads[low] < head) {
       low++;
@@ -137,12 +137,12 @@ abstract sealed class TreeNode {
     return heads[at] == head ? compareSuffixes(at, key) : 1;
   }
 
-  /// Compares a key with the common prefix [#shared].
+  /// Compares a key with the common prefix [#commonPrefix].
   ///
   /// @return 0 if the key begins with the prefix, a negative number if it sorts before all keys
   ///   with that prefix, and a positive number if it sorts after them
   private int compareToPrefix(byte[] key) {
-    byte[] prefix = shared;
+    byte[] prefix = commonPrefix;
     int length = Math.min(key.length, prefix.length);
     int at = 0;
     // Prefixes are short, so this loop beats the bounds checks and call overhead of the JDK's
@@ -160,7 +160,7 @@ abstract sealed class TreeNode {
 
   /// Compares the key at an index with a key that has the same head.
   private int compareSuffixes(int at, byte[] key) {
-    int from = shared.length + HEAD_BYTES;
+    int from = commonPrefix.length + HEAD_BYTES;
     return key.length <= from
         ? 0
         : Arrays.compareUnsigned(keys[at], from, keys[at].length, key, from, key.length);
@@ -196,24 +196,24 @@ abstract sealed class TreeNode {
   /// Recomputes the prefix and the heads. The keys are sorted, so the common prefix of the first
   /// and the last is common to all.
   final void computeHeads() {
-    int low = lowest();
+    int low = firstIndex();
     if (size <= low) {
-      shared = NO_PREFIX;
+      commonPrefix = NO_PREFIX;
       return;
     }
     int same = Arrays.mismatch(keys[low], keys[size - 1]);
     int length = same < 0 ? Math.max(0, keys[low].length - HEAD_BYTES) : same;
-    shared = Arrays.copyOf(keys[low], length);
+    commonPrefix = Arrays.copyOf(keys[low], length);
     for (int at = low; at < size; at++) {
       heads[at] = head(keys[at], length);
     }
   }
 
   /// Opens a gap at an index, growing the array if necessary.
-  static <T> T[] withGap(T[] all, int size, int at) {
-    T[] withGap = size == all.length ? Arrays.copyOf(all, grown(size)) : all;
+  static <T> T[] withGap(T[] array, int size, int at) {
+    T[] withGap = size == array.length ? Arrays.copyOf(array, nextCapacity(size)) : array;
     if (at < size) {
-      System.arraycopy(all, at, withGap, at + 1, size - at);
+      System.arraycopy(array, at, withGap, at + 1, size - at);
     }
     return withGap;
   }
@@ -221,13 +221,13 @@ abstract sealed class TreeNode {
   final void insertKey(int at, byte[] key) {
     keys = withGap(keys, size, at);
     if (size == heads.length) {
-      heads = Arrays.copyOf(heads, grown(size));
+      heads = Arrays.copyOf(heads, nextCapacity(size));
     }
     System.arraycopy(heads, at, heads, at + 1, size - at);
     keys[at] = key;
     size++;
-    if (size > lowest() + 1 && compareToPrefix(key) == 0) {
-      heads[at] = head(key, shared.length);
+    if (size > firstIndex() + 1 && compareToPrefix(key) == 0) {
+      heads[at] = head(key, commonPrefix.length);
     } else {
       computeHeads();
     }
@@ -245,18 +245,18 @@ abstract sealed class TreeNode {
   }
 
   @SuppressWarnings("NullAway") // slots beyond the size are never read
-  final void clear(Object[] all, int from) {
-    Arrays.fill(all, from, size, null);
+  final void clear(Object[] array, int from) {
+    Arrays.fill(array, from, size, null);
   }
 
   /// Copies a range of an array, with spare capacity.
-  static <T> T[] part(T[] all, int from, int to) {
+  static <T> T[] copyRange(T[] array, int from, int to) {
     int capacity = Math.min(SIZE_MAX, Math.max(CAPACITY_INITIAL, (to - from) * 3 / 2));
-    return Arrays.copyOf(Arrays.copyOfRange(all, from, to), capacity);
+    return Arrays.copyOf(Arrays.copyOfRange(array, from, to), capacity);
   }
 
   /// Concatenates the occupied parts of two arrays.
-  static <T> T[] joined(T[] left, int leftSize, T[] right, int rightSize) {
+  static <T> T[] concat(T[] left, int leftSize, T[] right, int rightSize) {
     T[] both = Arrays.copyOf(left, leftSize + rightSize);
     System.arraycopy(right, 0, both, leftSize, rightSize);
     return both;
@@ -281,18 +281,18 @@ abstract sealed class TreeNode {
       this.values = values;
     }
 
-    private Leaf(long edit, Leaf of) {
-      super(edit, of.keys.clone(), of.size, of.heads.clone(), of.shared);
-      this.values = of.values.clone();
+    private Leaf(long edit, Leaf original) {
+      super(edit, original.keys.clone(), original.size, original.heads.clone(), original.commonPrefix);
+      this.values = original.values.clone();
     }
 
     @Override
-    int lowest() {
+    int firstIndex() {
       return 0;
     }
 
     @Override
-    Leaf owned(long edit) {
+    Leaf writable(long edit) {
       return this.edit == edit ? this : new Leaf(edit, this);
     }
 
@@ -344,7 +344,7 @@ abstract sealed class TreeNode {
     @Override
     Leaf split(long edit) {
       int half = size / 2;
-      Leaf upper = new Leaf(edit, part(keys, half, size), part(values, half, size), size - half);
+      Leaf upper = new Leaf(edit, copyRange(keys, half, size), copyRange(values, half, size), size - half);
       clear(values, half);
       truncateKeys(half);
       computeHeads();
@@ -357,11 +357,11 @@ abstract sealed class TreeNode {
     }
 
     /// Concatenates two leaves. The result may be oversized, and must then be split.
-    static Leaf joined(long edit, Leaf left, Leaf right) {
+    static Leaf concat(long edit, Leaf left, Leaf right) {
       return new Leaf(
           edit,
-          joined(left.keys, left.size, right.keys, right.size),
-          joined(left.values, left.size, right.values, right.size),
+          concat(left.keys, left.size, right.keys, right.size),
+          concat(left.values, left.size, right.values, right.size),
           left.size + right.size);
     }
   }
@@ -389,13 +389,13 @@ abstract sealed class TreeNode {
       this.children = children;
     }
 
-    private Inner(long edit, Inner of) {
-      super(edit, of.keys.clone(), of.size, of.heads.clone(), of.shared);
-      this.children = of.children.clone();
+    private Inner(long edit, Inner original) {
+      super(edit, original.keys.clone(), original.size, original.heads.clone(), original.commonPrefix);
+      this.children = original.children.clone();
     }
 
     @Override
-    int lowest() {
+    int firstIndex() {
       return 1;
     }
 
@@ -406,23 +406,23 @@ abstract sealed class TreeNode {
     }
 
     @Override
-    TreeNode owned(long edit) {
+    TreeNode writable(long edit) {
       return this.edit == edit ? this : new Inner(edit, this);
     }
 
     /// Returns the child into which a key can be inserted. The child is first copied if it belongs
     /// to an earlier edit, and split if it is full.
     ///
-    /// @param packs whether to optimize for appends. If true, appending to a full rightmost leaf
+    /// @param packLeaves whether to optimize for appends. If true, appending to a full rightmost leaf
     ///   does not split it. The leaf becomes a compact, read-only [PackedLeaf], and the key goes
     ///   into a new leaf
-    TreeNode childWithRoom(byte[] key, long edit, boolean packs) {
+    TreeNode childWithRoom(byte[] key, long edit, boolean packLeaves) {
       int at = find(key);
       TreeNode child = makeChildWritable(at, edit);
       if (!child.full()) {
         return child;
       }
-      if (packs && at == size - 1 && child instanceof Leaf leaf && leaf.precedes(key)) {
+      if (packLeaves && at == size - 1 && child instanceof Leaf leaf && leaf.precedes(key)) {
         children[at] = PackedLeaf.of(leaf);
         insertChild(at + 1, key, new Leaf(edit));
         return children[at + 1];
@@ -467,7 +467,7 @@ abstract sealed class TreeNode {
     Inner split(long edit) {
       int half = size / 2;
       Inner upper =
-          new Inner(edit, part(keys, half, size), part(children, half, size), size - half);
+          new Inner(edit, copyRange(keys, half, size), copyRange(children, half, size), size - half);
       clear(children, half);
       truncateKeys(half);
       computeHeads();
@@ -480,14 +480,14 @@ abstract sealed class TreeNode {
     }
 
     private TreeNode makeChildWritable(int at, long edit) {
-      TreeNode child = children[at].owned(edit);
+      TreeNode child = children[at].writable(edit);
       children[at] = child;
       return child;
     }
 
     /// Merges two neighbouring children, or redistributes their keys evenly.
     private void balance(int left, long edit) {
-      TreeNode both = joined(edit, children[left], children[left + 1], keys[left + 1]);
+      TreeNode both = concat(edit, children[left], children[left + 1], keys[left + 1]);
       children[left] = both;
       if (both.size <= MERGED_MAX) {
         removeChild(left + 1);
@@ -498,15 +498,15 @@ abstract sealed class TreeNode {
       }
     }
 
-    private static TreeNode joined(long edit, TreeNode left, TreeNode right, byte[] separator) {
+    private static TreeNode concat(long edit, TreeNode left, TreeNode right, byte[] separator) {
       if (left instanceof Leaf a && right instanceof Leaf b) {
-        return Leaf.joined(edit, a.owned(edit), b.owned(edit));
+        return Leaf.concat(edit, a.writable(edit), b.writable(edit));
       }
       Inner a = (Inner) left;
       Inner b = (Inner) right;
-      byte[][] keys = joined(a.keys, a.size, b.keys, b.size);
+      byte[][] keys = concat(a.keys, a.size, b.keys, b.size);
       keys[a.size] = separator;
-      return new Inner(edit, keys, joined(a.children, a.size, b.children, b.size), a.size + b.size);
+      return new Inner(edit, keys, concat(a.children, a.size, b.children, b.size), a.size + b.size);
     }
   }
 }

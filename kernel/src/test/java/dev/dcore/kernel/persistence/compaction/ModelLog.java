@@ -72,7 +72,7 @@ final class ModelLog {
 
   void append(KeyedRecord record) {
     keys.add(record.key());
-    if (record.isWhole()) {
+    if (record.supersedesOlder()) {
       reportDead(record);
     }
     active.add(record);
@@ -146,7 +146,7 @@ final class ModelLog {
         if (version.sequence() > reader) {
           continue;
         }
-        if (version.isWhole()) {
+        if (version.supersedesOlder()) {
           boolean gone = version.kind() == KeyedRecord.Kind.TOMBSTONE;
           return value(gone ? null : version.value(), patches);
         }

@@ -31,7 +31,7 @@ class SegmentBytesTest {
   SegmentBytesTest() {
     RECORDS.forEach(encoder::add);
     bytes = encoder.takeChunk();
-    segment = encoder.finished();
+    segment = encoder.finish();
   }
 
   @Test
@@ -62,7 +62,7 @@ class SegmentBytesTest {
     DamagedSegment damage =
         assertThrows(DamagedSegment.class, () -> read(swapped, segment, bytes.length));
 
-    assertEquals(first, damage.where().offset());
+    assertEquals(first, damage.corruption().offset());
   }
 
   @Test
@@ -102,8 +102,7 @@ class SegmentBytesTest {
     while (!decoder.complete()) {
       int from = (int) decoder.position();
       assertTrue(from < file.length, "it asks for what there is");
-      decoder.take(
-          Arrays.copyOfRange(file, from, Math.min(file.length, from + piece)), records::add);
+      decoder.decode(Arrays.copyOfRange(file, from, Math.min(file.length, from + piece)), records::add);
     }
     return records;
   }

@@ -50,7 +50,7 @@ final class LogBytesTest {
     assertEquals(3, runs.stream(0));
     assertEquals(17, runs.first(0));
     assertEquals(18, runs.last(0));
-    assertEquals(BatchHeader.BYTES, runs.place(0));
+    assertEquals(BatchHeader.BYTES, runs.position(0));
   }
 
   @Test
@@ -86,7 +86,7 @@ final class LogBytesTest {
     BatchHeader header =
         Invariant.present(BatchHeader.decode(ByteBuffer.wrap(bytes), 0, crc), "it is intact");
     assertEquals(0, header.records());
-    assertEquals(9, header.next());
+    assertEquals(9, header.nextOrdinal());
   }
 
   @Test
@@ -170,7 +170,7 @@ final class LogBytesTest {
     ByteBuffer batch = ByteBuffer.wrap(bytes).position(BatchHeader.BYTES);
     RecordFormat.write(batch, 0, RecordKind.DATA, 1, new byte[600], 0, 600);
     RecordFormat.write(batch, 0, RecordKind.DATA, 2, new byte[600], 0, 600);
-    BatchHeader.seal(batch, crc, IDENTITY.tag(), 1, offset, 2, 1, 0, 0, 1);
+    BatchHeader.encode(batch, crc, IDENTITY.tag(), 1, offset, 2, 1, 0, 0, 1);
     return bytes;
   }
 
@@ -194,8 +194,7 @@ final class LogBytesTest {
     RecordFormat.write(batch, 3, RecordKind.DATA, 17, hello, 0, hello.length);
     runs.add(3, RecordKind.DATA, 18, batch.position());
     RecordFormat.write(batch, 3, RecordKind.DATA, 18, hello, 0, 0);
-    BatchHeader.seal(
-        batch, crc, IDENTITY.tag(), 7, 512, 2, 1_001, 1_000, 0x2a2b2c2d, runs.soleStream());
+    BatchHeader.encode(batch, crc, IDENTITY.tag(), 7, 512, 2, 1_001, 1_000, 0x2a2b2c2d, runs.soleStream());
     return bytes;
   }
 
@@ -206,7 +205,7 @@ final class LogBytesTest {
     RecordFormat.write(batch, 3, RecordKind.DATA, 17, hello, 0, hello.length);
     RecordFormat.write(batch, 0xfffe, RecordKind.DATA, 1, hello, 0, 0);
     RecordFormat.write(batch, 3, RecordKind.TRUNCATE_SUFFIX, 12, hello, 0, 0);
-    BatchHeader.seal(batch, crc, IDENTITY.tag(), 7, 512, 3, 1_001, 1_000, 0x2a2b2c2d, 0);
+    BatchHeader.encode(batch, crc, IDENTITY.tag(), 7, 512, 3, 1_001, 1_000, 0x2a2b2c2d, 0);
     return bytes;
   }
 }

@@ -85,7 +85,7 @@ final class RecordRunsTest {
       for (RecordKind kind : RecordKind.values()) {
         if (runs.is(run, kind)) {
           String indexes = runs.first(run) + "-" + runs.last(run);
-          words.add(runs.stream(run) + " " + kind + " " + indexes + " at " + runs.place(run));
+          words.add(runs.stream(run) + " " + kind + " " + indexes + " at " + runs.position(run));
         }
       }
     }

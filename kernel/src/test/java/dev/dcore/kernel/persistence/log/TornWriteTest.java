@@ -177,7 +177,6 @@ final class TornWriteTest {
 
   private void seal(ByteBuffer batch, BatchHeader.Expected at, int records, long synced, int run) {
     long first = at.firstSequence();
-    BatchHeader.seal(
-        batch, crc, LOG, at.ordinal(), at.offset(), records, first, synced, at.previous(), run);
+    BatchHeader.encode(batch, crc, LOG, at.ordinal(), at.offset(), records, first, synced, at.previous(), run);
   }
 }
