@@ -69,7 +69,7 @@ public record Change(
   }
 
   /// Returns a copy of this change that is marked as rejected.
-  Change refused(String member, String why) {
-    return new Change(number, id, by, atMillis, deletes, restores, member, why);
+  Change refused(String member, String refusalReason) {
+    return new Change(number, id, by, atMillis, deletes, restores, member, refusalReason);
   }
 }

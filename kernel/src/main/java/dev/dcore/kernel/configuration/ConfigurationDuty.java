@@ -23,8 +23,9 @@ import java.util.TreeMap;
 /// A program needs a store session only if it follows a key.
 @Internal
 public final class ConfigurationDuty implements Duty {
-  /// The maximum total size of all values and their histories. Every program holds them in memory,
-  /// and on a member that copy does not count towards the store's own limit.
+  /// The maximum total size of all values and their histories. Every program caches the
+  /// configuration in memory. The store's size limit does not cover that cache, so it needs a limit
+  /// of its own.
   private static final long BYTES_MAX = 64L << 20;
 
   /// Values up to this size are accepted even above [#BYTES_MAX]. Users can then free space by
@@ -48,9 +49,9 @@ public final class ConfigurationDuty implements Duty {
   /// reported only after this program has become a judge, so no later change can take effect
   /// without its consent.
   public void follow(String key) {
-    of(key).follow();
+    trackerFor(key).follow();
     if (readOnly) {
-      of(key).observe();
+      trackerFor(key).observe();
     }
   }
 
@@ -59,12 +60,12 @@ public final class ConfigurationDuty implements Duty {
   /// @param change the id of the change
   /// @param refusal the reason for rejecting the change, or an empty string to accept it
   public void judged(String key, long change, String refusal) {
-    of(key).judged(change, refusal);
+    trackerFor(key).judged(change, refusal);
   }
 
-  /// Proposes a change without checking whether the store has been restored from a backup. If it
-  /// has, and the backup did not contain the key, change numbers from before the restore may be
-  /// reused. Use [#propose(Proposal, long)] to prevent that.
+  /// Proposes a change without checking whether the store has been restored from a backup. After a
+  /// restore from a backup that lacks the key, the change may get a number that an earlier change
+  /// already had. Use [#propose(Proposal, long)] to prevent that.
   public void propose(Proposal proposal) {
     propose(proposal, ConfigurationKey.ANY_ERA);
   }
@@ -86,34 +87,36 @@ public final class ConfigurationDuty implements Duty {
           "the configuration and its history are full (%d MiB): use ordinary keys for large data"
               .formatted(BYTES_MAX >> 20));
     } else {
-      of(proposal.key()).propose(proposal, era);
+      trackerFor(proposal.key()).propose(proposal, era);
     }
   }
 
   /// Stops tracking a proposal. It may still take effect.
   public void forget(Proposal proposal) {
-    of(proposal.key()).forget(proposal);
+    trackerFor(proposal.key()).forget(proposal);
   }
 
-  private ConfigurationKey of(String key) {
+  private ConfigurationKey trackerFor(String key) {
     return keys.computeIfAbsent(key, name -> new ConfigurationKey(name, member, listener));
   }
 
   @Override
   public void onKey(KvItem item) {
-    ConfigurationKeys stored = ConfigurationKeys.parse(item.key());
-    if (stored != null) {
-      of(stored.name()).onStored(stored, item);
+    ConfigurationKeys storeKey = ConfigurationKeys.parse(item.key());
+    if (storeKey != null) {
+      trackerFor(storeKey.name()).onStored(storeKey, item);
     }
   }
 
   @Override
-  public void onFailure(String subject, String reason, boolean unknown) {
-    onFailure(subject, unknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
+  public void onFailure(String subject, String reason, boolean outcomeUnknown) {
+    onFailure(subject, outcomeUnknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
   }
 
   @Override
   public void onFailure(String subject, ErrorCode code, String reason) {
+    // The subject identifies the request that failed. Without a session, the program can only
+    // observe its keys: it receives their values but does not vote.
     if (subject.equals(SESSION)) {
       readOnly = true;
       keys.values().forEach(ConfigurationKey::observe);

@@ -59,15 +59,15 @@ final class ConfigurationKey {
   private static final String DECIDE = "/decide";
   private static final String SHRINK = "/shrink";
 
-  /// The placeholder change id in a program's initial verdict. Unlike 0, it encodes to as many
-  /// bytes as a real id. Overwriting the verdict to accept a change therefore needs no extra space,
-  /// and works even in a full store.
+  /// The placeholder change id in a program's initial verdict. It encodes to as many bytes as a
+  /// real id, whereas 0 would be shorter. Overwriting the verdict to accept a change therefore
+  /// needs no extra space, and works even in a full store.
   private static final long NO_CHANGE = Long.MIN_VALUE;
 
-  /// When a deletion is written to a full store, its author's name may be at most this many bytes
-  /// longer than the previous author's name. A longer name is truncated. This ensures that the
-  /// deletion frees more space than it uses, even though the name is stored twice and the deleted
-  /// value may be empty.
+  /// Limits the length of the author's name in a deletion that is written to a full store. Such a
+  /// write must free more space than it uses, but it stores the name twice, and the deleted value
+  /// may be empty. The name is therefore truncated to the length of the previous author's name plus
+  /// this many bytes.
   private static final int AUTHOR_GROWTH_BYTES_MAX = 48;
 
   /// The store's *era* is a number that increases each time the store is restored from a backup.
@@ -87,10 +87,11 @@ final class ConfigurationKey {
   private final SortedMap<Long, StoredVerdict> verdicts = new TreeMap<>();
   private final SortedMap<Long, Change> past = new TreeMap<>();
   private final SortedMap<Long, byte[]> values = new TreeMap<>();
-  private final SortedMap<Long, Integer> lengths = new TreeMap<>();
+  private final SortedMap<Long, Integer> valueSizes = new TreeMap<>();
 
   // Whether this program subscribes to the key. The fields from here on are local to this program.
   private boolean follows;
+  /// Whether the program has become a judge or an observer, so that values may be reported to it.
   private boolean joined;
 
   /// True if the program lacks permission to write this key. It then receives changes without
@@ -110,8 +111,8 @@ final class ConfigurationKey {
   /// The revision that the last attempt expected the key's state to have.
   private long attemptedRevision;
 
-  /// If the store was too full for this program to propose a deletion, this is the id of that
-  /// deletion. The next attempt skips the proposal, and deletes the value and its history directly.
+  /// The id of a deletion that this program could not propose because the store was full. The next
+  /// attempt skips the proposal, and deletes the value and its history directly.
   private long directDeletionId;
 
   /// The id of the last change for which this program tried to write a decision.
@@ -123,14 +124,15 @@ final class ConfigurationKey {
   /// The id of the last change that the program was asked to judge.
   private long judgingChangeId;
 
-  /// The result for the change in [#judgingChangeId]; null until the program has judged it.
+  /// This program's vote on [#judgingChangeId]. It is `Refusal.NONE` if the program accepts the
+  /// change, and null until the program has validated it.
   private @Nullable Refusal refusal;
 
   /// The id of the currently proposed change, or 0 if there is none. This program first saw the
-  /// change at `seenNanos`.
-  private long seen;
+  /// change at `firstSeenNanos`.
+  private long pendingChangeId;
 
-  private long seenNanos;
+  private long firstSeenNanos;
 
   ConfigurationKey(String name, String member, ConfigurationListener listener) {
     this.name = name;
@@ -166,26 +168,26 @@ final class ConfigurationKey {
     proposals.remove(proposal);
   }
 
-  // ---------------------------------------------------------------------------- what the store has
+  // --------------------------------------------------------------------------- mirroring the store
 
   void onStored(ConfigurationKeys key, KvItem item) {
-    boolean gone = item.version() == 0;
+    boolean deleted = item.version() == 0;
     switch (key.kind()) {
       // The empty kind denotes the entry that holds the key's state.
       case "" -> {
         state = read(KeyState.CODEC, item, KeyState.NONE);
-        revision = gone ? 0 : item.revision();
+        revision = deleted ? 0 : item.revision();
         values.keySet().removeIf(number -> !isNeeded(number));
       }
       case ConfigurationKeys.JUDGE -> {
         Verdict verdict = read(Verdict.CODEC, item, new Verdict("", 0, ""));
-        put(verdicts, key, gone ? null : new StoredVerdict(item.revision(), verdict));
+        put(verdicts, key, deleted ? null : new StoredVerdict(item.revision(), verdict));
       }
       case ConfigurationKeys.PAST ->
-          put(past, key, gone ? null : read(Change.CODEC, item, Change.NONE));
+          put(past, key, deleted ? null : read(Change.CODEC, item, Change.NONE));
       case ConfigurationKeys.VALUE -> {
-        put(values, key, gone || !isNeeded(key.number()) ? null : item.value());
-        put(lengths, key, gone ? null : item.value().length);
+        put(values, key, deleted || !isNeeded(key.number()) ? null : item.value());
+        put(valueSizes, key, deleted ? null : item.value().length);
       }
       default -> {}
     }
@@ -193,7 +195,7 @@ final class ConfigurationKey {
 
   /// Returns the total size of the key's current and past values.
   long bytes() {
-    return lengths.values().stream().mapToLong(each -> each).sum();
+    return valueSizes.values().stream().mapToLong(each -> each).sum();
   }
 
   private static <T> void put(SortedMap<Long, T> map, ConfigurationKeys key, @Nullable T value) {
@@ -210,16 +212,16 @@ final class ConfigurationKey {
     return number > state.decided() || number == state.current().number();
   }
 
-  /// Decodes a stored value. Returns `none` if the key is missing or the value is malformed.
-  private static <T> T read(RecordCodec<T> codec, KvItem item, T none) {
+  /// Decodes a stored value. Returns `fallback` if the key is missing or the value is malformed.
+  private static <T> T read(RecordCodec<T> codec, KvItem item, T fallback) {
     try {
-      return item.version() == 0 ? none : codec.decode(item.value());
+      return item.version() == 0 ? fallback : codec.decode(item.value());
     } catch (MalformedFrame _) {
-      return none;
+      return fallback;
     }
   }
 
-  // ------------------------------------------------------------------------- what the program does
+  // ---------------------------------------------------------------------------- joining and voting
 
   void review(long nowNanos, Duty.Writes writes) {
     if (observes) {
@@ -234,7 +236,7 @@ final class ConfigurationKey {
       decide(nowNanos, writes);
     } else {
       // Reset the tracking, because a withdrawn change may be proposed again with the same id.
-      seen = 0;
+      pendingChangeId = 0;
       storeFullError = null;
     }
   }
@@ -248,28 +250,28 @@ final class ConfigurationKey {
     if (state.judges().contains(new KeyState.Judge(lease))) {
       joined = true;
     } else if (verdicts.containsKey(lease)) {
-      Write write = new Write();
-      write.to(writes, name + JOIN, state.judgedBy(write.living));
+      StateUpdate update = new StateUpdate();
+      update.submit(writes, name + JOIN, state.judgedBy(update.liveJudges));
     } else if (lease != 0) {
-      write(writes, 0, new Verdict(member, NO_CHANGE, ""));
+      writeVerdict(writes, 0, new Verdict(member, NO_CHANGE, ""));
     }
   }
 
   /// Writes this program's verdict with a compare-and-set.
   ///
-  /// @param before the revision of this program's previous verdict, or 0 if it has none
-  private void write(Duty.Writes writes, long before, Verdict verdict) {
+  /// @param previousRevision the revision of this program's previous verdict, or 0 if it has none
+  private void writeVerdict(Duty.Writes writes, long previousRevision, Verdict verdict) {
     byte[] key = ConfigurationKeys.judge(name, writes.lease());
     KvOp.Put put = new KvOp.Put(key, Verdict.CODEC.encode(verdict), writes.lease());
     writes.write(
         name + JUDGE,
-        new KvMutation.Txn(List.of(KvCompare.revisionIs(key, before)), List.of(put), List.of()));
+        new KvMutation.Txn(List.of(KvCompare.revisionIs(key, previousRevision)), List.of(put), List.of()));
   }
 
   private void judge(Duty.Writes writes) {
     Change proposedChange = state.proposed();
-    StoredVerdict own = verdicts.get(writes.lease());
-    if (proposedChange.number() == 0 || own == null) {
+    StoredVerdict ownVerdict = verdicts.get(writes.lease());
+    if (proposedChange.number() == 0 || ownVerdict == null) {
       return;
     }
     byte[] value = values.get(proposedChange.number());
@@ -284,8 +286,8 @@ final class ConfigurationKey {
     Refusal why = refusal;
     if (why != null
         && judgingChangeId == proposedChange.id()
-        && own.verdict.change() != judgingChangeId) {
-      write(writes, own.revision, new Verdict(member, judgingChangeId, why.sentence()));
+        && ownVerdict.verdict.change() != judgingChangeId) {
+      writeVerdict(writes, ownVerdict.revision, new Verdict(member, judgingChangeId, why.sentence()));
     }
   }
 
@@ -300,50 +302,50 @@ final class ConfigurationKey {
 
   // ------------------------------------------------------------------------------------- proposals
 
-  private void propose(Proposal wanted, long era, Duty.Writes writes) {
-    long number = wanted.after() + 1;
+  private void propose(Proposal proposal, long era, Duty.Writes writes) {
+    long number = proposal.after() + 1;
     Change change = past.getOrDefault(number, state.proposed());
     if (change.number() == number && change.refusedBy().equals(Change.RESTORE)) {
       // A restore aborted the change. It may have been committed and used after the backup was
       // taken, so report the outcome as unknown.
-      forget(wanted);
-      listener.failed(wanted, ErrorCode.INDETERMINATE, "the store was restored");
+      forget(proposal);
+      listener.failed(proposal, ErrorCode.INDETERMINATE, "the store was restored");
     } else if (change.number() == number
-        && (past.containsKey(number) || change.id() != wanted.id())) {
-      forget(wanted);
-      listener.decided(wanted, change);
+        && (past.containsKey(number) || change.id() != proposal.id())) {
+      forget(proposal);
+      listener.decided(proposal, change);
     } else if (state.decided() >= number + KEPT) {
-      forget(wanted);
+      forget(proposal);
       listener.failed(
-          wanted,
+          proposal,
           ErrorCode.INDETERMINATE,
           "there were too many other changes, or the store was restored");
-    } else if (state.inEra(era).decided() == wanted.after() && state.proposed().number() == 0) {
-      if (storeFullError != null && decidingChangeId == wanted.id()) {
-        fail(wanted, ErrorCode.STORE_FULL, storeFullError);
+    } else if (state.inEra(era).decided() == proposal.after() && state.proposed().number() == 0) {
+      if (storeFullError != null && decidingChangeId == proposal.id()) {
+        fail(proposal, ErrorCode.STORE_FULL, storeFullError);
       } else if (writes.free(name + PROPOSE)) {
-        attempt(wanted, era, writes);
+        attempt(proposal, era, writes);
       }
     }
   }
 
-  private void attempt(Proposal wanted, long era, Duty.Writes writes) {
-    // If the state has changed since the last attempt, that attempt can no longer succeed, so the
-    // count starts again.
+  private void attempt(Proposal proposal, long era, Duty.Writes writes) {
+    // Count the attempts that may still take effect. An attempt is a compare-and-set on the state,
+    // so the count restarts if the state has changed since the last attempt.
     boolean outdated = attemptedRevision != 0 && revision > attemptedRevision;
-    attempts = attemptedProposalId == wanted.id() && !outdated ? attempts + 1 : 1;
-    attemptedProposalId = wanted.id();
+    attempts = attemptedProposalId == proposal.id() && !outdated ? attempts + 1 : 1;
+    attemptedProposalId = proposal.id();
     attemptedRevision = revision;
-    Write write = new Write();
-    Change change = wanted.change();
-    if (!wanted.deletes()) {
-      write.steps.add(new KvOp.Put(ConfigurationKeys.value(name, change.number()), wanted.value()));
+    StateUpdate update = new StateUpdate();
+    Change change = proposal.change();
+    if (!proposal.deletes()) {
+      update.steps.add(new KvOp.Put(ConfigurationKeys.value(name, change.number()), proposal.value()));
     }
     KeyState next =
-        directDeletionId == wanted.id()
-            ? deleteWithHistory(change, write.steps)
-            : state.inEra(era).propose(change, write.living);
-    write.to(writes, name + PROPOSE, next, era);
+        directDeletionId == proposal.id()
+            ? deleteWithHistory(change, update.steps)
+            : state.inEra(era).propose(change, update.liveJudges);
+    update.submit(writes, name + PROPOSE, next, era);
   }
 
   /// Handles a failed write. If the write's outcome is unknown, nothing needs to be done, because
@@ -354,7 +356,7 @@ final class ConfigurationKey {
       observe();
     }
     if (code == ErrorCode.STORE_FULL) {
-      onNoRoom(subject, reason);
+      onStoreFull(subject, reason);
     }
     if (!code.indeterminate() && subject.equals(name + PROPOSE)) {
       for (Proposal each : List.copyOf(proposals.keySet())) {
@@ -365,7 +367,7 @@ final class ConfigurationKey {
     }
   }
 
-  private void onNoRoom(String subject, String reason) {
+  private void onStoreFull(String subject, String reason) {
     if (subject.equals(name + DECIDE)) {
       storeFullError = reason;
     } else if (subject.equals(name + SHRINK)) {
@@ -378,14 +380,14 @@ final class ConfigurationKey {
     }
   }
 
-  private void onRefused(Proposal wanted, ErrorCode code, String reason) {
+  private void onRefused(Proposal proposal, ErrorCode code, String reason) {
     if (code == ErrorCode.STORE_FULL
-        && isDeletion(wanted.change())
-        && directDeletionId != wanted.id()) {
-      directDeletionId = wanted.id();
+        && isDeletion(proposal.change())
+        && directDeletionId != proposal.id()) {
+      directDeletionId = proposal.id();
       attempts--;
     } else {
-      fail(wanted, code, reason);
+      fail(proposal, code, reason);
     }
   }
 
@@ -396,13 +398,13 @@ final class ConfigurationKey {
 
   private void decide(long nowNanos, Duty.Writes writes) {
     Change proposed = state.proposed();
-    if (seen != proposed.id()) {
-      seen = proposed.id();
-      seenNanos = nowNanos;
+    if (pendingChangeId != proposed.id()) {
+      pendingChangeId = proposed.id();
+      firstSeenNanos = nowNanos;
     }
-    boolean own = proposals.keySet().stream().anyMatch(each -> each.id() == seen);
-    if (!own && nowNanos < seenNanos + PROPOSER_GRACE_NANOS) {
-      writes.wakeAt(seenNanos + PROPOSER_GRACE_NANOS);
+    boolean isProposer = proposals.keySet().stream().anyMatch(each -> each.id() == pendingChangeId);
+    if (!isProposer && nowNanos < firstSeenNanos + PROPOSER_GRACE_NANOS) {
+      writes.wakeAt(firstSeenNanos + PROPOSER_GRACE_NANOS);
       return;
     }
     if (storeFullError != null && decidingChangeId == proposed.id()) {
@@ -413,19 +415,19 @@ final class ConfigurationKey {
       decidingChangeId = proposed.id();
       storeFullError = null;
     }
-    Write write = new Write();
-    Change decided = verdict(proposed, write.living, nowNanos >= seenNanos + VERDICT_TIMEOUT_NANOS);
+    StateUpdate update = new StateUpdate();
+    Change decided = tallyVerdicts(proposed, update.liveJudges, nowNanos >= firstSeenNanos + VERDICT_TIMEOUT_NANOS);
     if (decided != null) {
-      write.steps.add(
+      update.steps.add(
           new KvOp.Put(
               ConfigurationKeys.past(name, decided.number()), Change.CODEC.encode(decided)));
-      KeyState next = state.decide(decided, write.living);
-      trimHistory(next, write.steps);
-      write.to(writes, name + DECIDE, next);
-    } else if (write.isFull()) {
-      write.to(writes, name + DECIDE, state.judgedBy(write.living));
+      KeyState next = state.decide(decided, update.liveJudges);
+      trimHistory(next, update.steps);
+      update.submit(writes, name + DECIDE, next);
+    } else if (update.isFull()) {
+      update.submit(writes, name + DECIDE, state.judgedBy(update.liveJudges));
     } else {
-      writes.wakeAt(seenNanos + VERDICT_TIMEOUT_NANOS);
+      writes.wakeAt(firstSeenNanos + VERDICT_TIMEOUT_NANOS);
     }
   }
 
@@ -433,19 +435,19 @@ final class ConfigurationKey {
   ///
   /// @param timedOut whether the judges' time to answer has expired
   /// @return the accepted or refused change, or null if a verdict is still missing
-  private @Nullable Change verdict(Change proposed, List<KeyState.Judge> living, boolean timedOut) {
+  private @Nullable Change tallyVerdicts(Change proposed, List<KeyState.Judge> liveJudges, boolean timedOut) {
     Change decided = proposed;
-    for (KeyState.Judge judge : living) {
-      StoredVerdict known = verdicts.get(judge.lease());
-      if (known == null) {
-        decided = null; // A dead judge that this write has no room to remove.
-      } else if (known.verdict.change() != proposed.id()) {
+    for (KeyState.Judge judge : liveJudges) {
+      StoredVerdict stored = verdicts.get(judge.lease());
+      if (stored == null) {
+        decided = null; // The judge is dead, but a later write has to remove it.
+      } else if (stored.verdict.change() != proposed.id()) {
         if (timedOut) {
-          return proposed.refused(known.verdict.member(), "it did not answer in time");
+          return proposed.refused(stored.verdict.member(), "it did not answer in time");
         }
         decided = null;
-      } else if (!known.verdict.refusal().isEmpty()) {
-        return proposed.refused(known.verdict.member(), known.verdict.refusal());
+      } else if (!stored.verdict.refusal().isEmpty()) {
+        return proposed.refused(stored.verdict.member(), stored.verdict.refusal());
       }
     }
     return decided;
@@ -480,34 +482,35 @@ final class ConfigurationKey {
   /// Finishes a proposed change when the store is too full to record the decision. A deletion is
   /// committed and drops the history; any other change is withdrawn.
   private void shrink(Change proposed, Duty.Writes writes) {
-    Write write = new Write();
+    StateUpdate update = new StateUpdate();
     if (isDeletion(proposed)) {
-      write.to(writes, name + SHRINK, deleteWithHistory(proposed, write.steps));
+      update.submit(writes, name + SHRINK, deleteWithHistory(proposed, update.steps));
       return;
     }
-    erase(proposed.number(), write.steps);
+    erase(proposed.number(), update.steps);
     if (past.isEmpty() && state.current().number() == 0 && state.judges().isEmpty()) {
-      write.steps.add(KvOp.Delete.of(ConfigurationKeys.state(name)));
-      writes.write(name + SHRINK, new KvMutation.Txn(write.compares, write.steps, List.of()));
+      update.steps.add(KvOp.Delete.of(ConfigurationKeys.state(name)));
+      writes.write(name + SHRINK, new KvMutation.Txn(update.compares, update.steps, List.of()));
     } else {
-      write.to(writes, name + SHRINK, state.propose(Change.NONE, state.judges()));
+      update.submit(writes, name + SHRINK, state.propose(Change.NONE, state.judges()));
     }
   }
 
   /// Commits a deletion and erases the key's history. No votes are needed, because judges always
   /// accept deletions.
-  private KeyState deleteWithHistory(Change wanted, List<KvOp> steps) {
-    String by = wanted.by();
-    ByteBuffer room =
+  private KeyState deleteWithHistory(Change proposal, List<KvOp> steps) {
+    String by = proposal.by();
+    ByteBuffer nameBuffer =
         ByteBuffer.allocate(Bytes.utf8(state.current().by()).length + AUTHOR_GROWTH_BYTES_MAX);
-    CharBuffer fitted = CharBuffer.wrap(by);
-    var _ = StandardCharsets.UTF_8.newEncoder().encode(fitted, room, true);
+    CharBuffer nameChars = CharBuffer.wrap(by);
+    // Encoding stops when the buffer is full, which shows how many characters of the name fit.
+    var _ = StandardCharsets.UTF_8.newEncoder().encode(nameChars, nameBuffer, true);
     Change deletion =
         new Change(
-            wanted.number(),
-            wanted.id(),
-            by.substring(0, fitted.position()),
-            wanted.atMillis(),
+            proposal.number(),
+            proposal.id(),
+            by.substring(0, nameChars.position()),
+            proposal.atMillis(),
             true,
             0,
             "",
@@ -523,32 +526,33 @@ final class ConfigurationKey {
 
   /// A write of the key's state that succeeds only if the state is unchanged. It also adds new
   /// judges and removes dead ones.
-  private final class Write {
+  private final class StateUpdate {
     private final List<KvCompare> compares = new ArrayList<>();
     private final List<KvOp> steps = new ArrayList<>();
-    private final List<KeyState.Judge> living = new ArrayList<>();
+    private final List<KeyState.Judge> liveJudges = new ArrayList<>();
 
-    private Write() {
+    private StateUpdate() {
       compares.add(KvCompare.revisionIs(ConfigurationKeys.state(name), revision));
-      verdicts.keySet().forEach(lease -> living.add(new KeyState.Judge(lease)));
+      verdicts.keySet().forEach(lease -> liveJudges.add(new KeyState.Judge(lease)));
       for (KeyState.Judge judge : state.judges()) {
         if (verdicts.containsKey(judge.lease())) {
           continue;
         }
         if (isFull()) {
-          living.add(judge);
+          liveJudges.add(judge);
         } else {
           compares.add(KvCompare.absent(ConfigurationKeys.judge(name, judge.lease())));
         }
       }
     }
 
+    /// Whether this update already removes the maximum number of dead judges.
     private boolean isFull() {
       return compares.size() > DEAD_JUDGES_MAX;
     }
 
-    private void to(Duty.Writes writes, String subject, KeyState next) {
-      to(writes, subject, next, ANY_ERA);
+    private void submit(Duty.Writes writes, String subject, KeyState next) {
+      submit(writes, subject, next, ANY_ERA);
     }
 
     /// Submits the transaction, with `next` as the key's new state.
@@ -556,7 +560,7 @@ final class ConfigurationKey {
     /// @param era the era that the store must still be in, so that the write fails after a restore.
     ///   This matters only for a key without stored state. For any other key, a restore changes the
     ///   state's revision, which already makes the write fail
-    private void to(Duty.Writes writes, String subject, KeyState next, long era) {
+    private void submit(Duty.Writes writes, String subject, KeyState next, long era) {
       steps.add(new KvOp.Put(ConfigurationKeys.state(name), KeyState.CODEC.encode(next)));
       writes.write(
           subject,

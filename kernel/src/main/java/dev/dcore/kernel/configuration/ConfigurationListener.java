@@ -35,8 +35,8 @@ public interface ConfigurationListener {
 
   /// Reports that writing a proposal failed.
   ///
-  /// @param unknown whether the proposal may still take effect
-  void failed(Proposal proposal, String reason, boolean unknown);
+  /// @param outcomeUnknown whether the proposal may still take effect
+  void failed(Proposal proposal, String reason, boolean outcomeUnknown);
 
   /// As [#failed(Proposal, String, boolean)], for a listener that needs the failure's code.
   default void failed(Proposal proposal, ErrorCode code, String reason) {

@@ -28,9 +28,9 @@ public record KeyState(long decided, Change current, Change proposed, List<Judge
     judges = List.copyOf(judges);
   }
 
-  /// Returns a copy with `decided` raised to at least `era`. The store's era is a number higher
-  /// than any that was used before the last restore from a backup. Continuing from it ensures that
-  /// change numbers are never reused.
+  /// Returns a copy with `decided` raised to at least `era`. When the store is restored from a
+  /// backup, it picks an *era*: a number higher than any that it used before. Numbering further
+  /// changes from the era ensures that no change number is reused.
   public KeyState inEra(long era) {
     return new KeyState(Math.max(decided, era), current, proposed, judges);
   }

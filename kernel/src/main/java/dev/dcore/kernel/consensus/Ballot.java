@@ -5,8 +5,8 @@ import dev.dcore.kernel.identity.NodeId;
 import java.nio.ByteBuffer;
 
 /// Raft's persistent `currentTerm` and `votedFor` (section 3.8 of Ongaro's dissertation). Both are
-/// durable before a message that depends on them is sent, so a node never votes twice in a term,
-/// even across a restart.
+/// made durable before the node sends a message that depends on them, so a node never votes twice
+/// in a term, even across a restart.
 ///
 /// @param term the latest term that the node has seen
 /// @param votedFor its vote in that term, [NodeId#NONE] if it has not voted, or [#FORGOTTEN]

@@ -92,13 +92,13 @@ public record Configuration(List<NodeId> voters, List<NodeId> incoming, QuorumPo
   }
 
   /// Whether the voters that satisfy the predicate form a quorum: a majority of each set.
-  public boolean decides(Predicate<NodeId> counts) {
-    return majority(voters, counts) && (!joint() || majority(incoming, counts));
+  public boolean decides(Predicate<NodeId> predicate) {
+    return majority(voters, predicate) && (!joint() || majority(incoming, predicate));
   }
 
   /// Whether the voters that satisfy the predicate form a majority of at least one set.
-  boolean hasMajorityOfEither(Predicate<NodeId> counts) {
-    return majority(voters, counts) || (joint() && majority(incoming, counts));
+  boolean hasMajorityOfEither(Predicate<NodeId> predicate) {
+    return majority(voters, predicate) || (joint() && majority(incoming, predicate));
   }
 
   /// Whether that node is the only voter.
@@ -112,8 +112,8 @@ public record Configuration(List<NodeId> voters, List<NodeId> incoming, QuorumPo
     return voters.equals(alone) || incoming.equals(alone);
   }
 
-  /// The highest value that a quorum has reached. Applied to match indexes, this is the highest
-  /// index that a quorum holds.
+  /// Returns the highest value that a quorum of voters has reached. For example, if `valueOf` gives
+  /// each voter's match index, the result is the last entry that is stored on a quorum.
   long quorumValue(ToLongFunction<NodeId> valueOf) {
     long value = quorumValue(voters, valueOf);
     return joint() ? Math.min(value, quorumValue(incoming, valueOf)) : value;
@@ -132,10 +132,10 @@ public record Configuration(List<NodeId> voters, List<NodeId> incoming, QuorumPo
     }
   }
 
-  private static boolean majority(List<NodeId> ids, Predicate<NodeId> counts) {
+  private static boolean majority(List<NodeId> ids, Predicate<NodeId> predicate) {
     int count = 0;
     for (NodeId id : ids) {
-      count += counts.test(id) ? 1 : 0;
+      count += predicate.test(id) ? 1 : 0;
     }
     return count > ids.size() / 2;
   }

@@ -19,7 +19,7 @@ public final class DroppedMessages {
     OTHER_GROUP("it belongs to another replicated store", TraceEvent.Level.WARNING),
     FUTURE_TERM("its term is implausibly high", TraceEvent.Level.WARNING),
     SECOND_LEADER("another node leads in its term", TraceEvent.Level.WARNING),
-    CONTRADICTION("it contradicts what this replica knows", TraceEvent.Level.WARNING);
+    CONTRADICTION("it contradicts this replica's state", TraceEvent.Level.WARNING);
 
     private final String sentence;
     private final TraceEvent.Level level;

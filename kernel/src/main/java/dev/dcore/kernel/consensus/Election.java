@@ -24,7 +24,7 @@ import java.util.Set;
 /// Invariants: a node grants at most one vote per term, and only to a candidate whose log is at
 /// least as up to date as its own. A candidate's own vote counts only once it is durable.
 final class Election {
-  private record Denied(RaftMessage.PreVote request, long nanos) {}
+  private record DeniedPreVote(RaftMessage.PreVote request, long nanos) {}
 
   private final RaftState replica;
   private final LogLossRecovery lossRecovery;
@@ -38,7 +38,7 @@ final class Election {
   /// Maps each voter to its last pre-vote request that was denied only because the leader seemed
   /// alive. The voter may have noticed the leader's exit before this node did, so [#onExited]
   /// reconsiders these requests.
-  private final Map<NodeId, Denied> denied = new LinkedHashMap<>();
+  private final Map<NodeId, DeniedPreVote> denied = new LinkedHashMap<>();
 
   /// The last leader that was reported to have exited, and its term.
   private NodeId exitedLeader = NodeId.NONE;
@@ -69,8 +69,9 @@ final class Election {
     if (!replica.votes() || replica.ballot().lost()) {
       requestLog();
     }
-    // If a recovering node has queried this node, this node may hold the only copy of some entries.
-    // It must then be able to lead even if it is no longer a voter.
+    // A node that is no longer a voter normally does not campaign. It does if a peer that lost
+    // entries has asked where its log ends, because it may hold the only remaining copy of those
+    // entries.
     if (lossRecovery.isRecovered() && (replica.mayLead() || lossRecovery.takeNeededAsLeader())) {
       preCampaign();
     } else {
@@ -98,7 +99,7 @@ final class Election {
     if (replica.leads() || !leader.equals(replica.leader())) {
       return;
     }
-    Map<NodeId, Denied> recent = new LinkedHashMap<>(denied);
+    Map<NodeId, DeniedPreVote> recent = new LinkedHashMap<>(denied);
     recent.values().removeIf(each -> replica.heardAfter(each.nanos()));
     denied.clear();
     exitedLeader = leader;
@@ -121,8 +122,8 @@ final class Election {
     return exitedTerm == replica.term() && !replica.hasCurrentLeader();
   }
 
-  /// Campaigns in this node's turn. Unlike [#onTimer], this does not make [LogLossRecovery] ask the
-  /// other voters where their logs end, because those queries must be an election timeout apart.
+  /// Campaigns when this node's turn comes. Unlike [#onTimer], this starts no round of
+  /// [LogLossRecovery] queries, because those rounds must be an election timeout apart.
   void onTurn() {
     if (!isAfterExit() || replica.role() != Role.FOLLOWER) {
       return;
@@ -142,7 +143,8 @@ final class Election {
     }
   }
 
-  /// Asks the voters to have the leader replicate to this node.
+  /// Tells the voters that this node wants to receive the log as a learner. They pass the request
+  /// on to the leader.
   private void requestLog() {
     broadcast(new RaftMessage.Learn(replica.term(), replica.self));
   }
@@ -195,7 +197,7 @@ final class Election {
     if (grants && isAfterExit()) {
       yieldTo(from, message);
     } else if (eligible && !grants && !replica.leads()) {
-      denied.put(from, new Denied(message, replica.now()));
+      denied.put(from, new DeniedPreVote(message, replica.now()));
       denied.keySet().retainAll(replica.log.configuration().all());
     }
   }

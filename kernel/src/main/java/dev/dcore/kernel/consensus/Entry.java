@@ -89,7 +89,8 @@ public record Entry(long index, long term, Kind kind, byte[] data) {
     return new Entry(index, Bytes.getLong(payload, 1), kind, data);
   }
 
-  /// A checksum of kind and data, with which a checker compares entries between replicas.
+  /// Returns a checksum of the entry's kind and data. Invariant checks use it to compare entries
+  /// across replicas.
   public int checksum() {
     CRC32C crc = new CRC32C();
     crc.update(kind.code);

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// last key that it has, so a broken stream costs only one chunk. The chunks are *staged*, without
 /// effect on the state, until the last has arrived.
 final class Follower {
-  /// After a snapshot could not be staged, the follower ignores offers for this many election
-  /// timeouts. The pause doubles with each failure. It starts short because the group may need this
-  /// node for a quorum, and grows because a snapshot is expensive to send.
+  /// The bounds of the pause, in election timeouts, during which the follower ignores offers after
+  /// it failed to stage a snapshot. The pause starts short because the group may need this node for
+  /// a quorum. It doubles with each failure because a snapshot is expensive to send.
   private static final int SNAPSHOT_PAUSE_MIN = 4;
 
   private static final int SNAPSHOT_PAUSE_MAX = 40;
@@ -59,7 +59,7 @@ final class Follower {
       return false;
     }
     Invariant.check(
-        !replica.leads() || term > replica.term(), "a term has one leader, and this node is it");
+        !replica.leads() || term > replica.term(), "another node leads in this leader's term");
     replica.becomeFollower(term, from);
     replica.onLeaderContact();
     lossRecovery.onLeader(from);
@@ -68,14 +68,17 @@ final class Follower {
 
   void onHeartbeat(NodeId from, RaftMessage.Heartbeat message) {
     boolean current = acceptLeader(from, message.term());
+    // A `NOTICE` heartbeat only announces a new commit index, so it needs no reply unless its term
+    // is stale.
     if (!current || message.round() != RaftMessage.Heartbeat.NOTICE) {
       replica.send(
           from,
           new RaftMessage.HeartbeatAnswered(
               replica.term(), current ? message.round() : 0, replica.abilities));
     }
-    // Ignore the heartbeat's commit index while recovering from log loss. The leader derived it
-    // from this node's match index, which may predate the loss.
+    // Ignore the heartbeat's commit index if this node may have lost log entries to disk damage.
+    // The leader computed that index from this node's earlier acknowledgements, which may cover the
+    // lost entries.
     if (current && !installing && lossRecovery.isRecovered()) {
       replica.commitTo(Math.min(message.commit(), replica.log.lastIndex()));
     }

@@ -14,7 +14,7 @@ public record LogEnd(long term, long index) {
   }
 
   /// Returns the more up-to-date of the two.
-  public static LogEnd furthest(LogEnd one, LogEnd other) {
-    return one.isAtLeast(other) ? one : other;
+  public static LogEnd furthest(LogEnd a, LogEnd b) {
+    return a.isAtLeast(b) ? a : b;
   }
 }

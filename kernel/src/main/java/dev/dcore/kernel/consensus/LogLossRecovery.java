@@ -13,25 +13,28 @@ import org.jspecify.annotations.Nullable;
 
 /// Lets a node rejoin safely after it has lost the tail of its log, its whole log, or its term and
 /// vote. Plain Raft assumes that this never happens; compare Alagappan et al., "Protocol-Aware
-/// Recovery for Consensus-Based Storage" (FAST 2018). A write torn by a power loss was never
-/// acknowledged, and can nearly always be distinguished from such damage.
+/// Recovery for Consensus-Based Storage" (FAST 2018). A write torn by a power loss does not count
+/// as a loss, because it was never acknowledged. The log can nearly always tell the two apart.
 ///
-/// The *floor* is a log position at or beyond every committed entry that the node has lost.
+/// **Lost entries.** The node's acknowledgement may have helped to commit an entry that it no
+/// longer has. If it voted normally, it could elect a leader that lacks that entry. So the node
+/// first determines a *floor*: a log position at or beyond every committed entry that it has lost.
 /// Recovery ends when the node's durable log reaches the floor.
 ///
 /// Invariant: a recovering node does not campaign, and votes only for a candidate whose log is at
 /// least as up to date as the floor. While the floor is unknown, it votes for nobody. It also
-/// ignores the commit index in heartbeats. Once a leader has received the node's query, that leader
-/// does not count the node towards a quorum until the node has caught up.
+/// ignores the commit index in heartbeats.
 ///
-/// To learn the floor, the node asks the voters where their logs end ([RaftMessage.AskTail]). Any
-/// of these rules can supply the floor:
+/// To learn the floor, the node asks the voters where their logs end ([RaftMessage.AskTail]). A
+/// leader that receives this query does not count the node towards a quorum until the node has
+/// caught up. Any of these rules can supply the floor:
 ///
 /// 1. The end of the damaged log, if the records after the damage are still readable.
 /// 2. The end of a leader's log, if the leader's term is at least the node's last term. By Leader
 ///    Completeness, that log contains every entry that was committed with this node's help.
 /// 3. The end of the most up-to-date log among the non-leaders that have replied from a later term.
-///    This requires that every majority includes at least one such voter with an intact log.
+///    Enough of them must have intact logs to overlap every majority, so that each committed entry
+///    is in at least one of those logs.
 /// 4. The end of the most up-to-date log among all other voters, damaged or not. An entry that none
 ///    of them has is unrecoverable.
 ///
@@ -40,15 +43,17 @@ import org.jspecify.annotations.Nullable;
 /// If it knows where that log ended, it answers queries as if it still had the whole log. Otherwise
 /// it does not answer until it has recovered.
 ///
-/// A node that has lost its term and vote ([Ballot]) neither votes nor accepts entries, because a
-/// forgotten vote was also a promise to reject earlier terms. It first needs a term after which no
-/// forgotten vote can elect anyone. It has reached such a term when either of these holds:
+/// **A lost term and vote** ([Ballot]). The node must not vote, because it might vote twice in a
+/// term. It must not accept entries either, because they might come from a leader whose term it had
+/// already left. It resumes both once it is sure that its forgotten votes cannot elect a leader in
+/// any later term. Either of these conditions proves that:
 ///
-/// - The term's leader has committed an entry that it created after this node restarted. A majority
-///   that excludes this node has that entry, and rejects older candidates.
-/// - All other voters have reported their terms. A candidate saves its term before it requests
-///   votes, so no forgotten vote for these voters can be in a later term. A removed voter is not
-///   asked, but its candidacy has timed out by then.
+/// - The current leader has committed an entry that it created after this node restarted. A
+///   majority of other nodes has that entry, and will reject any candidate from before the restart.
+/// - All other voters have reported their terms, and this node has adopted the highest. A candidate
+///   saves its term before it requests votes, so this node cannot have voted for any of them in a
+///   higher term. It may have voted for a node that has since been removed, so it also waits for
+///   such a candidacy to time out.
 final class LogLossRecovery {
   /// After this many query rounds, each at least an election timeout apart, any candidacy from
   /// before the restart has timed out.
@@ -56,7 +61,7 @@ final class LogLossRecovery {
 
   /// A peer's reply to a query.
   ///
-  /// @param cut whether the peer's log may have lost its tail too
+  /// @param cut whether the peer may have lost entries from the end of its log too
   private record Answer(LogEnd end, boolean cut, Configuration configuration) {}
 
   private final RaftState replica;
@@ -112,8 +117,9 @@ final class LogLossRecovery {
   /// Whether a recovering node has queried this node; see [#takeNeededAsLeader].
   private boolean neededAsLeader;
 
-  /// The last log index that the leader of `baselineTerm` reported in its first reply. Any later
-  /// entry was created after this node restarted. This is used only while the ballot is lost.
+  /// Used only while the ballot is lost. `baselineIndex` is the last log index that the leader
+  /// reported in its first reply, and `baselineTerm` is that leader's term. Any later entry was
+  /// created after this node restarted.
   private long baselineIndex;
 
   private long baselineTerm;
@@ -159,8 +165,8 @@ final class LogLossRecovery {
   /// Whether this node may vote for a candidate with this log. During recovery, the candidate's log
   /// must reach the floor.
   boolean allowsVoteFor(long lastIndex, long lastTerm) {
-    LogEnd least = floor;
-    return recovered || (least != null && new LogEnd(lastTerm, lastIndex).isAtLeast(least));
+    LogEnd target = floor;
+    return recovered || (target != null && new LogEnd(lastTerm, lastIndex).isAtLeast(target));
   }
 
   /// Starts a query round after an election timeout: asks all other voters for their log ends.
@@ -182,15 +188,15 @@ final class LogLossRecovery {
 
   /// Queries a leader the first time that this node hears from it.
   void onLeader(NodeId leader) {
-    boolean known = leader.equals(queriedLeader) && queriedLeaderTerm == replica.term();
-    if (!recovered && !known) {
+    boolean alreadyQueried = leader.equals(queriedLeader) && queriedLeaderTerm == replica.term();
+    if (!recovered && !alreadyQueried) {
       queryLeader(leader);
     }
   }
 
-  /// Repeats the query to the leader. The previous query may have been lost. Or a delayed
-  /// acknowledgement from before the restart may have made the leader believe again that this node
-  /// has the lost entries.
+  /// Repeats the query to the leader, for two reasons. The previous query may have been lost. Also,
+  /// an acknowledgement from before the restart may have arrived after the query, in which case the
+  /// leader wrongly believes that this node has the lost entries.
   void onTimer() {
     if (!recovered && replica.leaderOrNull() != null) {
       queryLeader(replica.leader());
@@ -224,25 +230,27 @@ final class LogLossRecovery {
             replica.ballot().lost()));
   }
 
-  /// Answers a recovering node's query as a non-leader. If there is a current leader, only the
-  /// leader answers. Before answering, this node moves to a term after the asker's last term. It
-  /// can then no longer accept old entries that the asker may have acknowledged, so the reported
-  /// log end stays valid.
+  /// Answers a recovering peer's query while this node is not the leader. If there is a current
+  /// leader, only the leader answers.
+  ///
+  /// Before answering, this node advances its term beyond the peer's last term. Otherwise it could
+  /// still accept an entry from an old leader. Together with the peer's earlier acknowledgement,
+  /// that could commit an entry beyond the log end that this node has reported.
   void onAskTail(NodeId from, RaftMessage.AskTail message) {
     LogEnd lost = recovered ? null : lostEnd;
     if (replica.inLeaderLease() || (setAside && !recovered && lost == null)) {
       return;
     }
     neededAsLeader = true;
-    long least = Math.max(message.term(), message.acknowledgedTerm() + 1);
-    if (least > replica.term()) {
-      replica.becomeFollower(least, NodeId.NONE);
+    long minTerm = Math.max(message.term(), message.acknowledgedTerm() + 1);
+    if (minTerm > replica.term()) {
+      replica.becomeFollower(minTerm, NodeId.NONE);
     }
     if (message.ballotLost() && replica.ballot().lost()) {
       return;
     }
-    LogEnd own = new LogEnd(replica.log.lastTerm(), replica.log.lastIndex());
-    LogEnd end = lost == null ? own : LogEnd.furthest(own, lost);
+    LogEnd localEnd = new LogEnd(replica.log.lastTerm(), replica.log.lastIndex());
+    LogEnd end = lost == null ? localEnd : LogEnd.furthest(localEnd, lost);
     replica.send(
         from,
         new RaftMessage.TailIs(
@@ -313,12 +321,12 @@ final class LogLossRecovery {
 
   /// Ends recovery if the durable log has reached the floor.
   void finishIfRecovered() {
-    LogEnd least = floor;
-    if (recovered || least == null) {
+    LogEnd target = floor;
+    if (recovered || target == null) {
       return;
     }
     long durable = replica.durable();
-    if (new LogEnd(replica.log.term(durable), durable).isAtLeast(least)) {
+    if (new LogEnd(replica.log.term(durable), durable).isAtLeast(target)) {
       recovered = true;
       answers.clear();
       replica.emit(new RaftEffect.CancelTimer(RaftTimer.TAIL));
@@ -334,10 +342,10 @@ final class LogLossRecovery {
       return;
     }
     LogEnd furthest = new LogEnd(replica.log.lastTerm(), replica.log.lastIndex());
-    int cut = 1;
+    int damagedLogs = 1; // Starts with this node's log.
     for (Answer answer : answers.values()) {
       furthest = answer.end().isAtLeast(furthest) ? answer.end() : furthest;
-      cut += answer.cut() ? 1 : 0;
+      damagedLogs += answer.cut() ? 1 : 0;
     }
     if (knownConfigurations().noneMatch(each -> each.hasMajorityOfEither(this::mayHaveLost))) {
       roundHasFloor = true;
@@ -348,8 +356,7 @@ final class LogLossRecovery {
           furthest,
           "all",
           "the logs of "
-              + cut
-              + " of "
+              + damagedLogs + " of "
               + replica.log.configuration().all().size()
               + " voters ended in records that were not known to be synced: entries that none "
               + "of them has count as never acknowledged");
@@ -367,15 +374,17 @@ final class LogLossRecovery {
     return answer == null || answer.cut();
   }
 
+  /// Whether every voter has reported its log end. This node counts as having done so, unless its
+  /// set-aside log may hold further entries.
   private boolean allAnswered(Configuration configuration) {
     return configuration.all().stream()
         .allMatch(voter -> voter.equals(replica.self) ? !setAside : answers.containsKey(voter));
   }
 
-  private void setFloor(LogEnd end, String by, @Nullable String why) {
+  private void setFloor(LogEnd end, String rule, @Nullable String operatorWarning) {
     floor = end;
-    warning = why;
-    replica.trace(new RaftTrace.TailSettled(by, end.index(), end.term()));
+    warning = operatorWarning;
+    replica.trace(new RaftTrace.TailSettled(rule, end.index(), end.term()));
     finishIfRecovered();
   }
 }

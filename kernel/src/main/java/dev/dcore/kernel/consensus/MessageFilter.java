@@ -19,8 +19,9 @@ final class MessageFilter {
   /// terms.
   private static final long TERM_JUMP_MAX = 1L << 40;
 
-  /// The largest jump in term accepted from an unknown node. It is far below [#TERM_JUMP_MAX], so a
-  /// replica that missed such a jump still accepts the new term from its peers.
+  /// The largest jump in term accepted from an unknown node. If one replica accepts such a jump, it
+  /// passes the new term on to its peers, which must accept it too. This limit is therefore far
+  /// below [#TERM_JUMP_MAX].
   private static final long STRANGER_TERM_JUMP_MAX = 1L << 30;
 
   private final RaftState replica;
@@ -48,19 +49,19 @@ final class MessageFilter {
   private @Nullable Reason dropReason(NodeId from, RaftMessage message) {
     boolean known =
         from.equals(replica.leader()) || replication.tracks(from) || replica.log.votes(from);
-    long ahead = message.term() - replica.term();
-    if (ahead > (known ? TERM_JUMP_MAX : STRANGER_TERM_JUMP_MAX)) {
+    long termJump = message.term() - replica.term();
+    if (termJump > (known ? TERM_JUMP_MAX : STRANGER_TERM_JUMP_MAX)) {
       return Reason.FUTURE_TERM;
     }
     if (!known && replica.hasCurrentLeader() && !isHarmless(message)) {
       return Reason.STRANGER;
     }
-    if (ahead == 0 && isFromLeader(message) && isAnotherLeader(from)) {
+    if (termJump == 0 && isFromLeader(message) && isAnotherLeader(from)) {
       return Reason.SECOND_LEADER;
     }
     // Skip this check for a message from an earlier term. Such a message may just be delayed, and
     // Raft answers it with the current term.
-    return ahead >= 0 && contradicts(message, ahead == 0 && replica.leads())
+    return termJump >= 0 && contradicts(message, termJump == 0 && replica.leads())
         ? Reason.CONTRADICTION
         : null;
   }

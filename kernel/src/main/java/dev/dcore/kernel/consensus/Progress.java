@@ -50,9 +50,9 @@ final class Progress {
   /// Whether entries for the follower are being read from disk.
   private boolean readingLog;
 
-  /// How many checkpoints (snapshots on disk) in a row have found this follower behind. After a
-  /// checkpoint the leader could compact its log, but it keeps the entries that the follower lacks
-  /// as long as this number is small.
+  /// The number of consecutive checkpoints (snapshots on disk) at which this follower was lagging.
+  /// After a checkpoint the leader could compact its log, but it keeps the entries that the
+  /// follower lacks as long as this number is small.
   private int checkpointsBehind;
 
   /// The commit index last sent to the follower.
@@ -135,8 +135,8 @@ final class Progress {
     readingLog = reading;
   }
 
-  /// Updates `checkpointsBehind` after a checkpoint. All checkpoints now cover the log up to index
-  /// `through`.
+  /// Updates `checkpointsBehind` after a checkpoint. `through` is the index up to which the log
+  /// could now be compacted.
   void checkpointed(long through) {
     checkpointsBehind = match < through ? checkpointsBehind + 1 : 0;
   }

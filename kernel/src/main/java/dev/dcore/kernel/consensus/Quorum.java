@@ -31,7 +31,7 @@ public record Quorum(Configuration configuration, List<Voter> voters) {
     return configuration.policy();
   }
 
-  /// Whether a write can be committed.
+  /// Returns whether the live voters can commit a write.
   public boolean writes() {
     return configuration.decides(this::isAlive) && policy().check(tagsOfLiveVoters()).isEmpty();
   }
@@ -78,36 +78,36 @@ public record Quorum(Configuration configuration, List<Voter> voters) {
 
   /// Returns this quorum with some voters marked as failed.
   ///
-  /// @param lost names, ids or tags of voters, like `n2` or `zone=b`
+  /// @param failed names, ids or tags of voters, like `n2` or `zone=b`
   /// @throws IllegalArgumentException if one of them matches no voter
-  public Quorum without(List<String> lost) {
-    TreeSet<NodeId> gone = new TreeSet<>();
-    for (String each : lost) {
+  public Quorum without(List<String> failed) {
+    TreeSet<NodeId> failedIds = new TreeSet<>();
+    for (String each : failed) {
       List<Voter> matched = matching(each, String::equals);
       matched = matched.isEmpty() ? matching(each, String::equalsIgnoreCase) : matched;
       if (matched.isEmpty()) {
         throw new IllegalArgumentException(
             "no voter matches \"" + each + "\"; choose from: " + String.join(", ", selectors()));
       }
-      matched.forEach(voter -> gone.add(voter.id()));
+      matched.forEach(voter -> failedIds.add(voter.id()));
     }
-    return without(voter -> gone.contains(voter.id()));
+    return without(voter -> failedIds.contains(voter.id()));
   }
 
-  private Quorum without(Predicate<Voter> lost) {
+  private Quorum without(Predicate<Voter> failed) {
     return new Quorum(
         configuration,
         voters.stream()
             .map(
                 each ->
                     new Voter(
-                        each.id(), each.name(), each.tags(), each.alive() && !lost.test(each)))
+                        each.id(), each.name(), each.tags(), each.alive() && !failed.test(each)))
             .toList());
   }
 
-  private List<Voter> matching(String selector, BiPredicate<String, String> same) {
+  private List<Voter> matching(String selector, BiPredicate<String, String> equality) {
     return voters.stream()
-        .filter(each -> selectorsOf(each).stream().anyMatch(known -> same.test(known, selector)))
+        .filter(each -> selectorsOf(each).stream().anyMatch(candidate -> equality.test(candidate, selector)))
         .toList();
   }
 
@@ -117,7 +117,7 @@ public record Quorum(Configuration configuration, List<Voter> voters) {
     return selectors;
   }
 
-  /// Everything that [#without] accepts, except ids: the names, then the tags.
+  /// Lists the voters' names and then their tags, as suggestions for an error message.
   private List<String> selectors() {
     List<String> selectors = new ArrayList<>();
     TreeSet<String> tags = new TreeSet<>();

@@ -45,7 +45,7 @@ public record QuorumPolicy(int zones, List<String> roles, long weight) {
     }
     if (roles.size() > Configuration.VOTERS_MAX || roles.contains("")) {
       throw new IllegalArgumentException(
-          "roles must be 1 to " + Configuration.VOTERS_MAX + " names with commas between them");
+          "roles must be 1 to " + Configuration.VOTERS_MAX + " comma-separated names");
     }
     for (String role : roles) {
       // The constructor throws if the role is not a valid tag value.
@@ -158,10 +158,10 @@ public record QuorumPolicy(int zones, List<String> roles, long weight) {
   /// if there is none.
   long highestIndexMet(
       List<NodeId> voters, ToLongFunction<NodeId> matchOf, Function<NodeId, Metadata> tagsOf) {
-    List<NodeId> furthest = new ArrayList<>(voters);
-    furthest.sort(Comparator.comparingLong(matchOf).reversed());
+    List<NodeId> byMatchDescending = new ArrayList<>(voters);
+    byMatchDescending.sort(Comparator.comparingLong(matchOf).reversed());
     List<Metadata> present = new ArrayList<>();
-    for (NodeId voter : furthest) {
+    for (NodeId voter : byMatchDescending) {
       present.add(tagsOf.apply(voter));
       if (check(present).isEmpty()) {
         return matchOf.applyAsLong(voter);

@@ -192,7 +192,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       case RaftMessage.IndexIs index -> reads.onIndexIs(from, index);
       case RaftMessage.Learn(long _, NodeId learner) -> onLearn(from, learner);
       case RaftMessage.AskTail ask -> onAskTail(from, ask);
-      case RaftMessage.TailIs is -> lossRecovery.onTailIs(from, is);
+      case RaftMessage.TailIs reply -> lossRecovery.onTailIs(from, reply);
       case RaftMessage.Offer offer -> follower.onOffer(from, offer);
       case RaftMessage.Chunk chunk -> follower.onChunk(from, chunk);
       case RaftMessage.AskChunk ask -> {
@@ -326,10 +326,11 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     replica.emit(new RaftEffect.Accepted(proposal.ticket(), entry.index(), entry.term()));
   }
 
-  /// Returns the index up to which the log on disk may be compacted. The caller guarantees that
-  /// every checkpoint (snapshot on disk) includes the entries up to `through`. Entries that a
-  /// lagging follower still needs are retained for a while. This method also informs the snapshot
-  /// sender of the compaction.
+  /// Returns the index up to which the log on disk may be compacted, and informs the snapshot
+  /// sender of that compaction. Entries that a lagging follower still needs are retained for a
+  /// while.
+  ///
+  /// @param through the last index that every checkpoint (snapshot on disk) includes
   public long compactable(long through) {
     long appliedAndDurable = Math.min(replica.log.applied(), replica.durable());
     long dropped = replication.compactableThrough(Math.min(through, appliedAndDurable));
@@ -343,8 +344,8 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   ///   entries that are not yet durable are never included
   public long carriedOut(long through) {
     RaftLog log = replica.log;
-    Invariant.check(through <= replica.commit(), "only what is committed is applied");
-    Invariant.check(through >= log.applied(), "the applied position never goes back");
+    Invariant.check(through <= replica.commit(), "an uncommitted entry was applied");
+    Invariant.check(through >= log.applied(), "the applied index must not decrease");
     log.appliedTo(through);
     long cacheBytesMax = replica.config.keptBytesMax();
     // Cached entries burden the garbage collector, and only a lagging follower needs many.
@@ -386,8 +387,9 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     return replica.leads() ? replication.checkPolicy(replica.log.configuration()).sentence() : "";
   }
 
-  /// Like [#obstacle], for linearizable reads. The policy blocks reads only while it keeps commands
-  /// from earlier terms from being committed.
+  /// Returns a phrase that explains why this leader cannot serve linearizable reads, or an empty
+  /// string if it can. A new leader must first commit the commands from earlier terms, and an unmet
+  /// [QuorumPolicy] can prevent that.
   public String readObstacle() {
     return replica.leads() && replication.policyBlocksInherited() ? obstacle() : "";
   }

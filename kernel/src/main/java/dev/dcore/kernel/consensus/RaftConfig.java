@@ -5,10 +5,13 @@ import dev.dcore.kernel.base.Invariant;
 
 /// The timeouts and memory limits of a Raft group.
 ///
-/// A leader normally piggybacks a new commit index on its next append. If no append follows soon,
-/// it sends the index in a separate message, called a *notice*. An idle leader does not wait: it
-/// immediately notifies the learners, or the voters if there are no learners. While notices are
-/// enabled, learners receive an entry only after a majority has it.
+/// A leader normally piggybacks a new commit index on its next append. If no append follows within
+/// `noticeNanos`, it sends the index in a separate message, called a *notice*. An idle leader
+/// expects no further append, so it notifies its learners (non-voting replicas) at once. If it has
+/// no learners, it notifies the voters at once.
+///
+/// Enabling notices also changes when learners receive an entry: they receive it only after a
+/// majority of the voters has stored it.
 ///
 /// @param electionNanos the minimum election timeout. Each actual timeout is chosen at random
 ///   between this value and twice this value. A leader steps down if no majority replies for this
@@ -22,8 +25,7 @@ import dev.dcore.kernel.base.Invariant;
 /// @param keptBytesMax the maximum size of applied entries cached for lagging followers; older
 ///   entries are read from disk
 /// @param noticeNanos how long the leader waits for an append before it sends a notice. 0 disables
-///   notices: learners then receive entries at once, and the commit index is sent with the next
-///   append or heartbeat
+///   notices, so that the commit index is sent with the next append or heartbeat
 @Internal
 public record RaftConfig(
     long electionNanos,
@@ -48,9 +50,9 @@ public record RaftConfig(
 
   private static final int HEARTBEATS_PER_ELECTION = 5;
 
-  /// The ratio of the election timeout to [#exitNanos]. The ratio exceeds
-  /// [Configuration#VOTERS_MAX], so that every voter gets a chance to campaign within one election
-  /// timeout.
+  /// The ratio of the election timeout to [#exitNanos], the interval at which voters take turns to
+  /// campaign after the leader's process exits. The ratio exceeds [Configuration#VOTERS_MAX], so
+  /// that every voter gets a turn within one election timeout.
   private static final int EXITS_PER_ELECTION = 25;
 
   /// Creates a configuration with notices disabled.

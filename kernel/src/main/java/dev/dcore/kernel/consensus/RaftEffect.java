@@ -56,8 +56,9 @@ public sealed interface RaftEffect {
 
   /// The outcome of a configuration change.
   ///
-  /// @param failure why the change failed, or an empty string on success. [#refusal] also provides
-  ///   the error code.
+  /// @param failure an empty string on success. Otherwise the field holds an error code and a
+  ///   message, packed into one string: `failure()` returns the message, and [#refusal] returns
+  ///   both
   record Reconfigured(Object ticket, String failure) implements Answer {
     Reconfigured(Object ticket, Refusal refusal) {
       this(ticket, refusal.packed());

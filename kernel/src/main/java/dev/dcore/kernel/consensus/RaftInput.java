@@ -37,8 +37,10 @@ public sealed interface RaftInput {
 
   /// A damaged log that was moved aside and replaced by a new one.
   ///
-  /// @param end an upper bound on its last entry, or null if unknown
-  /// @param intact its readable entries after the boundary, without gaps
+  /// @param end an upper bound on the term and index of the damaged log's last entry, or null if
+  ///   none is known
+  /// @param intact the consecutive entries that are still readable, starting after the last
+  ///   compacted entry
   record SetAside(@Nullable LogEnd end, List<Entry> intact) {
     public SetAside {
       intact = List.copyOf(intact);

@@ -17,15 +17,15 @@ final class RaftLog {
   static final long UNKNOWN = -1;
 
   /// A configuration and the index from which it is in effect.
-  private record Since(long index, Configuration configuration) {}
+  private record ConfigChange(long index, Configuration configuration) {}
 
   /// The entries from `boundaryIndex + 1` on. The newest may not be durable yet.
   private final List<Entry> entries = new ArrayList<>();
 
   /// The configurations in index order. The list is never empty, because its first element is the
   /// configuration at the boundary.
-  private final List<Since> configurations =
-      new ArrayList<>(List.of(new Since(0, Configuration.NONE)));
+  private final List<ConfigChange> configurations =
+      new ArrayList<>(List.of(new ConfigChange(0, Configuration.NONE)));
 
   /// The last index that has been compacted out of memory.
   private long boundaryIndex;
@@ -49,7 +49,7 @@ final class RaftLog {
     boundaryIndex = boundary.index();
     boundaryTerm = boundary.term();
     configurations.clear();
-    configurations.add(new Since(boundary.index(), boundary.configuration()));
+    configurations.add(new ConfigChange(boundary.index(), boundary.configuration()));
   }
 
   long boundary() {
@@ -69,7 +69,7 @@ final class RaftLog {
   }
 
   Entry get(long index) {
-    Invariant.check(has(index), "the entry is in memory");
+    Invariant.check(has(index), "the entry is not in memory");
     return entries.get((int) (index - boundaryIndex - 1));
   }
 
@@ -83,26 +83,26 @@ final class RaftLog {
   }
 
   void append(Entry entry) {
-    Invariant.check(entry.index() == lastIndex() + 1, "a log has no gaps");
-    Invariant.check(entry.term() >= lastTerm(), "terms never decrease along the log");
+    Invariant.check(entry.index() == lastIndex() + 1, "log indexes must be consecutive");
+    Invariant.check(entry.term() >= lastTerm(), "terms must not decrease along the log");
     entries.add(entry);
     bytes += entry.memoryBytes();
     if (entry.kind() == Entry.Kind.CONFIGURATION) {
-      configurations.add(new Since(entry.index(), Configuration.decode(entry.data())));
+      configurations.add(new ConfigChange(entry.index(), Configuration.decode(entry.data())));
     }
   }
 
   void truncateFrom(long index) {
-    Invariant.check(index > applied, "applied entries are never truncated");
+    Invariant.check(index > applied, "cannot truncate applied entries");
     bytes -= bytes(index - 1, lastIndex());
     entries.subList((int) (index - boundaryIndex - 1), entries.size()).clear();
-    configurations.subList(1, configurations.size()).removeIf(since -> since.index() >= index);
+    configurations.subList(1, configurations.size()).removeIf(change -> change.index() >= index);
   }
 
   void compactThrough(long index) {
     long term = term(index);
-    Invariant.check(term != UNKNOWN, "the boundary moves to an entry");
-    Invariant.check(index <= applied, "entries that are not applied are kept");
+    Invariant.check(term != UNKNOWN, "the compaction index is not in the log");
+    Invariant.check(index <= applied, "cannot compact unapplied entries");
     long freed = bytes(boundaryIndex, index);
     bytes -= freed;
     appliedBytes -= freed;
@@ -110,8 +110,8 @@ final class RaftLog {
     boundaryIndex = index;
     boundaryTerm = term;
     Configuration atBoundary = configuration(index);
-    configurations.removeIf(since -> since.index() <= index);
-    configurations.addFirst(new Since(index, atBoundary));
+    configurations.removeIf(change -> change.index() <= index);
+    configurations.addFirst(new ConfigChange(index, atBoundary));
   }
 
   /// The latest configuration, committed or not.
@@ -127,9 +127,9 @@ final class RaftLog {
   /// The configuration in effect at that index.
   Configuration configuration(long index) {
     Configuration found = configurations.getFirst().configuration();
-    for (Since since : configurations) {
-      if (since.index() <= index) {
-        found = since.configuration();
+    for (ConfigChange change : configurations) {
+      if (change.index() <= index) {
+        found = change.configuration();
       }
     }
     return found;
@@ -137,7 +137,7 @@ final class RaftLog {
 
   /// Whether the node is a voter in any configuration since the boundary.
   boolean votes(NodeId id) {
-    return configurations.stream().anyMatch(since -> since.configuration().votes(id));
+    return configurations.stream().anyMatch(change -> change.configuration().votes(id));
   }
 
   /// Returns as many entries as fit into `bytesMax`, starting at index `from`. The first entry is
@@ -176,11 +176,11 @@ final class RaftLog {
   /// Returns the lowest index through which the log must be compacted so that at most `bytesMax`
   /// bytes of applied entries stay in memory.
   long boundaryKeeping(long bytesMax) {
-    long left = appliedBytes;
+    long remainingBytes = appliedBytes;
     long index = boundaryIndex;
-    while (left > bytesMax) {
+    while (remainingBytes > bytesMax) {
       index++;
-      left -= get(index).memoryBytes();
+      remainingBytes -= get(index).memoryBytes();
     }
     return index;
   }

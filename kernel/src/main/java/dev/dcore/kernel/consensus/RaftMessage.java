@@ -21,8 +21,8 @@ public sealed interface RaftMessage {
   /// The sender's term; in a [PreVote], the term in which it would campaign.
   long term();
 
-  /// Returns the state that this message rests on. The sender must make that state durable before
-  /// it sends the message. `BALLOT` stands for the current term and vote.
+  /// Returns which state the sender must make durable before it sends this message. `BALLOT` stands
+  /// for the current term and vote.
   default Durability rests() {
     return switch (this) {
       case Append _,
@@ -48,7 +48,7 @@ public sealed interface RaftMessage {
   record PreVote(long term, long lastIndex, long lastTerm) implements RaftMessage {
     public PreVote {
       requireInRange(term | lastIndex | lastTerm);
-      require(lastTerm <= term, "a log that ends in a later term");
+      require(lastTerm <= term, "lastTerm is above term");
     }
   }
 
@@ -69,7 +69,7 @@ public sealed interface RaftMessage {
       implements RaftMessage {
     public RequestVote {
       requireInRange(term | lastIndex | lastTerm);
-      require(lastTerm <= term, "a log that ends in a later term");
+      require(lastTerm <= term, "lastTerm is above term");
     }
   }
 
@@ -91,12 +91,12 @@ public sealed interface RaftMessage {
       requireInRange(term | previousIndex | previousTerm | commit);
       entries = List.copyOf(entries);
       long index = previousIndex;
-      long least = previousTerm;
+      long minTerm = previousTerm;
       for (Entry entry : entries) {
         require(entry.index() == ++index, "the entries are not consecutive");
-        require(entry.term() >= least && entry.term() <= term, "an entry's term is out of order");
+        require(entry.term() >= minTerm && entry.term() <= term, "an entry's term is out of order");
         require(entry.kind() != Entry.Kind.SNAPSHOT, "a snapshot entry cannot be replicated");
-        least = entry.term();
+        minTerm = entry.term();
       }
       requireInRange(index);
     }
@@ -176,7 +176,7 @@ public sealed interface RaftMessage {
   record Learn(long term, NodeId learner) implements RaftMessage {
     public Learn {
       requireInRange(term);
-      require(!learner.equals(NodeId.NONE), "a learner without an id");
+      require(!learner.equals(NodeId.NONE), "the learner has no id");
     }
   }
 
@@ -215,7 +215,7 @@ public sealed interface RaftMessage {
       implements RaftMessage {
     public TailIs {
       requireInRange(term | lastIndex | lastTerm | commit);
-      require(lastTerm <= term, "a log that ends in a later term");
+      require(lastTerm <= term, "lastTerm is above term");
     }
   }
 
@@ -254,9 +254,10 @@ public sealed interface RaftMessage {
     }
   }
 
-  /// @param all the bitwise OR of the values to check
-  private static void requireInRange(long all) {
-    require(all >= 0 && all < NUMBERS_END, "a term, index or round is out of range");
+  /// Checks several numbers at once. The caller passes their bitwise OR, which is in range only if
+  /// each of them is.
+  private static void requireInRange(long combined) {
+    require(combined >= 0 && combined < NUMBERS_END, "a term, index or round is out of range");
   }
 
   private static void require(boolean condition, String problem) {

@@ -7,7 +7,8 @@ import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.List;
 
-/// The wire format of each [RaftMessage]. All travel on streams, and use the codes 96 to 127.
+/// The wire format of each [RaftMessage]. The messages are sent over stream connections, and use
+/// the type codes 96 to 127.
 @Internal
 public final class RaftMessages {
   private static final EnumCodes<Entry.Kind> KINDS =
@@ -145,7 +146,7 @@ public final class RaftMessages {
   private static Entry requireValid(Entry entry) {
     if (entry.kind() == Entry.Kind.CONFIGURATION
         && Configuration.decode(entry.data()).voters().isEmpty()) {
-      throw new IllegalArgumentException("a configuration without voters");
+      throw new IllegalArgumentException("the configuration has no voters");
     }
     return entry;
   }

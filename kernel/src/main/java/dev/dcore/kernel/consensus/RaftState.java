@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// committed entries are never truncated, and a leader only appends. A violation stops the node.
 final class RaftState {
   private static final Effects<RaftEffect> OUTSIDE_STEP =
-      _ -> Invariant.check(false, "effects belong to a step");
+      _ -> Invariant.check(false, "an effect was emitted outside a step");
 
   /// To provoke early elections, fault injection sometimes divides the minimum election timeout by
   /// this factor.
@@ -106,7 +106,7 @@ final class RaftState {
     commit = start.applied();
     durable = log.lastIndex();
     trace(new RaftTrace.Started(ballot, boundary, start.entries()));
-    Invariant.check(commit >= log.boundary() && commit <= durable, "what is applied is in the log");
+    Invariant.check(commit >= log.boundary() && commit <= durable, "the applied index is not in the log");
   }
 
   /// Appends the intact entries of a damaged log that was set aside.
@@ -196,7 +196,7 @@ final class RaftState {
   void setTermAndVote(long term, NodeId votedFor) {
     Invariant.check(
         term > ballot.term() || (term == ballot.term() && ballot.votedFor().equals(NodeId.NONE)),
-        "one vote a term");
+        "cannot lower the term or vote twice in a term");
     save(new Ballot(term, ballot.lost() ? ballot.votedFor() : votedFor));
   }
 
@@ -215,7 +215,7 @@ final class RaftState {
   ///
   /// @param leaderId the term's leader, or [NodeId#NONE] if unknown
   void becomeFollower(long term, NodeId leaderId) {
-    Invariant.check(term >= ballot.term(), "a node follows no leader of an earlier term");
+    Invariant.check(term >= ballot.term(), "cannot follow a leader from an earlier term");
     if (term > ballot.term()) {
       setTermAndVote(term, NodeId.NONE);
     }
@@ -225,12 +225,12 @@ final class RaftState {
   void become(Role next, NodeId leaderId) {
     Invariant.check(
         next != Role.LEADER || (role == Role.CANDIDATE && log.lastTerm() < term()),
-        "only a candidate is elected, in a term that has no entries yet");
-    boolean lost = leads() && next != Role.LEADER;
+        "a new leader must be a candidate, and its term must have no entries yet");
+    boolean steppingDown = leads() && next != Role.LEADER;
     boolean changed = next != role || !leaderId.equals(leader);
     role = next;
     leader = leaderId;
-    if (lost) {
+    if (steppingDown) {
       leadershipLost.run();
     }
     if (changed) {
@@ -247,8 +247,8 @@ final class RaftState {
   /// Restarts the election timer. The timeout is random, to avoid split votes (section 3.4).
   void resetElectionTimer() {
     long timeoutNanos = votes() ? config.electionNanos() : config.learnerNanos();
-    long least = earlyElection.fires() ? timeoutNanos / EARLY_ELECTION_DIVISOR : timeoutNanos;
-    setElectionTimer(least + timeoutJitter.between(0, timeoutNanos));
+    long minNanos = earlyElection.fires() ? timeoutNanos / EARLY_ELECTION_DIVISOR : timeoutNanos;
+    setElectionTimer(minNanos + timeoutJitter.between(0, timeoutNanos));
   }
 
   private void setElectionTimer(long nanos) {
@@ -290,15 +290,15 @@ final class RaftState {
   }
 
   void append(Entry entry) {
-    Invariant.check(entry.term() <= term(), "no entry is of a later term than its node");
+    Invariant.check(entry.term() <= term(), "the entry's term is above the current term");
     log.append(entry);
     effects.add(new RaftEffect.Append(entry));
     trace(new RaftTrace.Appended(entry));
   }
 
   void truncateFrom(long index) {
-    Invariant.check(index > commit, "what is committed is never truncated");
-    Invariant.check(!leads(), "a leader never truncates its log");
+    Invariant.check(index > commit, "cannot truncate committed entries");
+    Invariant.check(!leads(), "a leader must not truncate its log");
     log.truncateFrom(index);
     durable = Math.min(durable, index - 1);
     effects.add(new RaftEffect.TruncateFrom(index));
@@ -315,7 +315,7 @@ final class RaftState {
   /// Advances the commit index. It does not wait for the local disk, so that a single slow disk
   /// does not delay writes.
   void commitTo(long index) {
-    Invariant.check(index <= log.lastIndex(), "what is committed is in the log");
+    Invariant.check(index <= log.lastIndex(), "cannot commit beyond the end of the log");
     if (index > commit) {
       commit = index;
       trace(new RaftTrace.Committed(index, term()));
@@ -324,8 +324,8 @@ final class RaftState {
   }
 
   void onSnapshotInstalled(Boundary boundary) {
-    Invariant.check(boundary.index() >= commit, "a snapshot takes back nothing that is committed");
-    Invariant.check(boundary.term() <= term(), "no snapshot is of a later term than its node");
+    Invariant.check(boundary.index() >= commit, "the snapshot ends before the commit index");
+    Invariant.check(boundary.term() <= term(), "the snapshot's term is above the current term");
     log.reset(boundary);
     commit = boundary.index();
     durable = boundary.index();

@@ -53,10 +53,11 @@ public record RaftStatus(
 
   /// The leader's view of a follower or learner.
   ///
-  /// @param able whether it supports every feature that a voter needs
-  /// @param mode `probe`, `replicate` or `snapshot`
-  /// @param match its match index
-  /// @param heardAgoNanos the time since its last reply
+  /// @param votes whether the peer is a voter
+  /// @param able whether the peer supports every feature that a voter needs
+  /// @param mode how the leader replicates to the peer: `probe`, `replicate` or `snapshot`
+  /// @param match the peer's match index
+  /// @param heardAgoNanos the time since the peer's last reply
   public record Follower(
       NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {
     /// @deprecated Use the constructor that takes `able`. This constructor sets it to true.

@@ -100,6 +100,7 @@ public sealed interface RaftTrace extends TraceRecord {
 
   /// The node started with a damaged log, and may have lost entries that it had acknowledged.
   ///
+  /// @param last the last index that the node still has
   /// @param acknowledgedTerm the latest term in which the node may have acknowledged an entry
   @TraceName("raft-tail-cut")
   record TailCut(long last, long acknowledgedTerm) implements RaftTrace, Warning {
@@ -122,7 +123,7 @@ public sealed interface RaftTrace extends TraceRecord {
   @TraceName("raft-ballot-regained")
   record BallotRegained(long term) implements RaftTrace, Notable {}
 
-  /// [LogLossRecovery] has ended, with the log durable up to this index.
+  /// The node has recovered its lost entries ([LogLossRecovery]). Its log is durable up to `index`.
   @TraceName("raft-tail-whole")
   record TailWhole(long index) implements RaftTrace, Notable {}
 

@@ -24,11 +24,11 @@ final class Reads {
 
   /// A read that is pending on the leader.
   ///
-  /// @param asker the follower that forwarded the read, or null for a local read
+  /// @param follower the follower that forwarded the read, or null for a local read
   /// @param ticket the local caller's correlation id, or the follower's request id
   /// @param index the read index, or 0 if none has been assigned
   /// @param round the heartbeat round that a majority must acknowledge before the read is released
-  private record PendingRead(@Nullable NodeId asker, Object ticket, long index, long round) {}
+  private record PendingRead(@Nullable NodeId follower, Object ticket, long index, long round) {}
 
   /// A read that this follower forwarded to the leader, and when.
   private record Forwarded(Object ticket, long nanos) {}
@@ -93,9 +93,9 @@ final class Reads {
   /// first commit in its term.
   void onCommit() {
     if (!awaitingFirstCommit.isEmpty() && hasCommittedInTerm()) {
-      List<PendingRead> now = List.copyOf(awaitingFirstCommit);
+      List<PendingRead> resumed = List.copyOf(awaitingFirstCommit);
       awaitingFirstCommit.clear();
-      now.forEach(each -> enqueue(each.asker(), each.ticket()));
+      resumed.forEach(each -> enqueue(each.follower(), each.ticket()));
     }
     releaseConfirmed();
   }
@@ -110,8 +110,8 @@ final class Reads {
   }
 
   /// Starts a heartbeat round for the waiting reads, unless a round for earlier reads is still in
-  /// flight. It does not wait for periodic heartbeats: on high-latency links one is always in
-  /// flight, so waiting would delay every read.
+  /// flight. A periodic heartbeat in flight does not postpone the round. On a high-latency link
+  /// there is always such a heartbeat, so waiting for it would delay every read.
   private void startRoundIfNeeded() {
     if (!unconfirmed.isEmpty() && unconfirmed.getFirst().round() > replication.round()) {
       startRound();
@@ -128,16 +128,16 @@ final class Reads {
   }
 
   void onLeadershipLost() {
-    List<PendingRead> lost = new ArrayList<>(unconfirmed);
-    lost.addAll(awaitingFirstCommit);
+    List<PendingRead> aborted = new ArrayList<>(unconfirmed);
+    aborted.addAll(awaitingFirstCommit);
     unconfirmed.clear();
     awaitingFirstCommit.clear();
-    for (PendingRead each : lost) {
-      if (each.asker() == null) {
+    for (PendingRead each : aborted) {
+      if (each.follower() == null) {
         fail(each.ticket(), "the leadership was lost");
       } else {
         replica.send(
-            each.asker(), new RaftMessage.IndexIs(replica.term(), (long) each.ticket(), 0));
+            each.follower(), new RaftMessage.IndexIs(replica.term(), (long) each.ticket(), 0));
       }
     }
   }
@@ -156,13 +156,13 @@ final class Reads {
     }
   }
 
-  private void enqueue(@Nullable NodeId asker, Object ticket) {
+  private void enqueue(@Nullable NodeId follower, Object ticket) {
     if (unconfirmed.size() + awaitingFirstCommit.size() >= WAITING_MAX) {
-      release(new PendingRead(asker, ticket, 0, 0));
+      release(new PendingRead(follower, ticket, 0, 0));
     } else if (!hasCommittedInTerm()) {
-      awaitingFirstCommit.add(new PendingRead(asker, ticket, 0, 0));
+      awaitingFirstCommit.add(new PendingRead(follower, ticket, 0, 0));
     } else {
-      unconfirmed.add(new PendingRead(asker, ticket, replica.commit(), replication.round() + 1));
+      unconfirmed.add(new PendingRead(follower, ticket, replica.commit(), replication.round() + 1));
       startRoundIfNeeded();
     }
   }
@@ -173,16 +173,17 @@ final class Reads {
     return replica.log.term(replica.commit()) == replica.term();
   }
 
-  private void release(PendingRead done) {
-    if (done.asker() != null) {
-      replication.sendCommit(done.asker());
+  /// Answers a read. An index of 0 rejects it, because too many reads are waiting.
+  private void release(PendingRead read) {
+    if (read.follower() != null) {
+      replication.sendCommit(read.follower());
       replica.send(
-          done.asker(),
-          new RaftMessage.IndexIs(replica.term(), (long) done.ticket(), done.index()));
-    } else if (done.index() == 0) {
-      fail(done.ticket(), "too many reads are waiting");
+          read.follower(),
+          new RaftMessage.IndexIs(replica.term(), (long) read.ticket(), read.index()));
+    } else if (read.index() == 0) {
+      fail(read.ticket(), "too many reads are waiting");
     } else {
-      replica.emit(new RaftEffect.ReadAt(done.ticket(), done.index()));
+      replica.emit(new RaftEffect.ReadAt(read.ticket(), read.index()));
     }
   }
 
@@ -212,10 +213,10 @@ final class Reads {
     }
   }
 
-  private void failForwarded(long before, String reason) {
+  private void failForwarded(long cutoffNanos, String reason) {
     while (!forwarded.isEmpty()) {
       Map.Entry<Long, Forwarded> oldest = forwarded.entrySet().iterator().next();
-      if (oldest.getValue().nanos() > before) {
+      if (oldest.getValue().nanos() > cutoffNanos) {
         return;
       }
       forwarded.remove(oldest.getKey());

@@ -45,8 +45,8 @@ final class Reconfiguration {
   /// When the catch-up fails unless it makes progress.
   private long deadlineNanos;
 
-  /// The best progress of the new voters so far: most snapshot bytes sent, and least lag in
-  /// entries.
+  /// The new voters' best progress so far: the most snapshot bytes sent to them, and their smallest
+  /// lag in entries.
   private long mostSent;
 
   private long leastLag;
@@ -73,15 +73,16 @@ final class Reconfiguration {
     Refusal unmet = replication.checkPolicyOfAll(target);
     if (!unmet.isEmpty() && replication.checkPolicyOfAll(replica.log.configuration()).isEmpty()) {
       String reason =
-          "with these voters writes would wait: " + unmet.sentence() + "; change the policy first";
+          "these voters would block writes: " + unmet.sentence() + "; change the policy first";
       replica.emit(
           new RaftEffect.Reconfigured(
               input.ticket(), new Refusal(ErrorCode.FAILED_PRECONDITION, reason)));
       return;
     }
-    // The quorum policy may be keeping commands from earlier terms from committing. The state
-    // machine has not seen those commands, so the version in the request may be too low. In that
-    // case, require this leader's own version instead.
+    // New voters must support every command in the log. The request's version comes from the state
+    // machine, which has seen only committed commands. If the quorum policy is keeping commands
+    // from earlier terms from committing, that version may be too low, so require this leader's own
+    // version instead.
     int version =
         replication.policyBlocksInherited() ? replica.abilities.version() : input.version();
     pending = new Pending(input.ticket(), target, version, replica.now());
@@ -94,18 +95,18 @@ final class Reconfiguration {
 
   /// Changes the quorum policy. The voters stay the same, so no joint configuration is needed.
   void onSetPolicy(RaftInput.SetPolicy input) {
-    Configuration now = replica.log.configuration();
-    Configuration next = now.with(input.policy());
+    Configuration current = replica.log.configuration();
+    Configuration next = current.with(input.policy());
     Refusal refusal = checkIdle();
     Refusal unmet =
         refusal.isEmpty() && !input.force() ? replication.checkPolicy(next) : Refusal.NONE;
-    if (!refusal.isEmpty() || !unmet.isEmpty() || next.equals(now)) {
+    if (!refusal.isEmpty() || !unmet.isEmpty() || next.equals(current)) {
       Refusal reason =
           unmet.isEmpty()
               ? refusal
               : new Refusal(
                   ErrorCode.FAILED_PRECONDITION,
-                  "no write could be acknowledged: " + unmet.sentence());
+                  "this policy would block writes: " + unmet.sentence());
       replica.emit(new RaftEffect.Reconfigured(input.ticket(), reason));
       return;
     }
@@ -161,19 +162,19 @@ final class Reconfiguration {
     if (replica.now() >= deadlineNanos) {
       fail(
           ErrorCode.TIMEOUT,
-          "a new voter did not catch up: repeat this when it has all data, or see its status");
+          "a new voter did not catch up: check its status, and retry once it has all the data");
       return;
     }
-    Configuration now = replica.log.configuration();
-    int needed = Math.max(change.version(), replication.abilitiesOfAll().version());
+    Configuration current = replica.log.configuration();
+    int requiredVersion = Math.max(change.version(), replication.abilitiesOfAll().version());
     for (NodeId voter : change.target().voters()) {
-      if (now.votes(voter)) {
+      if (current.votes(voter)) {
         continue;
       }
       long match = replication.matchOf(voter);
       if (match == 0
           || match + LAG_MAX < replication.majorityIndex()
-          || replication.versionOf(voter) < needed) {
+          || replication.versionOf(voter) < requiredVersion) {
         return;
       }
       List<String> lacking = replication.lacking(voter);
@@ -182,12 +183,12 @@ final class Reconfiguration {
             ErrorCode.UNSUPPORTED,
             "a new voter lacks "
                 + String.join(" and ", lacking)
-                + ", which the store uses: start it with the same program");
+                + ", which the store uses: run the same program on it as on the other voters");
         return;
       }
     }
     appended = true;
-    append("joint", new Configuration(now.voters(), change.target().voters()));
+    append("joint", new Configuration(current.voters(), change.target().voters()));
   }
 
   /// Extends the catch-up deadline if the new voters have made progress. The extension includes the

@@ -38,10 +38,10 @@ final class Replication {
   private static final int ABSENT_TIMEOUTS = 10;
 
   /// A lagging follower can hold back log compaction for at most this many checkpoints (snapshots
-  /// on disk). A large state is checkpointed whenever the log has grown by an eighth of the state's
-  /// size, so eight checkpoints let the retained log grow as large as the state. If a follower
-  /// downloads a snapshot faster than the log grows, the entries after that snapshot are therefore
-  /// still there when it finishes.
+  /// on disk). The aim is that a follower that has downloaded a snapshot still finds the entries
+  /// that follow it. A large state is checkpointed whenever the log has grown by an eighth of the
+  /// state's size, so the retained log can grow as large as the snapshot. That suffices if the
+  /// download is faster than the log's growth.
   private static final int KEPT_CHECKPOINTS = 8;
 
   /// The leader counts as [#busy] if a new entry arrives less than `BUSY_NOTICES * noticeNanos`
@@ -136,13 +136,13 @@ final class Replication {
 
   /// Whether every peer has been sent the log up to that index. Always true on a non-leader.
   boolean hasSent(long through) {
-    return !any(peer -> peer.next() <= through);
+    return !anyPeer(peer -> peer.next() <= through);
   }
 
   /// Whether any peer satisfies the predicate. Avoids streams, because it runs on every commit.
-  private boolean any(Predicate<Progress> holds) {
+  private boolean anyPeer(Predicate<Progress> predicate) {
     for (Progress peer : peers.values()) {
-      if (holds.test(peer)) {
+      if (predicate.test(peer)) {
         return true;
       }
     }
@@ -179,7 +179,7 @@ final class Replication {
 
   /// Appends an entry without sending it, so that [#replicate] can send a batch.
   Entry append(Entry.Kind kind, byte[] data) {
-    Invariant.check(replica.leads(), "only the leader of a term creates its entries");
+    Invariant.check(replica.leads(), "only the leader may create entries");
     busy =
         replica.commit() < replica.log.lastIndex()
             || replica.now() - committedNanos < BUSY_NOTICES * replica.config.noticeNanos();
@@ -194,7 +194,7 @@ final class Replication {
   /// Sends to each node the entries that it lacks.
   void replicate() {
     peers.values().forEach(this::replicate);
-    if (noticeArmed && !any(this::lacksNotice)) {
+    if (noticeArmed && !anyPeer(this::lacksNotice)) {
       // The appends have delivered the commit index, so the timer would wake the event loop for
       // nothing.
       noticeArmed = false;
@@ -213,7 +213,8 @@ final class Replication {
     return round;
   }
 
-  /// Sends the commit index to one peer, unless it is already on its way over an intact stream.
+  /// Sends the commit index to one peer. This is skipped if the index has already been sent and
+  /// replication to the peer is running normally.
   void sendCommit(NodeId to) {
     Progress peer = peers.get(to);
     if (peer == null) {
@@ -258,14 +259,14 @@ final class Replication {
     if (replica.config.noticeNanos() == 0) {
       return;
     }
-    boolean learners = any(this::isDeferredLearner);
+    boolean hasLearners = anyPeer(this::isDeferredLearner);
     for (Progress peer : peers.values()) {
-      boolean comesFirst = !learners || isDeferredLearner(peer);
-      if (comesFirst && !busy) {
+      boolean hasPriority = !hasLearners || isDeferredLearner(peer);
+      if (hasPriority && !busy) {
         noticeNow(peer);
       }
     }
-    if ((busy || learners) && !noticeArmed && any(this::lacksNotice)) {
+    if ((busy || hasLearners) && !noticeArmed && anyPeer(this::lacksNotice)) {
       noticeArmed = true;
       if (noticeDueNanos <= replica.now()) {
         noticeDueNanos = replica.now() + replica.config.noticeNanos();
@@ -551,14 +552,14 @@ final class Replication {
       checkpointed = through;
       peers.values().forEach(peer -> peer.checkpointed(through));
     }
-    long least = through;
+    long compactable = through;
     for (Progress peer : peers.values()) {
       boolean active = heardWithin(peer.id, ABSENT_TIMEOUTS * replica.config.electionNanos());
       if (peer.isBrieflyBehind(KEPT_CHECKPOINTS) && active) {
-        least = Math.min(least, snapshotSender.resumeIndex(peer));
+        compactable = Math.min(compactable, snapshotSender.resumeIndex(peer));
       }
     }
-    return least;
+    return compactable;
   }
 
   /// Commits the highest index that a quorum holds durably, if its entry is from the current term.
@@ -589,8 +590,8 @@ final class Replication {
   ///
   /// The leader's no-op entry is exempt from the policy, because reads cannot proceed until it
   /// commits. However, committing the no-op also commits the commands inherited from earlier terms,
-  /// so those must meet the policy first. Reads have to wait until then, because the previous
-  /// leader may or may not have acknowledged those commands.
+  /// so those must meet the policy first. Reads have to wait until then: the previous leader may
+  /// have acknowledged those commands to clients, so a read must not miss them.
   private long capByPolicy(long quorumIndex) {
     Configuration now = replica.log.configuration();
     if (now.policy().isNone()) {
@@ -666,8 +667,8 @@ final class Replication {
   }
 
   private void readLogFor(Progress peer) {
-    boolean wanted = peer.mayProbe() || peer.maySend(replica.config);
-    if (wanted && !peer.readingLog() && heardWithin(peer.id, replica.config.electionNanos())) {
+    boolean canSend = peer.mayProbe() || peer.maySend(replica.config);
+    if (canSend && !peer.readingLog() && heardWithin(peer.id, replica.config.electionNanos())) {
       peer.readingLog(true);
       replica.emit(
           new RaftEffect.ReadLog(

@@ -69,7 +69,7 @@ final class SnapshotSender {
     }
     Invariant.check(
         index >= replica.log.boundary() && index <= replica.commit(),
-        "a snapshot ends at a committed entry whose term is known");
+        "a snapshot must end at a committed entry whose term is known");
     snapshotRequested = false;
     pinned = new Boundary(index, replica.log.term(index), replica.log.configuration(index));
     waiting.forEach(this::send);

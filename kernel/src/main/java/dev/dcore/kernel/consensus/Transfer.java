@@ -33,7 +33,7 @@ final class Transfer {
   Refusal refusal(NodeId to) {
     if (!replica.log.configuration().votes(to)) {
       return new Refusal(
-          ErrorCode.FAILED_PRECONDITION, "a node without a vote cannot lead: give it one first");
+          ErrorCode.FAILED_PRECONDITION, "only a voter can lead: make the node a voter first");
     }
     return inProgress() && !target.equals(to)
         ? new Refusal(

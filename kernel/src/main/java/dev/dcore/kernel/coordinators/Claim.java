@@ -29,24 +29,24 @@ import org.jspecify.annotations.Nullable;
 /// The contender creates a unique key that is bound to its session's lease. The keys form a queue,
 /// ordered by create revision. The fencing token is that revision plus a stored offset, the
 /// [TokenBase]. A contender for a lock watches only its predecessor, so a release causes no herd
-/// effect. If the caller already knows that the predecessor has released the lock, it can end the
-/// wait early by answering the watch request with an empty [KvAnswer.Found].
+/// effect. The code that drives this state machine may learn of the release before the watch does.
+/// It can then end the wait early, by answering the watch request with an empty [KvAnswer.Found].
 ///
-/// Invariant: a contender becomes a holder only when the key range that it waits for contains fewer
-/// than `permits` keys older than its own.
+/// Invariant: a contender becomes a holder only when fewer than `permits` competing keys are older
+/// than its own.
 ///
 /// After waiting, a contender must also check that its own key still exists. If the key were gone,
 /// the next contender could take the lock at the same time. Normally the check is a read. The first
-/// waiter in a queue can skip that read, because it has watched the whole queue since its key was
-/// created, and would have seen the key's deletion. This shortcut is used only after a short wait
+/// waiter in a queue avoids that read: it watches the whole queue instead of just its predecessor,
+/// so it would have seen the deletion of its own key. This shortcut is used only after a short wait
 /// ([#WATCH_TRUST_NANOS]).
 ///
 /// Enqueueing is idempotent, so it is retried when its outcome is unknown. But a delayed request
 /// could create the key after the contender has given up, and block the queue until the session
 /// ends. To prevent this, each session has a *guard* key, and an enqueue request succeeds only if
 /// the guard's revision is unchanged. A contender that gives up while the outcome is unknown
-/// rewrites the guard, which invalidates its delayed requests. It also invalidates those of the
-/// session's other contenders, which then retry.
+/// rewrites the guard, which invalidates its delayed requests. It also invalidates the requests of
+/// the session's other contenders, which then retry.
 ///
 /// An operator may delete a holder's key, which admits the next contender at once. To notice this,
 /// a holder polls its own key. It does not use a watch, because stores limit the number of watches.
@@ -69,8 +69,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// How often a holder polls its key.
   private static final long POLL_NANOS = 2_000_000_000L;
 
-  /// The polling interval grows by [#POLL_NANOS] for every this many claims in the session. This
-  /// bounds the session's total rate of polls.
+  /// Each time the session has this many more claims, the polling interval grows by [#POLL_NANOS].
+  /// This bounds the session's total rate of polls.
   private static final int CLAIMS_PER_POLL_INTERVAL = 100;
 
   /// Number of queue keys that the enqueue transaction reads. If the queue is no longer than this,
@@ -126,7 +126,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// The id of the active watch, or 0 if there is none.
   private int watch;
 
-  /// The create revision of its key, which is its position in the queue; 0 until known.
+  /// The create revision of this contender's key, which is its position in the queue; 0 until
+  /// known.
   private long createRevision;
 
   /// The last known revision of the guard, or 0 if it did not exist.
@@ -172,17 +173,17 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   private @Nullable String leaveReason;
 
   /// Creates a claim for a store whose watches may skip changes.
-  public Claim(Place place, int others) {
-    this(place, others, Guarantees.Watches.LATEST_CHANGE);
+  public Claim(Place place, int otherClaims) {
+    this(place, otherClaims, Guarantees.Watches.LATEST_CHANGE);
   }
 
-  /// @param others the number of other claims in the session; the more there are, the less often
+  /// @param otherClaims the number of other claims in the session; the more there are, the less often
   ///   each holder polls
   /// @param watches which changes the store's watches deliver
-  public Claim(Place place, int others, Guarantees.Watches watches) {
+  public Claim(Place place, int otherClaims, Guarantees.Watches watches) {
     this.place = place;
     this.watches = watches;
-    this.pollNanos = POLL_NANOS + others * (POLL_NANOS / CLAIMS_PER_POLL_INTERVAL);
+    this.pollNanos = POLL_NANOS + otherClaims * (POLL_NANOS / CLAIMS_PER_POLL_INTERVAL);
   }
 
   /// Copies the guard's revision and the token base from an earlier claim of the same session. An
@@ -219,7 +220,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
           onAnswer(nowNanos, answer, effects);
         }
       }
-      case HolderInput.Failed failed when isDeniedEntry(failed) -> end(failed.reason(), effects);
+      case HolderInput.Failed failed when isEnqueueDenied(failed) -> end(failed.reason(), effects);
       case HolderInput.Failed(int number, String reason, boolean outcomeUnknown) -> {
         if (number == request || number == watch) {
           enqueueInDoubt |= outcomeUnknown && state == State.ENQUEUING;
@@ -252,7 +253,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   /// Returns whether the claim can end at once because the store denied permission to enqueue. This
   /// is false if an earlier attempt may have created the key, which would then have to be deleted.
-  private boolean isDeniedEntry(HolderInput.Failed failed) {
+  private boolean isEnqueueDenied(HolderInput.Failed failed) {
     return failed.request() == request
         && failed.code().isDenial()
         && state == State.ENQUEUING
@@ -304,7 +305,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       steps.add(new KvOp.Scan(place.ahead(), limit, false));
     }
     KvCompare keyAbsent = KvCompare.absent(place.key());
-    KvCompare known = KvCompare.revisionIs(place.guard(), guardRevision);
+    KvCompare sameGuard = KvCompare.revisionIs(place.guard(), guardRevision);
     KvCompare sameBase =
         KvCompare.revisionIs(
             TokenBase.key(), tokenBase.isEmpty() ? 0 : tokenBase.getFirst().revision());
@@ -312,7 +313,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         List.of(
             new KvOp.Get(place.key()), new KvOp.Get(TokenBase.key()), new KvOp.Get(place.guard()));
     execute(
-        nowNanos, new KvMutation.Txn(List.of(keyAbsent, known, sameBase), steps, reads), effects);
+        nowNanos, new KvMutation.Txn(List.of(keyAbsent, sameGuard, sameBase), steps, reads), effects);
   }
 
   private void readQueue(long nowNanos, Effects<HolderEffect> effects) {
@@ -332,10 +333,11 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     endWatch(effects);
     state = State.LEAVING;
     KvOp.Delete delete = KvOp.Delete.of(place.key());
-    KvOp.Put forbid = new KvOp.Put(place.guard(), new byte[0], place.lease());
+    // Rewriting the guard invalidates any enqueue request that is still in flight.
+    KvOp.Put fence = new KvOp.Put(place.guard(), new byte[0], place.lease());
     execute(
         nowNanos,
-        enqueueInDoubt ? new KvMutation.Txn(List.of(), List.of(forbid, delete), List.of()) : delete,
+        enqueueInDoubt ? new KvMutation.Txn(List.of(), List.of(fence, delete), List.of()) : delete,
         effects);
   }
 
@@ -416,8 +418,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         }
       }
     } else {
-      List<KvItem> own = ((KvAnswer.Found) decided.answers().getFirst()).items();
-      if (own.isEmpty()) {
+      List<KvItem> ownKey = ((KvAnswer.Found) decided.answers().getFirst()).items();
+      if (ownKey.isEmpty()) {
         List<KvItem> guard = ((KvAnswer.Found) decided.answers().getLast()).items();
         guardRevision = guard.isEmpty() ? 0 : guard.getFirst().revision();
         tokenBase = ((KvAnswer.Found) decided.answers().get(1)).items();
@@ -425,7 +427,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         return;
       }
       // An earlier attempt has created the key.
-      createRevision = own.getFirst().createRevision();
+      createRevision = ownKey.getFirst().createRevision();
     }
     readQueue(nowNanos, effects);
   }
@@ -435,8 +437,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     List<KvItem> ahead =
         found.items().stream().filter(item -> item.createRevision() < createRevision).toList();
     if (ahead.size() < place.permits() && !found.more()) {
-      // Confirm that the key still exists if this contender has waited. The same applies after a
-      // retried enqueue, because the key may have been in the queue for a while.
+      // If the key has been in the queue for a while, it may have been deleted, so confirm that it
+      // exists. That is the case after a wait, and possibly after a retried enqueue.
       if (waited || (place.looks() && state == State.READING)) {
         confirm(nowNanos, effects);
       } else {
@@ -458,8 +460,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       watchVouches = firstWaiter && canWatchOwnKey();
       predecessor = Collections.max(ahead, Comparator.comparingLong(KvItem::createRevision));
       KeyRange range = watchVouches ? place.ahead() : KvOp.only(predecessor.key());
-      long seen = state == State.ENQUEUING ? createRevision : found.revision();
-      await(nowNanos, new KvWatch(range, seen + 1), effects);
+      long seenRevision = state == State.ENQUEUING ? createRevision : found.revision();
+      await(nowNanos, new KvWatch(range, seenRevision + 1), effects);
     }
   }
 
@@ -476,7 +478,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     wakeAt(nowNanos + REREAD_NANOS, effects);
   }
 
-  /// Checks that its own key still exists.
+  /// Checks that this contender's key still exists.
   private void confirm(long nowNanos, Effects<HolderEffect> effects) {
     endWatch(effects);
     state = State.CONFIRMING;
@@ -489,7 +491,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   }
 
   private void onOwnKeyRead(long nowNanos, KvAnswer.Found found, Effects<HolderEffect> effects) {
-    if (found.items().stream().anyMatch(own -> own.createRevision() == createRevision)) {
+    if (found.items().stream().anyMatch(ownKey -> ownKey.createRevision() == createRevision)) {
       hold(nowNanos, effects);
       return;
     }

@@ -81,8 +81,9 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
   /// complete, because keys that are missing from a scan count as deleted.
   private SortedMap<byte[], KvItem> scanned = new TreeMap<>(Arrays::compareUnsigned);
 
-  /// Maps the last key of each scanned page, except the final page, to the revision at which the
-  /// page was read. Watch events up to that revision are skipped for the page's keys.
+  /// The revision at which each page of the scan was read, indexed by the page's last key. The
+  /// final page is not included. The scan already reflects changes up to that revision, so their
+  /// watch events are skipped.
   private final TreeMap<byte[], Long> pages = new TreeMap<>(Arrays::compareUnsigned);
 
   /// The revision of the final page.
@@ -100,7 +101,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
   private int watchRequest;
 
   /// The highest store revision seen in a scan's first page or in the watch.
-  private long position;
+  private long seenRevision;
 
   /// How many requests have failed since the last one that succeeded.
   private int failures;
@@ -136,7 +137,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     }
     switch (input) {
       case HolderInput.Begin _ -> startScan(nowNanos, effects);
-      case HolderInput.Joined(long opened) -> lease = opened;
+      case HolderInput.Joined(long sessionLease) -> lease = sessionLease;
       case HolderInput.Lost _ -> lease = 0;
       case HolderInput.Answered(int requestId, KvAnswer answer) -> {
         if (requestId == scanRequest) {
@@ -215,7 +216,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     }
     failures = 0;
     if (pages.isEmpty()) {
-      position = Math.max(position, page.revision());
+      seenRevision = Math.max(seenRevision, page.revision());
       watchRequest = 0;
     }
     for (KvItem item : page.items()) {
@@ -262,7 +263,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
       case WatchNotice.Resync _ -> rescanNanos = nowNanos;
       case WatchNotice.Events(long revision, List<KvEvent> events) -> {
         events.stream().filter(event -> isNewer(event.item().key(), revision)).forEach(this::apply);
-        position = Math.max(position, revision);
+        seenRevision = Math.max(seenRevision, revision);
       }
     }
   }
@@ -312,12 +313,12 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
 
   /// Unblocks the subjects whose writes have been observed or have expired.
   private void retireWrites(long nowNanos) {
-    for (Iterator<Map.Entry<String, PendingWrite>> each = pendingWrites.entrySet().iterator();
-        each.hasNext(); ) {
-      Map.Entry<String, PendingWrite> entry = each.next();
+    for (Iterator<Map.Entry<String, PendingWrite>> iterator = pendingWrites.entrySet().iterator();
+        iterator.hasNext(); ) {
+      Map.Entry<String, PendingWrite> entry = iterator.next();
       PendingWrite pending = entry.getValue();
-      if (pending.revision <= position || pending.expiresNanos <= nowNanos) {
-        each.remove();
+      if (pending.revision <= seenRevision || pending.expiresNanos <= nowNanos) {
+        iterator.remove();
         if (!pending.answered) {
           duty.onFailure(entry.getKey(), ErrorCode.INDETERMINATE, "it did not answer");
         }
@@ -341,7 +342,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
 
     @Override
     public long revision() {
-      return position;
+      return seenRevision;
     }
 
     // Returns whether a write for this subject can start now.

@@ -31,8 +31,8 @@ public interface Duty {
 
   /// Called when a write has failed. The duty decides again after a pause.
   ///
-  /// @param unknown whether the write may still take effect
-  default void onFailure(String subject, String reason, boolean unknown) {}
+  /// @param outcomeUnknown whether the write may still take effect
+  default void onFailure(String subject, String reason, boolean outcomeUnknown) {}
 
   /// Like [#onFailure(String, String, boolean)], for a duty that needs the failure's code.
   default void onFailure(String subject, ErrorCode code, String reason) {
@@ -44,14 +44,14 @@ public interface Duty {
     /// The lease of this program's session, or 0 if it has none.
     long lease();
 
-    /// A revision that the store has reached. If the store's watches report every change, the duty
-    /// has seen all changes up to it.
+    /// Returns the latest store revision that the controller has seen. If the store's watches
+    /// report every change, the duty has seen all changes up to that revision.
     default long revision() {
       return 0;
     }
 
-    /// Returns whether a write for this subject can start now. If it cannot, the controller runs
-    /// another review as soon as it can.
+    /// Returns whether a write for this subject can start now. If not, the controller runs another
+    /// review once the write becomes possible.
     boolean free(String subject);
 
     /// Returns true if no write for this subject is in flight.

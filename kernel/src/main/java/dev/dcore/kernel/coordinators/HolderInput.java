@@ -24,10 +24,10 @@ public sealed interface HolderInput {
   /// A request to the store has failed.
   ///
   /// @param request the id of the request
-  /// @param reason the error message, which may also contain an encoded error code (see [Refusal]).
-  ///   [#reason] returns only the message, and [#code] the code
-  /// @param unknown whether the outcome is unknown: the request may have been executed, or may
-  ///   still be
+  /// @param reason the error message, optionally packed with an error code (see [Refusal]). The
+  ///   accessor [#reason] returns only the message, and [#code] returns the code
+  /// @param unknown whether the outcome is unknown, because the store may have executed the request
+  ///   or may execute it later
   record Failed(int request, String reason, boolean unknown) implements HolderInput {
     public Failed(int request, ErrorCode code, String reason) {
       this(request, new Refusal(code, reason).packed(), code.indeterminate());
@@ -79,6 +79,6 @@ public sealed interface HolderInput {
   /// Gives a [Controller] the lease of the program's new session.
   record Joined(long lease) implements HolderInput {}
 
-  /// The session has ended, and with it everything that it held.
+  /// The session has ended, so all of its locks and keys are lost.
   record Lost(String reason) implements HolderInput {}
 }

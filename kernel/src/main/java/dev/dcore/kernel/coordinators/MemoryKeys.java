@@ -33,7 +33,7 @@ import java.util.List;
 @Internal
 public final class MemoryKeys {
   /// Maximum number of expiry commands that one call of [#endLeases] executes.
-  private static final int DUE_MAX = 100;
+  private static final int EXPIRIES_MAX = 100;
 
   private final ReplicatedState state;
 
@@ -91,10 +91,10 @@ public final class MemoryKeys {
 
   public KvAnswer keepAlive(long nowNanos, long lease) {
     try {
-      byte[] question = KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease));
-      return answer(companion.askedAsLeader(nowNanos, question, state.reader()));
+      byte[] request = KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease));
+      return decodeAnswer(companion.askedAsLeader(nowNanos, request, state.reader()));
     } catch (UnknownQuery e) {
-      throw unreadable(e);
+      throw decodeFailure(e);
     }
   }
 
@@ -106,7 +106,7 @@ public final class MemoryKeys {
 
   /// Expires the leases that were not renewed in time.
   public void endLeases(long nowNanos) {
-    for (byte[] command : companion.due(nowNanos, DUE_MAX)) {
+    for (byte[] command : companion.due(nowNanos, EXPIRIES_MAX)) {
       KvAnswer _ = execute(nowNanos, Operation.Execute.once(command));
     }
   }
@@ -119,7 +119,7 @@ public final class MemoryKeys {
     try {
       return companion.watch(id, WatchMessages.WATCHES.encode(watch), state.reader());
     } catch (UnknownQuery e) {
-      throw unreadable(e);
+      throw decodeFailure(e);
     }
   }
 
@@ -139,12 +139,12 @@ public final class MemoryKeys {
         notices.add(WatchMessages.NOTICES.decode(notice));
       }
     } catch (MalformedFrame e) {
-      throw unreadable(e);
+      throw decodeFailure(e);
     }
     return notices;
   }
 
-  private static IllegalStateException unreadable(Exception e) {
+  private static IllegalStateException decodeFailure(Exception e) {
     return new IllegalStateException("cannot decode a message that was just encoded", e);
   }
 
@@ -153,7 +153,7 @@ public final class MemoryKeys {
   }
 
   private KvAnswer execute(long nowNanos, Operation operation) {
-    return answer(
+    return decodeAnswer(
         apply(nowNanos, operation) instanceof Applied.Executed executed
             ? executed.result()
             : new byte[0]);
@@ -166,15 +166,15 @@ public final class MemoryKeys {
       companion.applied(nowNanos, applied);
       return applied;
     } catch (UnknownCommand e) {
-      throw unreadable(e);
+      throw decodeFailure(e);
     }
   }
 
-  private static KvAnswer answer(byte[] bytes) {
+  private static KvAnswer decodeAnswer(byte[] bytes) {
     try {
       return KvMessages.ANSWERS.decode(bytes);
     } catch (MalformedFrame e) {
-      throw unreadable(e);
+      throw decodeFailure(e);
     }
   }
 }

@@ -70,16 +70,16 @@ public final class Session implements Protocol<HolderInput, HolderEffect> {
     }
     switch (input) {
       case HolderInput.Begin _ -> grantOrRenew(nowNanos, effects);
-      case HolderInput.Answered(int answered, KvAnswer answer) -> {
-        Long sent = sentNanos.remove(answered);
+      case HolderInput.Answered(int requestId, KvAnswer answer) -> {
+        Long sent = sentNanos.remove(requestId);
         if (sent != null) {
           onAnswer(nowNanos, sent, answer, effects);
         }
       }
       case HolderInput.Failed failed when state == State.OPENING && failed.code().isDenial() ->
           end(failed.reason(), effects);
-      case HolderInput.Failed(int failed, String reason, boolean _) -> {
-        if (sentNanos.remove(failed) != null) {
+      case HolderInput.Failed(int requestId, String reason, boolean _) -> {
+        if (sentNanos.remove(requestId) != null) {
           onFailure(nowNanos, reason, effects);
         }
       }
@@ -127,7 +127,7 @@ public final class Session implements Protocol<HolderInput, HolderEffect> {
 
   private void onAnswer(long nowNanos, long sent, KvAnswer answer, Effects<HolderEffect> effects) {
     switch (answer) {
-      case KvAnswer.Granted(long _, long granted, long ttl) when state == State.OPENING -> {
+      case KvAnswer.Granted(long _, long grantedLease, long ttl) when state == State.OPENING -> {
         long end = sent + ttl - ttl / PERIODS;
         if (end <= nowNanos) {
           onFailure(nowNanos, "the store answered too late", effects);
@@ -136,20 +136,20 @@ public final class Session implements Protocol<HolderInput, HolderEffect> {
         state = State.OPEN;
         lastError = null;
         failures = 0;
-        lease = granted;
+        lease = grantedLease;
         ttlNanos = ttl;
         extend(end, effects);
         effects.add(new HolderEffect.Held(lease));
         wakeAt(sent + ttl / PERIODS, effects);
       }
-      case KvAnswer.Granted(long _, long granted, long ttl) -> {
-        if (granted == lease) {
+      case KvAnswer.Granted(long _, long grantedLease, long ttl) -> {
+        if (grantedLease == lease) {
           lastError = null;
           failures = 0;
           extend(sent + ttl - ttl / PERIODS, effects);
         } else {
           // The grant was retried, and more than one attempt succeeded. Revoke the extra lease.
-          effects.add(new HolderEffect.Execute(++request, new KvMutation.RevokeLease(granted)));
+          effects.add(new HolderEffect.Execute(++request, new KvMutation.RevokeLease(grantedLease)));
         }
       }
       case KvAnswer.Failed failed when state == State.OPENING ->

@@ -13,8 +13,8 @@ import java.util.List;
 /// It is stored in decimal under one key, and only increases. It is 0 if the key does not exist.
 @Internal
 public final class TokenBase {
-  /// The key that stores the offset. It shares the prefix of the sharded resources' keys, so that a
-  /// watch on that prefix also sees the offset change.
+  /// The key that stores the offset. It is under `dcore/resource/` because the programs that share
+  /// out resources already watch that prefix, and they need to see the offset change.
   public static final String KEY = "dcore/resource/token-base";
 
   private TokenBase() {}

@@ -102,13 +102,13 @@ public final class WatchResume implements Protocol<WatchResume.Input, WatchResum
   public void step(long nowNanos, Input input, Effects<Effect> effects) {
     switch (input) {
       case Input.Start _ -> open(0, effects);
-      case Input.Changed(long from, List<KvEvent> changes, boolean whole) when from == stream ->
+      case Input.Changed(long id, List<KvEvent> changes, boolean whole) when id == stream ->
           onChanged(changes, whole);
-      case Input.Forgotten(long from, long revision) when from == stream -> {
+      case Input.Forgotten(long id, long revision) when id == stream -> {
         resync(Math.max(revision, nextRevision - 1));
         open(0, effects);
       }
-      case Input.Broken(long from) when from == stream -> onBroken(nowNanos, effects);
+      case Input.Broken(long id) when id == stream -> onBroken(nowNanos, effects);
       case Input.Take _ -> takeRequested = true;
       case Input.Changed _, Input.Forgotten _, Input.Broken _ -> {}
     }

@@ -10,8 +10,9 @@ public record Flag(DotStore<Boolean> store) implements Crdt<Flag> {
   /// The initial state, which has seen no update.
   public static final Flag DISABLED = new Flag(DotStore.empty());
 
-  /// Returns whether the flag is enabled. Disabling cancels only the enabling updates that it has
-  /// seen, so the flag is enabled as long as any other one remains.
+  /// Returns whether the flag is enabled. A replica that disables the flag cancels only the
+  /// enabling updates that it has seen. The flag stays enabled while any enabling update has not
+  /// been cancelled.
   public boolean enabled() {
     return !store.entries().isEmpty();
   }

@@ -25,8 +25,8 @@ public record LwwRegister<V>(V value, long timestamp, Writer writer)
   /// Returns the delta that replaces the value.
   ///
   /// @param now the writer's time, for example from [HybridClock#next]
-  public LwwRegister<V> writing(Writer by, long now, V next) {
-    return new LwwRegister<>(next, Math.max(now, Math.incrementExact(timestamp)), by);
+  public LwwRegister<V> writing(Writer author, long now, V newValue) {
+    return new LwwRegister<>(newValue, Math.max(now, Math.incrementExact(timestamp)), author);
   }
 
   @Override

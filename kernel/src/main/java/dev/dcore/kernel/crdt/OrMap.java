@@ -42,17 +42,17 @@ public record OrMap<K, V>(DotStore<Binding<K, V>> store) implements Crdt<OrMap<K
 
   /// Returns the key's concurrent values, or none if the key is absent.
   public List<V> get(K key) {
-    return store.values().stream().filter(of(key)).map(Binding::value).toList();
+    return store.values().stream().filter(hasKey(key)).map(Binding::value).toList();
   }
 
   /// Returns the delta that replaces all of the key's current values with `value`.
   public OrMap<K, V> putting(Writer writer, K key, V value) {
-    return new OrMap<>(store.replacing(of(key), writer, new Binding<>(key, value)));
+    return new OrMap<>(store.replacing(hasKey(key), writer, new Binding<>(key, value)));
   }
 
   /// Returns the delta that removes the key.
   public OrMap<K, V> removing(K key) {
-    return new OrMap<>(store.removing(of(key)));
+    return new OrMap<>(store.removing(hasKey(key)));
   }
 
   @Override
@@ -60,7 +60,7 @@ public record OrMap<K, V>(DotStore<Binding<K, V>> store) implements Crdt<OrMap<K
     return new OrMap<>(store.join(other.store));
   }
 
-  private Predicate<Binding<K, V>> of(K key) {
+  private Predicate<Binding<K, V>> hasKey(K key) {
     return binding -> binding.key().equals(key);
   }
 }

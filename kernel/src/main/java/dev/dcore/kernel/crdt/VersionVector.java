@@ -101,14 +101,14 @@ public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<
     if (covers(dot)) {
       return this;
     }
-    List<Dot> more = new ArrayList<>(dots);
+    List<Dot> updated = new ArrayList<>(dots);
     int at = indexOf(dot.writer());
     if (at < 0) {
-      more.add(-at - 1, dot);
+      updated.add(-at - 1, dot);
     } else {
-      more.set(at, dot);
+      updated.set(at, dot);
     }
-    return new VersionVector(more, floors);
+    return new VersionVector(updated, floors);
   }
 
   /// Returns the union.
@@ -125,14 +125,14 @@ public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<
     for (Floor floor : other.floors) {
       highest.merge(floor.lineage(), floor, (a, b) -> a.epoch() >= b.epoch() ? a : b);
     }
-    List<Dot> all = new ArrayList<>(other.beyond(this).dots);
+    List<Dot> merged = new ArrayList<>(other.beyond(this).dots);
     for (Dot dot : dots) {
       if (dot.counter() >= other.counter(dot.writer()) && !other.retired(dot.writer())) {
-        all.add(dot);
+        merged.add(dot);
       }
     }
-    all.sort(null);
-    return new VersionVector(all, List.copyOf(highest.values()));
+    merged.sort(null);
+    return new VersionVector(merged, List.copyOf(highest.values()));
   }
 
   /// Returns the entries of this vector that the other one does not cover.

@@ -7,12 +7,12 @@ import dev.dcore.kernel.base.Mix;
 /// process that may have forgotten its last number must continue as a new writer, so that it never
 /// reuses a number.
 ///
-/// The lineage and the epoch matter only if old writers are to be [retired][VersionVector#retire],
-/// which drops their entries from version vectors. Otherwise use [#of].
+/// Most programs create a writer from a name with [#of]. The lineage and the epoch are needed only
+/// to [retire][VersionVector#retire] old writers, which drops their entries from version vectors.
+/// All writers of one lineage that started before a given epoch are retired together.
 ///
-/// @param lineage the id of the writer's group. Retiring applies to all writers of a lineage from
-///   before a given epoch
-/// @param epoch when the writer began, in any unit. Must not be negative
+/// @param lineage the id of the group to which the writer belongs
+/// @param epoch when the writer started, in any unit. Must not be negative
 /// @param id a number that distinguishes writers with the same lineage and epoch
 @Api
 public record Writer(long lineage, long epoch, long id) implements Comparable<Writer> {

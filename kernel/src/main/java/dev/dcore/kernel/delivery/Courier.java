@@ -85,7 +85,8 @@ public final class Courier implements Service {
   /// The result of a [Send].
   ///
   /// @param number the first message's sequence number, or 0 if the messages were refused
-  /// @param refusal why they were refused, or empty
+  /// @param refusal why they were refused, or an empty string. The field holds an error code and a
+  ///   message, packed into one string. Its accessor returns only the message
   public record Sent(long number, String refusal) {
     Sent(ErrorCode code, String refusal) {
       this(0, new Refusal(code, refusal).packed());
@@ -132,7 +133,7 @@ public final class Courier implements Service {
   public record ListDead(long after, int limit) implements Question<List<DeadLetter>> {}
 
   /// Retries a dead letter if `again` is set, and otherwise deletes it. The answer is the message's
-  /// current number, or 0 if there is no such dead letter.
+  /// sequence number, which is a new one after a retry. It is 0 if there is no such dead letter.
   public record Revive(long number, boolean again) implements Question<Long> {}
 
   private final Host host;
@@ -156,7 +157,7 @@ public final class Courier implements Service {
         (send, answer) ->
             whenOpen(
                 () -> outbox.send(send, answer),
-                why -> answer.accept(new Sent(ErrorCode.UNAVAILABLE, why))));
+                reason -> answer.accept(new Sent(ErrorCode.UNAVAILABLE, reason))));
     host.answer(
         Await.class,
         (awaited, answer) -> whenOpen(() -> outbox.await(awaited.number(), answer), answer));
@@ -211,16 +212,16 @@ public final class Courier implements Service {
     inbox.handled(handled, saved);
   }
 
-  /// Runs `then` once the storage is open and loaded, or passes the failure to `otherwise`.
-  private void whenOpen(Runnable then, Consumer<String> otherwise) {
+  /// Runs `action` once the storage is open and loaded, or passes the failure to `onFailure`.
+  private void whenOpen(Runnable action, Consumer<String> onFailure) {
     if (loaded) {
-      then.run();
+      action.run();
       return;
     }
     keys.open(
         failure -> {
           if (!failure.isEmpty()) {
-            otherwise.accept(failure);
+            onFailure.accept(failure);
             return;
           }
           if (!loaded) {
@@ -228,10 +229,11 @@ public final class Courier implements Service {
             inbox.load();
             outbox.load();
           }
-          then.run();
+          action.run();
         });
   }
 
+  /// Handles a batch of messages from another node's outbox.
   private void onShipment(NodeId from, byte[] body, Consumer<Outcome> answer) {
     Member sender = host.member(from);
     Shipment shipment;
@@ -246,7 +248,7 @@ public final class Courier implements Service {
       return;
     }
     if (sender == null) {
-      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a member here"));
+      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a known member"));
       return;
     }
     whenOpen(

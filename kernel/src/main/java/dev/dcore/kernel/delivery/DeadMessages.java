@@ -20,12 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// A dead letter is *unsure* while it is unknown whether the receiver handled it. Each letter
 /// belongs to a *route*, the outbox's state for one receiver and channel.
 final class DeadMessages {
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY_VALUE = {};
 
+  /// The in-memory summary of a dead letter. The message itself is read from storage when needed.
   record Dead(Route route, int bytes, String reason) {}
 
   private final OutboxKeys keys;
-  private final Map<Long, Dead> all = new LinkedHashMap<>();
+  private final Map<Long, Dead> byNumber = new LinkedHashMap<>();
   private long bytes;
 
   DeadMessages(OutboxKeys keys) {
@@ -39,7 +40,7 @@ final class DeadMessages {
     }
     for (Entry entry : keys.list(UNSURE, 0, Integer.MAX_VALUE)) {
       long number = OutboxKeys.number(entry);
-      Route route = Invariant.present(all.get(number), "it was given up").route;
+      Route route = Invariant.present(byNumber.get(number), "an unsure marker has no dead letter").route;
       route.unsure.add(number);
     }
   }
@@ -48,7 +49,7 @@ final class DeadMessages {
     Dead dead = new Dead(route, letter.bytes(), letter.reason());
     bytes += dead.bytes;
     route.deadBytes += dead.bytes;
-    all.put(letter.items().getFirst().number(), dead);
+    byNumber.put(letter.items().getFirst().number(), dead);
   }
 
   /// Adds a dead letter.
@@ -62,13 +63,13 @@ final class DeadMessages {
     edits.add(OutboxKeys.put(DEAD, number, letter));
     if (unsure) {
       route.unsure.add(number);
-      edits.add(new Edit(OutboxKeys.key(UNSURE, number), NOTHING));
+      edits.add(new Edit(OutboxKeys.key(UNSURE, number), EMPTY_VALUE));
     }
   }
 
   /// Removes a dead letter from memory. Returns null if none has this number.
   @Nullable Dead remove(long number) {
-    Dead dead = all.remove(number);
+    Dead dead = byNumber.remove(number);
     if (dead != null) {
       bytes -= dead.bytes;
       dead.route.deadBytes -= dead.bytes;
@@ -102,7 +103,7 @@ final class DeadMessages {
 
   /// Returns why a message is a dead letter, or an empty string if it is not one.
   String reason(long number) {
-    Dead dead = all.get(number);
+    Dead dead = byNumber.get(number);
     return dead == null ? "" : dead.reason;
   }
 
@@ -112,7 +113,7 @@ final class DeadMessages {
     for (Entry entry : keys.list(DEAD, after + 1, limit)) {
       KeptMessages letter = KeptMessages.read(entry.value());
       Item item = letter.items().getFirst();
-      Dead dead = all.get(item.number());
+      Dead dead = byNumber.get(item.number());
       letters.add(
           new DeadLetter(
               item.number(),

@@ -40,15 +40,15 @@ final class Inbox {
   private static final byte VALUE_PREFIX = 'k';
 
   /// A sender gets a receipt within this time, even if the handlers are still busy.
-  private static final long ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long RECEIPT_NANOS = Duration.ofSeconds(1).toNanos();
 
   /// Number of values read at a time when summing their sizes at startup. It is small because one
   /// value may be half a megabyte.
   private static final int PAGE_VALUES = 32;
 
-  /// The receiver's state for one [Route], which is one sender's ordered sequence of messages on
-  /// one channel.
-  private static final class Intake {
+  /// The receiver's state for one [Route]. A route is the ordered sequence of messages from one
+  /// sender on one channel.
+  private static final class RouteState {
     final byte[] key;
     final String channel;
     // The sequence number of the latest shipment, used to reject stale ones.
@@ -59,7 +59,7 @@ final class Inbox {
     /// The id of the arrival that the application is handling, or 0 if there is none.
     long ticket;
 
-    /// Whether that arrival has a single message.
+    /// Whether that arrival contains exactly one message.
     boolean single;
 
     /// Whether the last write was refused for exceeding `valueBytesMax`. Messages are then
@@ -67,22 +67,22 @@ final class Inbox {
     boolean full;
 
     // Replies to the latest shipment; null once the reply has been sent.
-    @Nullable Consumer<Outcome> sender;
+    @Nullable Consumer<Outcome> reply;
 
-    Intake(byte[] key, String channel, long handled) {
+    RouteState(byte[] key, String channel, long handled) {
       this.key = key;
       this.channel = channel;
       this.handled = handled;
     }
   }
 
-  private record Name(NodeId sender, String channel, String to) {}
+  private record RouteId(NodeId sender, String channel, String to) {}
 
   private final DurableKeys keys;
   private final Courier.Application application;
   private final Timers<Long> timers;
-  private final Map<Name, Intake> intakes = new LinkedHashMap<>();
-  private final Map<Long, Intake> busy = new LinkedHashMap<>();
+  private final Map<RouteId, RouteState> routes = new LinkedHashMap<>();
+  private final Map<Long, RouteState> routesByTicket = new LinkedHashMap<>();
   private final long valueBytesMax;
   private long valueBytes;
   private long lastTicket;
@@ -99,9 +99,9 @@ final class Inbox {
     this.timers =
         host.timers(
             ticket -> {
-              Intake intake = busy.get(ticket);
-              if (intake != null) {
-                answer(intake, 0, "");
+              RouteState route = routesByTicket.get(ticket);
+              if (route != null) {
+                answer(route, 0, "");
               }
             });
   }
@@ -132,44 +132,44 @@ final class Inbox {
       answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, storageFailure));
       return;
     }
-    Name name = new Name(from.id(), shipment.channel(), shipment.to());
-    Intake intake = intakes.computeIfAbsent(name, this::intake);
-    if (shipment.turn() <= intake.turn) {
+    RouteId name = new RouteId(from.id(), shipment.channel(), shipment.to());
+    RouteState route = routes.computeIfAbsent(name, this::loadRoute);
+    if (shipment.turn() <= route.turn) {
       answer.accept(
           new Outcome.Rejected(ErrorCode.CONFLICT, "the sender has sent a later request"));
       return;
     }
-    intake.turn = shipment.turn();
-    intake.sender = answer;
-    if (intake.ticket != 0) {
-      timers.set(intake.ticket, ANSWER_NANOS);
+    route.turn = shipment.turn();
+    route.reply = answer;
+    if (route.ticket != 0) {
+      timers.set(route.ticket, RECEIPT_NANOS);
       return;
     }
     int first = 0;
-    long next = Math.max(intake.handled + 1, shipment.next());
+    long next = Math.max(route.handled + 1, shipment.next());
     while (first < items.size() && items.get(first).number() < next) {
       first++;
     }
     if (first == items.size()) {
-      answer(intake, 0, "");
+      answer(route, 0, "");
       return;
     }
-    intake.ticket = ++lastTicket;
-    busy.put(intake.ticket, intake);
-    timers.set(intake.ticket, ANSWER_NANOS);
-    List<Item> fresh = items.subList(first, intake.full ? first + 1 : items.size());
-    intake.single = fresh.size() == 1;
+    route.ticket = ++lastTicket;
+    routesByTicket.put(route.ticket, route);
+    timers.set(route.ticket, RECEIPT_NANOS);
+    List<Item> unhandled = items.subList(first, route.full ? first + 1 : items.size());
+    route.single = unhandled.size() == 1;
     application.receive(
-        new Courier.Arrival(intake.ticket, from, shipment.channel(), fresh, shipment.failures()));
+        new Courier.Arrival(route.ticket, from, shipment.channel(), unhandled, shipment.failures()));
   }
 
-  private Intake intake(Name name) {
+  private RouteState loadRoute(RouteId name) {
     byte[] sender =
         Bytes.joined(Bytes.ofLong(name.sender().high()), Bytes.ofLong(name.sender().low()));
-    byte[] route = Bytes.utf8(name.channel().length() + " " + name.channel() + name.to());
-    byte[] key = Bytes.prefixed(LAST_HANDLED_PREFIX, Bytes.joined(sender, route));
+    byte[] routeName = Bytes.utf8(name.channel().length() + " " + name.channel() + name.to());
+    byte[] key = Bytes.prefixed(LAST_HANDLED_PREFIX, Bytes.joined(sender, routeName));
     byte[] handled = keys.read().get(key);
-    return new Intake(key, name.channel(), handled == null ? 0 : Bytes.getLong(handled, 0));
+    return new RouteState(key, name.channel(), handled == null ? 0 : Bytes.getLong(handled, 0));
   }
 
   /// Saves the application's progress on an arrival.
@@ -177,91 +177,92 @@ final class Inbox {
   /// @param saved receives an empty string once the progress is durable, or the reason for a
   ///   failure
   void handled(Courier.Handled handled, Consumer<String> saved) {
-    Intake intake = busy.get(handled.ticket());
-    if (intake == null) {
+    RouteState route = routesByTicket.get(handled.ticket());
+    if (route == null) {
       saved.accept("the messages were already handled");
       return;
     }
-    if (handled.through() <= intake.handled && handled.edits().isEmpty()) {
-      end(intake, handled);
+    if (handled.through() <= route.handled && handled.edits().isEmpty()) {
+      end(route, handled);
       saved.accept("");
       return;
     }
     List<Edit> edits = new ArrayList<>();
     long growth = 0;
     for (Edit edit : handled.edits()) {
-      byte[] key = written(intake.channel, edit.key());
+      byte[] key = valueKey(route.channel, edit.key());
       edits.add(new Edit(key, edit.value()));
       growth += size(key, edit.value()) - size(key, keys.read().get(key));
     }
-    intake.full = growth > 0 && valueBytes + growth > valueBytesMax;
-    if (intake.full) {
+    route.full = growth > 0 && valueBytes + growth > valueBytesMax;
+    if (route.full) {
       String reason =
           "the values of the receiver's channels would exceed "
               + valueBytesMax
-              + " bytes: let handlers delete some, or give it a larger heap";
-      refuse(intake, handled.through(), reason);
+              + " bytes: delete some values in a handler, or give the receiver a larger heap";
+      refuse(route, handled.through(), reason);
       saved.accept(reason);
       return;
     }
     valueBytes += growth;
-    long through = Math.max(intake.handled, handled.through());
+    long through = Math.max(route.handled, handled.through());
     byte[] number = Bytes.ofLong(through);
-    edits.add(new Edit(intake.key, number));
+    edits.add(new Edit(route.key, number));
     keys.write(
         edits,
         failure -> {
           storageFailure = failure.isEmpty() ? null : failure;
           if (failure.isEmpty()) {
-            intake.handled = through;
-            end(intake, handled);
+            route.handled = through;
+            end(route, handled);
           }
           saved.accept(failure);
         });
   }
 
-  /// Ends an arrival whose values exceed the limit, without saving any more of its progress.
-  private void refuse(Intake intake, long number, String reason) {
-    release(intake);
+  /// Ends an arrival because its handlers' writes would exceed the size limit. Those writes are
+  /// discarded. The receipt blames a specific message only if the arrival contained no other.
+  private void refuse(RouteState route, long number, String reason) {
+    release(route);
     answer(
-        intake,
-        new Receipt(intake.handled, false, intake.single ? number : 0, reason, intake.single));
+        route,
+        new Receipt(route.handled, false, route.single ? number : 0, reason, route.single));
   }
 
-  private void end(Intake intake, Courier.Handled handled) {
+  private void end(RouteState route, Courier.Handled handled) {
     if (handled.ended()) {
-      release(intake);
-      answer(intake, handled.failed(), handled.reason());
+      release(route);
+      answer(route, handled.failed(), handled.reason());
     }
   }
 
-  private void release(Intake intake) {
-    busy.remove(intake.ticket);
-    timers.cancel(intake.ticket);
-    intake.ticket = 0;
+  private void release(RouteState route) {
+    routesByTicket.remove(route.ticket);
+    timers.cancel(route.ticket);
+    route.ticket = 0;
   }
 
   /// Sends a receipt. `failed` is the number of the message whose handler failed. If none did, it
   /// is 0 and the reason is empty.
-  private static void answer(Intake intake, long failed, String reason) {
-    answer(intake, new Receipt(intake.handled, intake.ticket != 0, failed, reason, false));
+  private static void answer(RouteState route, long failed, String reason) {
+    answer(route, new Receipt(route.handled, route.ticket != 0, failed, reason, false));
   }
 
-  private static void answer(Intake intake, Receipt receipt) {
-    Consumer<Outcome> sender = intake.sender;
-    intake.sender = null;
-    if (sender != null) {
-      sender.accept(new Outcome.Ok(Receipt.CODEC.encode(receipt)));
+  private static void answer(RouteState route, Receipt receipt) {
+    Consumer<Outcome> reply = route.reply;
+    route.reply = null;
+    if (reply != null) {
+      reply.accept(new Outcome.Ok(Receipt.CODEC.encode(receipt)));
     }
   }
 
   /// Reads the values that a channel's handlers have written.
   List<Entry> written(Courier.Read read) {
     byte[] to = read.range().to();
-    byte[] from = written(read.channel(), read.range().from());
-    KeyRange all = KeyRange.ofPrefix(written(read.channel(), new byte[0]));
-    KeyRange range = new KeyRange(from, to == null ? all.to() : written(read.channel(), to));
-    int prefix = all.from().length;
+    byte[] from = valueKey(read.channel(), read.range().from());
+    KeyRange channelRange = KeyRange.ofPrefix(valueKey(read.channel(), new byte[0]));
+    KeyRange range = new KeyRange(from, to == null ? channelRange.to() : valueKey(read.channel(), to));
+    int prefix = channelRange.from().length;
     List<Entry> entries = new ArrayList<>();
     for (Entry entry : keys.read().list(range, read.limit(), OrderedView.Order.ASCENDING)) {
       entries.add(entry.withKey(Arrays.copyOfRange(entry.key(), prefix, entry.key().length)));
@@ -270,7 +271,7 @@ final class Inbox {
   }
 
   /// Returns the storage key for a value that a channel's handler writes.
-  private static byte[] written(String channel, byte[] key) {
+  private static byte[] valueKey(String channel, byte[] key) {
     return Bytes.joined(
         new byte[] {VALUE_PREFIX}, Bytes.utf8(channel.length() + " " + channel), key);
   }

@@ -47,7 +47,7 @@ record KeptMessages(String channel, String to, long timeoutNanos, String reason,
   }
 
   /// Returns a copy with other messages and another reason.
-  KeptMessages with(List<Item> others, String why) {
-    return new KeptMessages(channel, to, timeoutNanos, why, others);
+  KeptMessages with(List<Item> newItems, String newReason) {
+    return new KeptMessages(channel, to, timeoutNanos, newReason, newItems);
   }
 }

@@ -9,7 +9,7 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberName;
-import dev.dcore.kernel.delivery.Route.Kept;
+import dev.dcore.kernel.delivery.Route.Batch;
 import dev.dcore.kernel.delivery.Shipment.Receipt;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeIdentity;
@@ -34,15 +34,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The sending side of the [Courier]. It numbers messages, saves them in batches (`Kept`), sends
-/// them in order, and deletes them once the receiver has handled them. Messages that expire or keep
-/// failing become dead letters. A dead letter is *unsure* if the receiver may have handled it
-/// anyway.
+/// The sending side of the [Courier]. It numbers messages, saves them in batches, sends them in
+/// order, and deletes them once the receiver has handled them. Messages that expire or keep failing
+/// become dead letters. A dead letter is *unsure* if the receiver may have handled it anyway.
 ///
 /// A [Route] is the queue for one receiver and channel. It sends its messages in requests called
-/// [Shipment]s, one request at a time. The receiver answers with a *receipt*, which says how far it
-/// has got. If no receipt arrives, the route is *unsettled*, and its next shipment is an empty
-/// probe that only asks for a receipt. This way, nothing is sent twice to a running receiver.
+/// [Shipment]s, one request at a time. The receiver answers with a *receipt*, which names the last
+/// message that it has handled. If no receipt arrives, the next shipment is an empty *probe* that
+/// only asks for a receipt. This way, nothing is sent twice to a running receiver.
 ///
 /// The first shipment after this node starts is also a probe, for two reasons. First, a stored
 /// batch is deleted only as a whole, so part of it may already have been handled. Second, the
@@ -83,18 +82,19 @@ final class Outbox {
   private final OutboxKeys keys;
   private final DeadMessages dead;
   private final long bytesMax;
+  /// The timer for the next batch to expire. There is only one, so its key is always `true`.
   private final Timers<Boolean> deadline;
   private final Timers<Route.Name> backoffs;
   private final Choice jitter;
   private final Map<Route.Name, Route> routes = new LinkedHashMap<>();
 
   /// The routes that may not send yet, because the same member's other route has earlier messages.
-  private final Set<Route> held = new LinkedHashSet<>();
+  private final Set<Route> blockedRoutes = new LinkedHashSet<>();
 
   /// The pending batches of all routes, by key.
-  private final NavigableMap<Long, Kept> all = new TreeMap<>();
+  private final NavigableMap<Long, Batch> batchesByKey = new TreeMap<>();
 
-  private final TreeSet<Kept> byDeadline = new TreeSet<>(Kept.BY_DUE);
+  private final TreeSet<Batch> byDeadline = new TreeSet<>(Batch.BY_DUE);
   private final Map<Long, List<Consumer<String>>> waitersByNumber = new LinkedHashMap<>();
   private long bytes;
   private long boot;
@@ -128,8 +128,8 @@ final class Outbox {
   void load() {
     keys.load(boot);
     for (Entry entry : keys.list(WAITING, 0, Integer.MAX_VALUE)) {
-      Kept kept = add(OutboxKeys.number(entry), KeptMessages.read(entry.value()));
-      kept.route.sent = Math.min(kept.last, kept.route.highest);
+      Batch batch = add(OutboxKeys.number(entry), KeptMessages.read(entry.value()));
+      batch.route.sent = Math.min(batch.last, batch.route.highest);
     }
     dead.load(this::route);
     List.copyOf(routes.values()).forEach(this::advance);
@@ -189,18 +189,18 @@ final class Outbox {
         });
   }
 
-  private void onSaved(List<KeptMessages> lists) {
-    lists.forEach(each -> add(each.items().getFirst().number(), each));
-    lists.forEach(each -> giveUpReused(route(each)));
-    lists.forEach(each -> advance(route(each)));
+  private void onSaved(List<KeptMessages> batches) {
+    batches.forEach(each -> add(each.items().getFirst().number(), each));
+    batches.forEach(each -> giveUpReused(route(each)));
+    batches.forEach(each -> advance(route(each)));
   }
 
   /// Calls `answer` once the outcome of a message is known. The argument is an empty string if the
   /// message was handled, and otherwise the reason why it was not.
   void await(long number, Consumer<String> answer) {
-    if (waiting(number) != null) {
+    if (pendingBatch(number) != null) {
       waitersByNumber.computeIfAbsent(number, _ -> new ArrayList<>()).add(answer);
-    } else if (!keys.gave(number)) {
+    } else if (!keys.wasAssigned(number)) {
       answer.accept("there is no message " + number);
     } else {
       answer.accept(dead.reason(number));
@@ -216,35 +216,35 @@ final class Outbox {
   }
 
   /// Returns the batch that contains this message, or null if the message is not pending.
-  private @Nullable Kept waiting(long number) {
-    Map.Entry<Long, Kept> found = all.floorEntry(number);
-    Kept kept = found == null ? null : found.getValue();
-    return kept != null && kept.next <= number && number <= kept.last ? kept : null;
+  private @Nullable Batch pendingBatch(long number) {
+    Map.Entry<Long, Batch> found = batchesByKey.floorEntry(number);
+    Batch batch = found == null ? null : found.getValue();
+    return batch != null && batch.next <= number && number <= batch.last ? batch : null;
   }
 
   /// Describes a message's status in one sentence. Empty if no message ever had this number.
   String explain(long number) {
-    Kept kept = waiting(number);
-    if (kept == null) {
+    Batch batch = pendingBatch(number);
+    if (batch == null) {
       String reason = dead.reason(number);
-      return !keys.gave(number)
+      return !keys.wasAssigned(number)
           ? ""
           : reason.isEmpty() ? "it was handled or deleted" : "it is a dead letter: " + reason;
     }
-    Route route = kept.route;
+    Route route = batch.route;
     String to = route.name.to();
-    long before = route.before(kept, number);
-    String place =
+    long messagesAhead = route.messagesAhead(batch, number);
+    String status =
         member(to) == null
             ? "it is queued here, because no member " + to + " is alive"
             : number <= route.sent
                 ? "it was sent to " + to + ", which has not handled it yet"
-                : "it is queued here behind " + before + " earlier messages to " + to;
+                : "it is queued here behind " + messagesAhead + " earlier messages to " + to;
     String failures =
-        before > 0 || route.failures == 0
+        messagesAhead > 0 || route.failures == 0
             ? ""
             : "; handlers have failed " + route.failures + " times";
-    return place + failures + (route.lastError == null ? "" : "; last: " + route.lastError);
+    return status + failures + (route.lastError == null ? "" : "; last error: " + route.lastError);
   }
 
   /// Lists the dead letters whose numbers are above `after`.
@@ -252,9 +252,9 @@ final class Outbox {
     return dead.list(after, limit);
   }
 
-  /// Retries a dead letter if `again` is set, and otherwise deletes it. Then calls `answer` with
+  /// Retries a dead letter if `retry` is set, and otherwise deletes it. Then calls `answer` with
   /// the message's number, which a retry may change, or with 0 if there is no such dead letter.
-  void revive(long number, boolean again, Consumer<Long> answer) {
+  void revive(long number, boolean retry, Consumer<Long> answer) {
     byte[] saved = keys.get(DEAD, number);
     DeadMessages.Dead letter = saved == null ? null : dead.remove(number);
     if (letter == null || saved == null) {
@@ -264,7 +264,7 @@ final class Outbox {
     Route route = letter.route();
     boolean unsure = route.unsure.remove(number);
     List<Edit> edits = List.of(OutboxKeys.delete(DEAD, number), OutboxKeys.delete(UNSURE, number));
-    if (!again) {
+    if (!retry) {
       keys.write(edits, failure -> answer.accept(failure.isEmpty() ? number : 0));
       return;
     }
@@ -288,9 +288,9 @@ final class Outbox {
 
   private void advance(Route route) {
     ship(route);
-    if (!held.isEmpty()) {
-      List<Route> waiting = List.copyOf(held);
-      held.clear();
+    if (!blockedRoutes.isEmpty()) {
+      List<Route> waiting = List.copyOf(blockedRoutes);
+      blockedRoutes.clear();
       waiting.forEach(this::ship);
     }
   }
@@ -302,22 +302,22 @@ final class Outbox {
     if (to == null) {
       return;
     }
-    long turnEnd = turnEnd(route, to);
-    if (route.next() > turnEnd) {
-      held.add(route);
+    long sendLimit = sendLimit(route, to);
+    if (route.next() > sendLimit) {
+      blockedRoutes.add(route);
       return;
     }
-    if (!route.unsettled && !route.limitLifted) {
-      // The disk holds an upper bound on the numbers sent on this route, which is how an older copy
-      // of the files is detected (see OutboxKeys). Durably remove that bound before sending the
-      // first messages. It has served its purpose: the probe was answered, and any messages with
-      // reused numbers are now dead letters.
+    if (!route.needsProbe && !route.limitLifted) {
+      // The disk holds a limit for each route: the highest number that may have been sent on it.
+      // Comparing the probe's receipt with that limit detects an older copy of the files (see
+      // OutboxKeys). That check is done now. New messages will exceed the limit, so durably remove
+      // it before sending them.
       route.limitLifted = true;
       write(route, List.of(OutboxKeys.liftLimit(route.name)), () -> {});
       return;
     }
     route.inFlight = true;
-    byte[] messages = route.unsettled ? NOTHING : gather(route, turnEnd);
+    byte[] messages = route.needsProbe ? NOTHING : gather(route, sendLimit);
     Shipment shipment =
         new Shipment(
             route.name.channel(),
@@ -336,7 +336,7 @@ final class Outbox {
 
   /// Returns the number of the first pending message on the member's other route (by name or by
   /// id). To preserve order, this route must not send higher numbers yet.
-  private long turnEnd(Route route, Member to) {
+  private long sendLimit(Route route, Member to) {
     String alias = route.name.to().equals(to.name()) ? to.id().toString() : to.name();
     Route other = routes.get(new Route.Name(route.name.channel(), alias));
     if (other != null && other.pendingWrites > 0) {
@@ -345,20 +345,20 @@ final class Outbox {
     return other == null || other.waiting.isEmpty() ? Long.MAX_VALUE : other.next();
   }
 
-  private byte[] gather(Route route, long turnEnd) {
-    List<byte[]> lists = new ArrayList<>();
+  private byte[] gather(Route route, long sendLimit) {
+    List<byte[]> batches = new ArrayList<>();
     int size = 0;
-    for (Kept kept : route.waiting.values()) {
-      byte[] saved = Invariant.present(keys.get(WAITING, kept.key), "a pending batch is on disk");
-      if (kept.next > turnEnd || (size > 0 && size + saved.length > Shipment.BYTES_MAX)) {
+    for (Batch batch : route.waiting.values()) {
+      byte[] saved = Invariant.present(keys.get(WAITING, batch.key), "a pending batch is missing");
+      if (batch.next > sendLimit || (size > 0 && size + saved.length > Shipment.BYTES_MAX)) {
         break;
       }
-      lists.add(saved);
+      batches.add(saved);
       size += saved.length;
-      route.sent = kept.last;
-      route.highest = Math.max(route.highest, kept.last);
+      route.sent = batch.last;
+      route.highest = Math.max(route.highest, batch.last);
     }
-    return Bytes.joined(lists.toArray(byte[][]::new));
+    return Bytes.joined(batches.toArray(byte[][]::new));
   }
 
   private void onOutcome(Route route, Outcome outcome) {
@@ -366,7 +366,7 @@ final class Outbox {
     Receipt receipt = receipt(outcome);
     if (receipt == null) {
       route.lastError = describe(outcome);
-      route.unsettled = true;
+      route.needsProbe = true;
       backOff(route, ++route.failedShipments);
       return;
     }
@@ -377,11 +377,11 @@ final class Outbox {
       giveUpReused(route);
     }
     settle(route, receipt);
-    route.unsettled = receipt.busy();
+    route.needsProbe = receipt.busy();
     if (receipt.failed() > 0 && receipt.failed() == route.next()) {
       route.failures++;
       if (route.failures >= FAILURES_MAX || receipt.refused()) {
-        Kept first = route.waiting.firstEntry().getValue();
+        Batch first = route.waiting.firstEntry().getValue();
         giveUp(first, first.next, receipt.reason(), false);
       } else {
         backOff(route, route.failures);
@@ -396,7 +396,7 @@ final class Outbox {
 
   private static String describe(Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Ok _ -> "its answer cannot be read";
+      case Outcome.Ok _ -> "the receiver's reply is malformed";
       case Outcome.Rejected(String reason) -> reason;
       case Outcome.Indeterminate(String reason) -> reason;
     };
@@ -424,20 +424,20 @@ final class Outbox {
   private void settle(Route route, Receipt receipt) {
     long handled = receipt.handled();
     List<Edit> edits = new ArrayList<>();
-    for (Kept kept : List.copyOf(route.waiting.headMap(handled, true).values())) {
-      for (; kept.next <= Math.min(kept.last, handled); kept.next++) {
+    for (Batch batch : List.copyOf(route.waiting.headMap(handled, true).values())) {
+      for (; batch.next <= Math.min(batch.last, handled); batch.next++) {
         route.failures = 0;
-        notifyWaiters(kept.next, "");
+        notifyWaiters(batch.next, "");
       }
-      if (kept.next > kept.last) {
-        remove(kept);
-        edits.add(OutboxKeys.delete(WAITING, kept.key));
+      if (batch.next > batch.last) {
+        remove(batch);
+        edits.add(OutboxKeys.delete(WAITING, batch.key));
       }
     }
     keys.write(edits, _ -> {});
-    List<Edit> known = dead.settle(route, receipt);
-    if (!known.isEmpty()) {
-      write(route, known, () -> {});
+    List<Edit> deadLetterEdits = dead.settle(route, receipt);
+    if (!deadLetterEdits.isEmpty()) {
+      write(route, deadLetterEdits, () -> {});
     }
   }
 
@@ -459,9 +459,9 @@ final class Outbox {
   /// That happens after the data directory was replaced by an older copy. The receiver would drop
   /// these messages as duplicates, and they would appear to have been handled.
   private void giveUpReused(Route route) {
-    for (Kept kept : List.copyOf(route.waiting.headMap(route.reused, true).values())) {
-      if (kept.next <= route.reused) {
-        giveUp(kept, Math.min(kept.last, route.reused), REUSED, false);
+    for (Batch batch : List.copyOf(route.waiting.headMap(route.reused, true).values())) {
+      if (batch.next <= route.reused) {
+        giveUp(batch, Math.min(batch.last, route.reused), REUSED, false);
       }
     }
   }
@@ -471,11 +471,11 @@ final class Outbox {
     while (!byDeadline.isEmpty()
         && byDeadline.first().dueNanos <= host.nowNanos()
         && expired < EXPIRED_MAX) {
-      Kept kept = byDeadline.first();
-      expired += kept.last + 1 - kept.next;
-      Route route = kept.route;
-      boolean unsure = kept.key <= route.sent && (route.inFlight || route.unsettled);
-      giveUp(kept, kept.last, route.name.to() + " did not handle it in time", unsure);
+      Batch batch = byDeadline.first();
+      expired += batch.last + 1 - batch.next;
+      Route route = batch.route;
+      boolean unsure = batch.key <= route.sent && (route.inFlight || route.needsProbe);
+      giveUp(batch, batch.last, route.name.to() + " did not handle it in time", unsure);
     }
     if (!byDeadline.isEmpty()) {
       long rest = byDeadline.first().dueNanos - host.nowNanos();
@@ -484,9 +484,9 @@ final class Outbox {
   }
 
   /// Turns a batch's pending messages into dead letters, up to and including the number `through`.
-  private void giveUp(Kept kept, long through, String reason, boolean unsure) {
-    Route route = kept.route;
-    byte[] saved = Invariant.present(keys.get(WAITING, kept.key), "a pending batch is on disk");
+  private void giveUp(Batch batch, long through, String reason, boolean unsure) {
+    Route route = batch.route;
+    byte[] saved = Invariant.present(keys.get(WAITING, batch.key), "a pending batch is missing");
     KeptMessages messages = KeptMessages.read(saved);
     List<Edit> edits = new ArrayList<>();
     List<Long> numbers = new ArrayList<>();
@@ -495,21 +495,21 @@ final class Outbox {
       long number = item.number();
       if (number > through) {
         rest.add(item);
-      } else if (number >= kept.next) {
+      } else if (number >= batch.next) {
         numbers.add(number);
         dead.add(route, messages.with(List.of(item), reason), unsure, edits);
-        if (host.nowNanos() >= route.quietNanos) {
-          route.quietNanos = host.nowNanos() + TRACE_INTERVAL_NANOS;
+        if (host.nowNanos() >= route.nextTraceNanos) {
+          route.nextTraceNanos = host.nowNanos() + TRACE_INTERVAL_NANOS;
           host.trace(new DeliveryTrace.GivenUp(number, messages.to(), messages.channel(), reason));
         }
       }
     }
-    kept.next = through + 1;
+    batch.next = through + 1;
     if (rest.isEmpty()) {
-      remove(kept);
-      edits.add(OutboxKeys.delete(WAITING, kept.key));
+      remove(batch);
+      edits.add(OutboxKeys.delete(WAITING, batch.key));
     } else {
-      edits.add(OutboxKeys.put(WAITING, kept.key, messages.with(rest, "")));
+      edits.add(OutboxKeys.put(WAITING, batch.key, messages.with(rest, "")));
     }
     route.failures = 0;
     write(route, edits, () -> numbers.forEach(number -> notifyWaiters(number, reason)));
@@ -517,23 +517,23 @@ final class Outbox {
 
   // ------------------------------------------------------------------------------ pending batches
 
-  private Kept add(long key, KeptMessages messages) {
-    Kept kept = new Kept(route(messages), key, messages, host.nowNanos());
-    all.put(kept.key, kept);
-    kept.route.waiting.put(kept.key, kept);
-    byDeadline.add(kept);
-    bytes += kept.bytes;
-    if (byDeadline.first().equals(kept)) {
+  private Batch add(long key, KeptMessages messages) {
+    Batch batch = new Batch(route(messages), key, messages, host.nowNanos());
+    batchesByKey.put(batch.key, batch);
+    batch.route.waiting.put(batch.key, batch);
+    byDeadline.add(batch);
+    bytes += batch.bytes;
+    if (byDeadline.first().equals(batch)) {
       deadline.set(true, messages.timeoutNanos());
     }
-    return kept;
+    return batch;
   }
 
-  private void remove(Kept kept) {
-    all.remove(kept.key);
-    kept.route.waiting.remove(kept.key);
-    byDeadline.remove(kept);
-    bytes -= kept.bytes;
+  private void remove(Batch batch) {
+    batchesByKey.remove(batch.key);
+    batch.route.waiting.remove(batch.key);
+    byDeadline.remove(batch);
+    bytes -= batch.bytes;
   }
 
   private Route route(KeptMessages messages) {

@@ -158,8 +158,8 @@ final class OutboxKeys {
   /// Returns the highest message number that this node may have sent on a route before its last
   /// restart.
   long sentBefore(Route.Name route) {
-    byte[] own = keys.read().get(limit(route));
-    byte[] saved = own == null ? keys.read().get(SENT) : own;
+    byte[] routeLimit = keys.read().get(limitKey(route));
+    byte[] saved = routeLimit == null ? keys.read().get(SENT) : routeLimit;
     // Cap the result, because the write that lowered the limit at startup may not be visible yet.
     return saved == null
         ? lastNumberAtStartup
@@ -168,10 +168,10 @@ final class OutboxKeys {
 
   /// Returns an edit that sets the route's limit to infinity until the node restarts.
   static Edit liftLimit(Route.Name route) {
-    return new Edit(limit(route), Bytes.ofLong(UNLIMITED));
+    return new Edit(limitKey(route), Bytes.ofLong(UNLIMITED));
   }
 
-  private static byte[] limit(Route.Name route) {
+  private static byte[] limitKey(Route.Name route) {
     String channel = route.channel();
     return Bytes.joined(SENT, Bytes.utf8(channel.length() + " " + channel + route.to()));
   }
@@ -182,7 +182,7 @@ final class OutboxKeys {
   }
 
   /// Whether this number has been assigned in the current epoch.
-  boolean gave(long number) {
+  boolean wasAssigned(long number) {
     return epoch < number && number <= last;
   }
 
@@ -210,7 +210,7 @@ final class OutboxKeys {
     drafts.forEach(draft -> draft.parts.forEach(part -> edits.addAll(part.extraEdits())));
     edits.add(new Edit(LAST, Bytes.ofLong(last)));
     saving = true;
-    boolean tried = !keys.isStopped();
+    boolean attempted = !keys.isStopped();
     keys.write(
         edits,
         failure -> {
@@ -221,7 +221,7 @@ final class OutboxKeys {
           for (int i = 0; i < batches.size(); i++) {
             long number = batches.get(i).items().getFirst().number();
             for (Unsaved part : drafts.get(i).parts) {
-              part.saved().accept(sent(number, failure, tried));
+              part.saved().accept(toResult(number, failure, attempted));
               number += part.messages().items().size();
             }
           }
@@ -232,11 +232,11 @@ final class OutboxKeys {
   /// Converts the result of a write into a result for the sender. An empty `failure` means success.
   /// A write that was attempted and failed is indeterminate: if it reached the disk, the message is
   /// sent after a restart.
-  private static Courier.Sent sent(long number, String failure, boolean tried) {
+  private static Courier.Sent toResult(long number, String failure, boolean attempted) {
     if (failure.isEmpty()) {
       return new Courier.Sent(number, "");
     }
-    return tried
+    return attempted
         ? new Courier.Sent(ErrorCode.INDETERMINATE, failure)
         : new Courier.Sent(0, failure);
   }

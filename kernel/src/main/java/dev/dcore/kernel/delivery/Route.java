@@ -15,9 +15,9 @@ final class Route {
   record Name(String channel, String to) {}
 
   /// A batch of pending messages that is stored under one key.
-  static final class Kept {
-    static final Comparator<Kept> BY_DUE =
-        Comparator.<Kept>comparingLong(kept -> kept.dueNanos).thenComparingLong(kept -> kept.key);
+  static final class Batch {
+    static final Comparator<Batch> BY_DUE =
+        Comparator.<Batch>comparingLong(batch -> batch.dueNanos).thenComparingLong(batch -> batch.key);
 
     final Route route;
 
@@ -34,7 +34,7 @@ final class Route {
     /// The number of the first pending message. Earlier ones were handled or are dead letters.
     long next;
 
-    Kept(Route route, long key, KeptMessages messages, long nowNanos) {
+    Batch(Route route, long key, KeptMessages messages, long nowNanos) {
       this.route = route;
       this.key = key;
       this.last = messages.items().getLast().number();
@@ -47,7 +47,7 @@ final class Route {
   final Name name;
 
   /// The pending batches, by key.
-  final NavigableMap<Long, Kept> waiting = new TreeMap<>();
+  final NavigableMap<Long, Batch> waiting = new TreeMap<>();
 
   /// The numbers of the dead letters whose fate is unknown: the receiver may have handled them.
   final TreeSet<Long> unsure = new TreeSet<>();
@@ -66,14 +66,14 @@ final class Route {
   /// The highest message number that may have been sent, including before a restart.
   long highest;
 
-  /// Whether this process has removed the route's limit, an upper bound on the sent message numbers
-  /// that is stored on disk. It must do so before it sends the first message; see [OutboxKeys].
+  /// Whether the route's limit has been removed since this node started. The limit is stored on
+  /// disk, and is the highest message number that may have been sent. It must therefore be removed
+  /// before new messages are sent; see [OutboxKeys].
   boolean limitLifted;
 
-  /// The highest message number that was used twice, or 0 in the normal case. If the sender's files
-  /// were replaced by an older copy, the receiver may report that it has handled a number above
-  /// [#highest]. This field stores that number, because the receiver would drop new messages up to
-  /// it as duplicates.
+  /// Normally 0. If the sender's files were replaced by an older copy, the receiver may report that
+  /// it has handled a number above [#highest]. This field then stores that number. The receiver
+  /// would drop any new message up to that number as a duplicate.
   long reused;
 
   boolean inFlight;
@@ -81,7 +81,7 @@ final class Route {
   /// Whether the receiver's progress is unknown. That is the case before the first receipt, after a
   /// receipt fails to arrive, and while the receiver is busy. The next shipment then carries no
   /// messages, and only asks for a receipt.
-  boolean unsettled = true;
+  boolean needsProbe = true;
 
   boolean backingOff;
   int failedShipments;
@@ -90,7 +90,7 @@ final class Route {
   int failures;
 
   /// Rate-limits trace events: new dead letters are not traced before this time.
-  long quietNanos = Long.MIN_VALUE;
+  long nextTraceNanos = Long.MIN_VALUE;
 
   /// Why the last shipment was not fully handled, or null.
   @Nullable String lastError;
@@ -106,11 +106,11 @@ final class Route {
   }
 
   /// Counts the pending messages that are ahead of the one with this number.
-  long before(Kept kept, long number) {
-    long before = number - kept.next;
-    for (Kept earlier : waiting.headMap(kept.key).values()) {
-      before += earlier.last + 1 - earlier.next;
+  long messagesAhead(Batch batch, long number) {
+    long messagesAhead = number - batch.next;
+    for (Batch earlier : waiting.headMap(batch.key).values()) {
+      messagesAhead += earlier.last + 1 - earlier.next;
     }
-    return before;
+    return messagesAhead;
   }
 }

@@ -52,7 +52,7 @@ public final class KeyEdits implements StateMachine {
 
   @Override
   public byte[] query(byte[] query, StateHistory state) throws UnknownQuery {
-    throw new UnknownQuery("the keys of a service are read by that service");
+    throw new UnknownQuery("a service's durable keys cannot be queried");
   }
 
   @Override

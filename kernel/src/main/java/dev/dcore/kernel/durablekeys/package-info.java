@@ -1,5 +1,5 @@
-/// The state machine behind a service's durable keys, for the node that runs it and for the code
-/// that opens its files while the node is stopped. Start with [KeyEdits].
+/// The state machine that stores a service's durable keys. It is used both by a running node and by
+/// tools that open a stopped node's files. Start with [KeyEdits].
 ///
 /// Invariant: this package never interprets a key or a value.
 @NullMarked

@@ -76,17 +76,17 @@ public final class Backwards {
   /// @param before the number of bytes to leave free before the output
   /// @param after the number of bytes to leave free after it
   public Slice toSlice(int before, int after) {
-    byte[] all = new byte[before + length + after];
+    byte[] output = new byte[before + length + after];
     int from = at;
     int to = before;
     for (LargeArray each = first; each != null; each = each.next) {
       int between = buffer.length - each.after - from;
-      System.arraycopy(buffer, from, all, to, between);
-      System.arraycopy(each.bytes, 0, all, to + between, each.bytes.length);
+      System.arraycopy(buffer, from, output, to, between);
+      System.arraycopy(each.bytes, 0, output, to + between, each.bytes.length);
       from += between;
       to += between + each.bytes.length;
     }
-    System.arraycopy(buffer, from, all, to, buffer.length - from);
-    return new Slice(all, before, length);
+    System.arraycopy(buffer, from, output, to, buffer.length - from);
+    return new Slice(output, before, length);
   }
 }

@@ -134,7 +134,7 @@ public final class Forwards {
           case FIXED -> take(Long.BYTES);
           case DELIMITED -> take((int) varint());
           case FIXED_32 -> take(Integer.BYTES);
-          case GROUP -> throw new IllegalArgumentException("a field of the unsupported type group");
+          case GROUP -> throw new IllegalArgumentException("group fields are not supported");
           default -> throw new IOException("a field has no valid wire type");
         };
   }

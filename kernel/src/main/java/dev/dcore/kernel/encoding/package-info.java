@@ -1,7 +1,8 @@
 /// The primitives of the Protocol Buffers wire format: [Forwards] reads them, and [Backwards]
 /// writes them. `RecordCodec` builds records from them.
 ///
-/// Invariant: this package never reads beyond a limit, or allocates for bytes that are not there.
+/// Invariant: this package never reads beyond the end of its input. It checks each length prefix
+/// against the remaining input before it allocates memory.
 @NullMarked
 package dev.dcore.kernel.encoding;
 

@@ -21,17 +21,17 @@ public class DcoreException extends Exception implements Coded {
 
   /// Creates an exception without a cause.
   ///
-  /// @param sentence what is wrong and what to do about it
-  public DcoreException(ErrorCode code, String sentence) {
-    super(sentence);
+  /// @param message what is wrong and what to do about it
+  public DcoreException(ErrorCode code, String message) {
+    super(message);
     this.code = code;
   }
 
   /// Creates an exception that wraps a failure of a lower layer.
   ///
-  /// @param sentence what is wrong and what to do about it
-  public DcoreException(ErrorCode code, String sentence, @Nullable Throwable cause) {
-    super(sentence, cause);
+  /// @param message what is wrong and what to do about it
+  public DcoreException(ErrorCode code, String message, @Nullable Throwable cause) {
+    super(message, cause);
     this.code = code;
   }
 

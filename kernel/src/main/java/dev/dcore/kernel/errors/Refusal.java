@@ -3,26 +3,26 @@ package dev.dcore.kernel.errors;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 
-/// Why a call is refused: a code for programs and one sentence for people. An empty sentence means
-/// that the call is not refused.
+/// The reason why a call is refused: an error code and a one-sentence error message. An empty
+/// message means that the call is not refused.
 ///
 /// Some public records of release 0.2 hold a refusal as a single `String`. Adding a component for
 /// the code would break callers' record patterns. These records therefore store the code and the
-/// sentence in that one string ([#packed]), and their accessors [#unpack] it. The packed form is
+/// message in that one string ([#packed]), and their accessors [#unpack] it. The packed form is
 /// never shown, stored or sent.
 @Api
 public record Refusal(ErrorCode code, String sentence) {
   /// The result of a check that accepts the call.
   public static final Refusal NONE = new Refusal(ErrorCode.FAILED_PRECONDITION, "");
 
-  /// The packed form starts with this character plus the code's number. U+FDD0 is the first of 32
+  /// The first character of the packed form is `MARK + code.number()`. U+FDD0 is the first of 32
   /// noncharacters that Unicode reserves for a program's internal use.
   private static final char MARK = 0xFDD0;
 
-  /// Creates a refusal from a sentence that came without a code, for example from a program or node
-  /// of release 0.2. The code is derived from the sentence.
+  /// Creates a refusal from a message that came without a code, for example from a program or node
+  /// of release 0.2. The code is derived from the message.
   ///
-  /// Encodes the code and the sentence as one string.
+  /// Encodes the code and the message as one string.
   ///
   /// @hidden
   @Internal
@@ -32,8 +32,8 @@ public record Refusal(ErrorCode code, String sentence) {
 
   /// Creates a refusal that was received from another node.
   ///
-  /// @param number the code's number. It is 0 if the code is the default one, or if the sender runs
-  ///   release 0.2
+  /// @param number the code's number, or 0 to derive the code from the message. Nodes of release
+  ///   0.2 always send 0
   /// @hidden
   @Internal
   public static Refusal received(long number, String sentence) {
@@ -44,7 +44,7 @@ public record Refusal(ErrorCode code, String sentence) {
 
   /// Restores a refusal from its packed form.
   ///
-  /// @param text the result of [#packed], or a plain sentence
+  /// @param text the result of [#packed], or a plain message
   /// @hidden
   @Internal
   public static Refusal unpack(String text) {
@@ -68,10 +68,9 @@ public record Refusal(ErrorCode code, String sentence) {
     return isEmpty() ? other : this;
   }
 
-  /// Returns the number that represents the code in a message to another node. The default code,
-  /// `FAILED_PRECONDITION`, is normally sent as 0, which takes no bytes. But for 0, [#received]
-  /// derives the code from the sentence. If that would give a different code, the real number is
-  /// sent.
+  /// Returns the number under which the code is sent to another node. To save space, the default
+  /// code, `FAILED_PRECONDITION`, is sent as 0 whenever the receiver can derive it from the
+  /// message; see [#received].
   public int number() {
     boolean implied = code == NONE.code && ReleasedSentences.codeOf(sentence) == code;
     return isEmpty() || implied ? 0 : code.number();

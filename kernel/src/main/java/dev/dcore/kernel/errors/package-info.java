@@ -1,7 +1,7 @@
-/// Why a call failed, in a form that programs can branch on. Start with [ErrorCode].
+/// Error codes and exceptions that let programs tell why a call failed. Start with [ErrorCode].
 ///
-/// Invariant: this package never depends on another, so that every refusal can carry a code from
-/// its origin.
+/// Invariant: this package never depends on another, so code in any layer can attach an error code
+/// to a failure.
 @NullMarked
 package dev.dcore.kernel.errors;
 

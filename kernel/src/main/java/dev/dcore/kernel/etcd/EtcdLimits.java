@@ -6,13 +6,13 @@ package dev.dcore.kernel.etcd;
 /// @param operationsMax the most comparisons in a transaction, and the most operations in each
 ///   branch
 public record EtcdLimits(int requestBytesMax, int operationsMax) {
-  /// Upper bound for `requestBytesMax`. It keeps a request, with its headers, below 4 MiB. Three
-  /// other limits have that value: the size of a log segment, the smallest memory budget for log
-  /// entries in flight, and the default message limit of gRPC clients.
+  /// The upper bound for `requestBytesMax`. A request and its headers must stay below 4 MiB in
+  /// order to fit into a log segment, into the smallest memory budget for log entries in flight,
+  /// and into the default message limit of gRPC clients.
   private static final int REQUEST_BYTES_MAX = 3_584 << 10;
 
-  /// Upper bound for `operationsMax`. Even with the default limit, a request can contain this many
-  /// operations by nesting transactions.
+  /// The upper bound for `operationsMax`. Replicas must cope with this many operations anyway,
+  /// because nested transactions can reach this number under the default limit.
   private static final int OPERATIONS_MAX = 32_768;
 
   /// etcd's defaults, which every replica accepts.
@@ -29,11 +29,11 @@ public record EtcdLimits(int requestBytesMax, int operationsMax) {
     require("operations in a transaction", operationsMax, EtcdRules.OPERATIONS_MAX, OPERATIONS_MAX);
   }
 
-  private static void require(String what, int limit, int min, int max) {
+  private static void require(String quantity, int limit, int min, int max) {
     if (limit < min || limit > max) {
       throw new IllegalArgumentException(
           "the limit of "
-              + what
+              + quantity
               + " must be from "
               + min
               + " to "

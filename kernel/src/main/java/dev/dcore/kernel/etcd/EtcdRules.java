@@ -86,9 +86,9 @@ public final class EtcdRules {
   }
 
   /// Throws the error unless the condition holds.
-  public static void require(boolean condition, EtcdError otherwise) throws EtcdFailed {
+  public static void require(boolean condition, EtcdError error) throws EtcdFailed {
     if (!condition) {
-      throw new EtcdFailed(otherwise);
+      throw new EtcdFailed(error);
     }
   }
 }

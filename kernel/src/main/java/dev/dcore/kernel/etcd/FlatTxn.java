@@ -11,6 +11,7 @@ import java.util.List;
 /// Each says how many direct children ("steps") follow. Decoding limits the depth, so no input can
 /// overflow the stack.
 final class FlatTxn {
+  /// `success` and `failure` are the numbers of steps in the two branches.
   record Head(List<EtcdRequest.Compare> compares, int success, int failure) {}
 
   record Outcome(long revision, boolean succeeded, int responses) {}
@@ -58,14 +59,14 @@ final class FlatTxn {
     Iterator<Object> rest = flat.iterator();
     Object first = next(rest, 1);
     if (rest.hasNext() || !type.isInstance(first)) {
-      throw new IllegalArgumentException("the steps are not one transaction");
+      throw new IllegalArgumentException("the list must contain exactly one transaction");
     }
     return type.cast(first);
   }
 
   private static Object next(Iterator<Object> rest, int depth) {
     if (!rest.hasNext() || depth > EtcdRules.DEPTH_MAX) {
-      throw new IllegalArgumentException("a transaction lacks steps, or is nested too deeply");
+      throw new IllegalArgumentException("a transaction is truncated or nested too deeply");
     }
     Object step = rest.next();
     return switch (step) {

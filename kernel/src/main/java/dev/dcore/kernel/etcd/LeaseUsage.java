@@ -25,6 +25,7 @@ public record LeaseUsage(long limitBytes, List<Owner> owners) {
 
   /// Returns the encoded query that asks the quota state machine for this report.
   public static byte[] query() {
+    // The query consists only of its type code.
     return new byte[] {2};
   }
 

@@ -3,7 +3,7 @@
 /// Start with [EtcdRequest] and [EtcdResponse]. [EtcdRules] validates a request, and [EtcdKeys] has
 /// etcd's conventions for ranges. The key-value state machine executes the requests.
 ///
-/// Invariant: this package never reads the store: what it decides follows from the request alone.
+/// Invariant: this package never reads the store. Its checks depend only on the request.
 @NullMarked
 package dev.dcore.kernel.etcd;
 

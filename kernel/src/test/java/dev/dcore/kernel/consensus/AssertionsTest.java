@@ -31,27 +31,27 @@ final class AssertionsTest {
 
   @Test
   void nothingBelongsToAnImpossibleTerm() {
-    stops("no leader of an earlier term", () -> replica.becomeFollower(TERM - 1, OTHER));
-    stops("no entry is of a later term", () -> replica.append(entry(4, TERM + 1)));
+    stops("a leader from an earlier term", () -> replica.becomeFollower(TERM - 1, OTHER));
+    stops("the entry's term is above", () -> replica.append(entry(4, TERM + 1)));
     stops(
-        "no snapshot is of a later",
+        "the snapshot's term is above",
         () -> replica.onSnapshotInstalled(new Boundary(9, TERM + 1, VOTERS)));
   }
 
   @Test
   void onlyACandidateOfANewTermLeads() {
     replica.become(Role.CANDIDATE, NodeId.NONE);
-    stops("only a candidate is elected", () -> replica.become(Role.LEADER, SELF));
+    stops("a new leader must be a candidate", () -> replica.become(Role.LEADER, SELF));
 
     replica.becomeFollower(TERM + 1, NodeId.NONE);
-    stops("only a candidate is elected", () -> replica.become(Role.LEADER, SELF));
+    stops("a new leader must be a candidate", () -> replica.become(Role.LEADER, SELF));
   }
 
   @Test
   void aNodeVotesOnceInATerm() {
     replica.setTermAndVote(TERM, OTHER);
 
-    stops("one vote a term", () -> replica.setTermAndVote(TERM, SELF));
+    stops("vote twice in a term", () -> replica.setTermAndVote(TERM, SELF));
   }
 
   @Test
@@ -60,23 +60,23 @@ final class AssertionsTest {
     replica.become(Role.CANDIDATE, NodeId.NONE);
     replica.become(Role.LEADER, SELF);
 
-    stops("a leader never truncates", () -> replica.truncateFrom(3));
+    stops("a leader must not truncate", () -> replica.truncateFrom(3));
   }
 
   @Test
   void theCommitIndexStaysInTheLogAndNeverFalls() {
-    stops("what is committed is in the log", () -> replica.commitTo(4));
-    stops("never truncated", () -> replica.truncateFrom(2));
-    stops("takes back nothing", () -> replica.onSnapshotInstalled(new Boundary(1, 1, VOTERS)));
+    stops("cannot commit beyond the end", () -> replica.commitTo(4));
+    stops("cannot truncate committed", () -> replica.truncateFrom(2));
+    stops("before the commit", () -> replica.onSnapshotInstalled(new Boundary(1, 1, VOTERS)));
   }
 
   @Test
   void theAppliedPositionFollowsTheCommitIndex() {
     Raft raft = new DrivenRaft().lead().raft;
-    stops("only what is committed is applied", () -> raft.carriedOut(2));
+    stops("an uncommitted entry was applied", () -> raft.carriedOut(2));
 
     raft.carriedOut(1);
-    stops("never goes back", () -> raft.carriedOut(0));
+    stops("must not decrease", () -> raft.carriedOut(0));
   }
 
   private static void stops(String reason, Executable step) {

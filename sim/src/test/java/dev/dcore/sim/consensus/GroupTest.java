@@ -194,7 +194,7 @@ final class GroupTest {
         group.reply(group.leader(), new GroupRequest.TransferLeadership(SimulatedGroup.id(4)));
 
     ClientReply.Rejected refused = assertInstanceOf(ClientReply.Rejected.class, answer);
-    assertTrue(refused.reason().contains("without a vote"), refused.reason());
+    assertTrue(refused.reason().contains("only a voter can lead"), refused.reason());
   }
 
   @Test

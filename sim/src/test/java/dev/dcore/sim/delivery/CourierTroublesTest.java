@@ -246,7 +246,7 @@ class CourierTroublesTest {
     long first = sendAndRun(value("small", 1), value("c", third), value("small", 2));
 
     assertEquals("", fateOf(first));
-    assertTrue(fateOf(first + 1).contains("let handlers delete some"), fateOf(first + 1));
+    assertTrue(fateOf(first + 1).contains("delete some values"), fateOf(first + 1));
     assertEquals("", fateOf(first + 2));
     assertEquals("", fateOf(sendAndRun(value("a", 0))));
     assertEquals("", fateOf(sendAndRun(value("c", third))));

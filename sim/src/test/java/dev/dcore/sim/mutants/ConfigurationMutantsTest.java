@@ -18,8 +18,8 @@ class ConfigurationMutantsTest {
           new Mutant(
               "verdict-on-an-earlier-change-counts-for-the-next",
               KEY,
-              "} else if (known.verdict.change() != proposed.id()) {",
-              "} else if (known.verdict.change() == 0) {",
+              "} else if (stored.verdict.change() != proposed.id()) {",
+              "} else if (stored.verdict.change() == 0) {",
               1),
           new Mutant(
               "program-that-begins-to-judge-does-not-change-the-state",

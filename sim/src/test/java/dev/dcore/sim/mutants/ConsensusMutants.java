@@ -108,14 +108,14 @@ final class ConsensusMutants {
           new Mutant(
               "read-index-without-a-round-of-heartbeats",
               READS,
-              "unconfirmed.add(new PendingRead(asker, ticket, replica.commit(), replication.round() + 1));",
-              "release(new PendingRead(asker, ticket, replica.commit(), 0));",
+              "unconfirmed.add(new PendingRead(follower, ticket, replica.commit(), replication.round() + 1));",
+              "release(new PendingRead(follower, ticket, replica.commit(), 0));",
               1),
           new Mutant(
               "read-is-confirmed-by-an-earlier-round",
               READS,
-              "unconfirmed.add(new PendingRead(asker, ticket, replica.commit(), replication.round() + 1));",
-              "unconfirmed.add(new PendingRead(asker, ticket, replica.commit(), replication.round()));",
+              "unconfirmed.add(new PendingRead(follower, ticket, replica.commit(), replication.round() + 1));",
+              "unconfirmed.add(new PendingRead(follower, ticket, replica.commit(), replication.round()));",
               1),
           new Mutant(
               "new-leader-reads-before-it-has-committed",
@@ -126,13 +126,13 @@ final class ConsensusMutants {
           new Mutant(
               "joint-majority-is-one-of-all",
               CONFIGURATION,
-              "return majority(voters, counts) && (!joint() || majority(incoming, counts));",
-              "return majority(all(), counts);",
+              "return majority(voters, predicate) && (!joint() || majority(incoming, predicate));",
+              "return majority(all(), predicate);",
               10),
           new Mutant(
               "voters-change-without-a-joint-step",
               RECONFIGURATION,
-              "append(\"joint\", new Configuration(now.voters(), change.target().voters()));",
+              "append(\"joint\", new Configuration(current.voters(), change.target().voters()));",
               "append(\"final\", change.target());",
               10),
           new Mutant(
@@ -194,7 +194,7 @@ final class ConsensusMutants {
           new Mutant(
               "voters-outlive-their-truncated-entry",
               RAFT + "RaftLog.java",
-              "configurations.subList(1, configurations.size()).removeIf(since -> since.index() >="
+              "configurations.subList(1, configurations.size()).removeIf(change -> change.index() >="
                   + " index);",
               ";",
               143),

@@ -31,7 +31,7 @@ class ContentionMutantsTest {
           new Mutant(
               "leaves-without-forbidding-a-late-request-to-enter",
               CLAIM,
-              "enqueueInDoubt ? new KvMutation.Txn(List.of(), List.of(forbid, delete), List.of()) :"
+              "enqueueInDoubt ? new KvMutation.Txn(List.of(), List.of(fence, delete), List.of()) :"
                   + " delete,",
               "delete,",
               1),

@@ -20,8 +20,8 @@ final class DeliveryMutants {
           new Mutant(
               "later-messages-are-sent-first",
               OUTBOX,
-              "for (Kept kept : route.waiting.values()) {",
-              "for (Kept kept : route.waiting.descendingMap().values()) {",
+              "for (Batch batch : route.waiting.values()) {",
+              "for (Batch batch : route.waiting.descendingMap().values()) {",
               6),
           new Mutant(
               "what-was-sent-is-deleted",
@@ -32,8 +32,8 @@ final class DeliveryMutants {
           new Mutant(
               "what-was-saved-with-a-handled-message-is-deleted",
               OUTBOX,
-              "if (kept.next > kept.last) {",
-              "if (kept.next > kept.key) {",
+              "if (batch.next > batch.last) {",
+              "if (batch.next > batch.key) {",
               1),
           new Mutant(
               "a-dead-letter-that-was-handled-is-sent-as-another-message",
@@ -44,13 +44,13 @@ final class DeliveryMutants {
           new Mutant(
               "what-was-handled-is-not-saved",
               INBOX,
-              "edits.add(new Edit(intake.key, number));",
-              "intake.handled = through;",
+              "edits.add(new Edit(route.key, number));",
+              "route.handled = through;",
               2),
           new Mutant(
               "the-end-of-what-was-handled-is-not-saved",
               INBOX,
-              "if (handled.through() <= intake.handled && handled.edits().isEmpty()) {",
+              "if (handled.through() <= route.handled && handled.edits().isEmpty()) {",
               "if (handled.ended()) {",
               1));
 

@@ -17,8 +17,11 @@ public final class PeerPaths {
 
   /// Measurements of the direct path to one member.
   private static final class PathStats {
+    /// When the last datagram arrived from the member.
     long heardNanos = NEVER;
+    /// When the member last acknowledged a direct ping.
     long answeredNanos = NEVER;
+    /// When a direct ping last timed out.
     long missedNanos = NEVER;
     // The last three round-trip times in nanoseconds, newest first; -1 means no sample.
     long lastRtt = -1;
@@ -69,9 +72,9 @@ public final class PeerPaths {
       path.coordinate = peerCoordinate;
       // Both members compute the same hash but opposite signs. If their coordinates coincide, they
       // therefore move apart along the same axis.
-      long pair = Mix.combine(member.low() ^ self.low(), member.high() ^ self.high());
+      long pairHash = Mix.combine(member.low() ^ self.low(), member.high() ^ self.high());
       vivaldi.observe(
-          pair, self.compareTo(member) > 0 ? 1 : -1, peerCoordinate, path.filteredRtt());
+          pairHash, self.compareTo(member) > 0 ? 1 : -1, peerCoordinate, path.filteredRtt());
     }
   }
 
@@ -110,11 +113,11 @@ public final class PeerPaths {
   }
 
   private PathStats path(NodeId member) {
-    PathStats known = byMember.get(member);
-    if (known == null) {
-      known = new PathStats();
-      byMember.put(member, known);
+    PathStats stats = byMember.get(member);
+    if (stats == null) {
+      stats = new PathStats();
+      byMember.put(member, stats);
     }
-    return known;
+    return stats;
   }
 }

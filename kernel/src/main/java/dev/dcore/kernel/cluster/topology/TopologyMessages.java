@@ -9,11 +9,11 @@ import dev.dcore.kernel.transport.RecordCodec;
 /// The schemas of [PeerReport] and its query, which travel in the bodies of requests and replies.
 @Internal
 public final class TopologyMessages {
-  private static final RecordCodec<NodeId> SUBJECT =
+  private static final RecordCodec<NodeId> MEMBER_ID =
       RecordCodec.<NodeId>of("subject").id(1, id -> id).build(in -> in.id(1));
 
   public static final RecordCodec<PeerReport.Query> QUERY =
-      RecordCodec.plain("peer query", PeerReport.Query.class, SUBJECT);
+      RecordCodec.plain("peer query", PeerReport.Query.class, MEMBER_ID);
 
   /// The codec of a report's row. A duration in a row is -1 if the event never happened. Numbers on
   /// the wire cannot be negative, so 1 is added to each duration before it is sent.
@@ -37,13 +37,13 @@ public final class TopologyMessages {
 
   public static final RecordCodec<PeerReport> REPORT =
       RecordCodec.<PeerReport>of("peer report")
-          .bytes(1, TopologyMessages::packed)
+          .bytes(1, TopologyMessages::packCoordinate)
           .list(2, ROW, PeerReport::rows)
           .build(in -> new PeerReport(Coordinate.unpack(in.bytes(1)), in.list(2, ROW)));
 
   private TopologyMessages() {}
 
-  private static byte[] packed(PeerReport report) {
+  private static byte[] packCoordinate(PeerReport report) {
     Coordinate coordinate = report.coordinate();
     return coordinate == null ? new byte[0] : coordinate.pack();
   }

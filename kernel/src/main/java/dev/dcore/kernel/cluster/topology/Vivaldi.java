@@ -60,11 +60,11 @@ public final class Vivaldi {
 
   /// Updates the coordinate with one measured round trip to a peer.
   ///
-  /// @param pair a hash that has the same value on this node and on the peer. If both are at the
+  /// @param pairHash a hash that has the same value on this node and on the peer. If both are at the
   ///   same position, it selects the axis along which they move apart
   /// @param sign 1 on one of the two nodes and -1 on the other, so that they move in opposite
   ///   directions
-  public void observe(long pair, int sign, Coordinate peer, long roundTripNanos) {
+  public void observe(long pairHash, int sign, Coordinate peer, long roundTripNanos) {
     double measured = roundTripNanos / NANOS_PER_MILLI;
     if (measured <= 0 || measured > ROUND_TRIP_MAX_MILLIS) {
       return;
@@ -75,7 +75,7 @@ public final class Vivaldi {
     double weight = localError / (localError + peerError);
     double sampleError = Math.min(Math.abs(distance - measured) / measured, Coordinate.ERROR_MAX);
     double force = Math.max(measured - distance, -Math.max(measured, FORCE_MAX));
-    double[] direction = direction(pair, sign, peer);
+    double[] direction = direction(pairHash, sign, peer);
     double move = MOVEMENT_FRACTION * weight * force;
     double gravity = gravity(local);
     local =
@@ -93,7 +93,7 @@ public final class Vivaldi {
   }
 
   /// Returns the Euclidean part of the unit vector from the peer to this node.
-  private double[] direction(long pair, int sign, Coordinate peer) {
+  private double[] direction(long pairHash, int sign, Coordinate peer) {
     double euclidean = local.euclideanDistance(peer);
     if (euclidean > ZERO_DISTANCE) {
       double distance = local.distanceMillis(peer);
@@ -103,15 +103,15 @@ public final class Vivaldi {
         (local.z() - peer.z()) / distance
       };
     }
-    double x = sign * unit(Mix.combine(pair, 1));
-    double y = sign * unit(Mix.combine(pair, 2));
-    double z = sign * unit(Mix.combine(pair, 3));
+    double x = sign * toUniform(Mix.combine(pairHash, 1));
+    double y = sign * toUniform(Mix.combine(pairHash, 2));
+    double z = sign * toUniform(Mix.combine(pairHash, 3));
     double length = Math.max(StrictMath.sqrt(x * x + y * y + z * z), ZERO_DISTANCE);
     return new double[] {x / length, y / length, z / length};
   }
 
   /// Maps random bits to a uniformly distributed number in [-1, 1).
-  private static double unit(long bits) {
+  private static double toUniform(long bits) {
     return (bits >> 10) * 0x1.0p-53;
   }
 

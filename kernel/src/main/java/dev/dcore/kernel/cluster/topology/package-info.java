@@ -1,8 +1,9 @@
-/// Where members are in the network: failure domains ([Zone]), network coordinates ([Vivaldi],
-/// [Coordinate]), and which members reach each other directly. Start with [PeerPaths].
+/// Describes where members are in the network: their failure domains ([Zone]), their network
+/// coordinates ([Vivaldi], [Coordinate]), and which members reach each other directly. Start with
+/// [PeerPaths].
 ///
-/// Invariant: this package never decides whether a member is alive, and no coordinate from a peer
-/// makes a number infinite or unbounded.
+/// Invariant: this package never decides whether a member is alive. Its coordinates stay finite and
+/// bounded, whatever values a peer sends.
 @NullMarked
 package dev.dcore.kernel.cluster.topology;
 
