@@ -1,9 +1,9 @@
 import org.jspecify.annotations.NullMarked;
 
-/// The node that an application embeds ([dev.dcore.node.Node]), and the agent that runs one as a
-/// process of its own with an admin API.
+/// The node that an application embeds ([dev.dcore.node.Node]), and the agent, which runs a node as
+/// a separate process with an admin API.
 @NullMarked
-@SuppressWarnings("module") // The modules that it exports to are compiled after it.
+@SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.dcore.node {
   requires transitive org.jspecify;
   requires transitive dev.dcore.kernel;
@@ -87,7 +87,7 @@ module dev.dcore.node {
   exports dev.dcore.node.tracing to
       dev.dcore.cli;
 
-  // RecordCodec reads their records by reflection.
+  // RecordCodec accesses the records in these packages by reflection.
   opens dev.dcore.node.configuration to
       dev.dcore.kernel;
   opens dev.dcore.node.gossip to

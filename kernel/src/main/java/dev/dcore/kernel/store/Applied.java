@@ -23,10 +23,10 @@ public sealed interface Applied {
     }
   }
 
-  /// The command had been executed before, with this result; nothing was changed.
+  /// The command is a duplicate and changed nothing. `result` is the result of its first execution.
   record Repeated(long position, byte[] result) implements Applied {}
 
-  /// The session was opened, with an id that was never used before.
+  /// A client session was opened, with an id that was never used before.
   ///
   /// A client session was closed.
   ///
@@ -57,7 +57,7 @@ public sealed interface Applied {
     STALE_SEQUENCE,
     /// The client has too many commands in flight. It may retry after their results have arrived.
     WINDOW_FULL,
-    /// The command was executed before, and its result is not kept any more.
+    /// The command was already executed, but its result has since been discarded.
     RESULT_FORGOTTEN,
     /// The command would have exceeded the storage quota of a key prefix. A command without a
     /// session can be rejected for this reason too.

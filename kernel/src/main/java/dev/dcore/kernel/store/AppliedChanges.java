@@ -18,18 +18,20 @@ final class AppliedChanges {
   /// Whether the history retains this revision, so that a watcher can also read it later.
   private final boolean inHistory;
 
-  /// The remaining byte budget for previous values. It is negative if the budget is exceeded, or if
-  /// the history no longer has those values.
+  /// The remaining byte budget for previous values. A negative value means that previous values are
+  /// unavailable, because the budget is exceeded or the history no longer has them.
   private long previousBytesLeft;
 
   /// The most recently added entry. The next two fields cache the result of decoding it, without
   /// and with the key's previous value.
   private @Nullable Entry lastEntry;
 
-  private @Nullable KvChange plain;
+  private @Nullable KvChange withoutPrevious;
   private @Nullable KvChange withPrevious;
 
-  /// @param previousBytesMax the maximum size of all previous values
+  /// Starts with no changes, at the latest revision of `state`.
+  ///
+  /// @param previousBytesMax the maximum total size of the previous values
   AppliedChanges(StateHistory state, long previousBytesMax) {
     this.state = state;
     this.inHistory = state.horizon() < state.position();
@@ -42,13 +44,13 @@ final class AppliedChanges {
   void add(WatcherGroup group, Entry entry) {
     if (entry != lastEntry) {
       lastEntry = entry;
-      plain = null;
+      withoutPrevious = null;
       withPrevious = null;
     }
     SharedChanges changes =
         byGroup.computeIfAbsent(group, _ -> new SharedChanges(state.position()));
     if (!needsPrevious(group)) {
-      changes.add(plain(entry));
+      changes.add(withoutPrevious(entry));
     } else if (previousBytesLeft >= 0) {
       changes.add(withPrevious(entry));
     }
@@ -62,9 +64,9 @@ final class AppliedChanges {
             action.accept(group, needsPrevious(group) && previousBytesLeft < 0 ? null : changes));
   }
 
-  /// Returns whether the group must get its changes immediately, without previous values. That is
-  /// the case if its watchers use etcd's API and the history does not retain this revision, so they
-  /// could not read it later.
+  /// Returns whether the group must get its changes now, even though previous values are
+  /// unavailable. This applies to watchers of etcd's API when the history does not retain this
+  /// revision. They could not read the changes later, so they get them without previous values.
   boolean mustDeliverNow(WatcherGroup group) {
     return !inHistory && group.kind != Watcher.Kind.NATIVE;
   }
@@ -73,11 +75,11 @@ final class AppliedChanges {
     return group.previousValues && !mustDeliverNow(group);
   }
 
-  private KvChange plain(Entry entry) {
-    if (plain == null) {
-      plain = HistoryPages.change(entry, null);
+  private KvChange withoutPrevious(Entry entry) {
+    if (withoutPrevious == null) {
+      withoutPrevious = HistoryPages.change(entry, null);
     }
-    return plain;
+    return withoutPrevious;
   }
 
   private KvChange withPrevious(Entry entry) {

@@ -29,13 +29,15 @@ public final class AttachedKeys {
 
   private AttachedKeys() {}
 
-  /// @param after the last key of the previous page; empty for the first page
+  /// Encodes the query for one page of a lease's keys.
+  ///
+  /// @param after the last key of the previous page, or an empty array for the first page
   public static byte[] query(long lease, byte[] after) {
     return QUERIES.encode(new Query(lease, after));
   }
 
   /// Returns whether the encoded query is of this type.
-  static boolean isIn(byte[] query) {
+  static boolean matches(byte[] query) {
     return query.length > 0 && query[0] == TYPE;
   }
 
@@ -56,10 +58,10 @@ public final class AttachedKeys {
 
   private static List<byte[]> list(Query request, int limit, StateReader state) {
     LeaseKind kind = LeaseKind.NATIVE;
-    KeyRange rest =
+    KeyRange remaining =
         kind.allAttached(request.lease).after(kind.attached(request.lease, request.after));
-    return state.list(rest, limit, Order.ASCENDING).stream()
-        .map(each -> KvLayout.keyOfAttached(each.key()))
+    return state.list(remaining, limit, Order.ASCENDING).stream()
+        .map(entry -> KvLayout.keyOfAttached(entry.key()))
         .toList();
   }
 }

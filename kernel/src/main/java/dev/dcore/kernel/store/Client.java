@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Commands take effect in the order in which they were submitted. They are sent in that order, to
 /// one node at a time, and each names its predecessor in flight ([ClientCall.WriteAfter]). When one
-/// is refused or lost, the leader therefore sends the later ones back, and the client repeats them
-/// from the oldest on, as in go-back-N.
+/// is refused or lost, the leader therefore rejects the later ones, and the client resends them all
+/// in order, as in go-back-N.
 ///
 /// A command that was sent and not answered in time is [Outcome.Indeterminate]. Confined to its
 /// node's loop.
@@ -51,9 +51,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// The maximum number of commands and queries in flight. Further ones are refused.
   public static final int OPERATIONS_MAX = 1 << 18;
 
-  /// The prefix of the error message for writes that the quorum policy blocks. That policy is an
-  /// additional condition on top of a majority. Nothing can commit while the voters that it
-  /// requires are unreachable.
+  /// The prefix of the error message for writes that are blocked by the quorum policy. A quorum
+  /// policy requires certain voters in addition to a majority, so nothing can commit while those
+  /// voters are unreachable.
   public static final String WRITES_WAIT = "writes wait: ";
 
   /// The size of the session's window: the maximum distance from the oldest incomplete sequence
@@ -172,14 +172,18 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private long nowNanos;
 
+  /// Creates a client with the default call timeout.
+  ///
   /// @param hasReplica whether this node has a replica of its own
   /// @param callIds a source of call ids that never repeat, even across restarts of the node
   public Client(boolean hasReplica, Choices choices, LongSupplier callIds) {
     this(hasReplica, choices, callIds, 0);
   }
 
-  /// @param electionNanos the group's election timeout. A leader may stall for this long, so calls
-  ///   do not time out sooner
+  /// Creates a client whose call timeout is at least the election timeout, because a leader may
+  /// stall for that long.
+  ///
+  /// @param electionNanos the Raft group's election timeout
   public Client(boolean hasReplica, Choices choices, LongSupplier callIds, long electionNanos) {
     this.hasReplica = hasReplica;
     this.callTimeoutNanos = Math.max(CALL_TIMEOUT_NANOS, electionNanos);
@@ -237,7 +241,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       }
       case ClientInput.Wake _ -> {
         wakeAtNanos = Long.MAX_VALUE;
-        onTime(effects);
+        handleTimeouts(effects);
       }
     }
   }
@@ -353,10 +357,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     }
   }
 
-  /// Returns whether a command may be sent now. All commands in flight must be older than this one,
-  /// and addressed to the current leader. A retried command therefore waits until the leader has
-  /// rejected the newer commands in flight. They can then all be resent in order, without being
-  /// rejected again.
+  /// Returns whether a command can be sent now without breaking the submission order. All commands
+  /// in flight must be older than this one, and addressed to the current leader. A retry therefore
+  /// waits until the leader has rejected the newer commands in flight, and then all of them are
+  /// resent in order.
   private boolean maySendNow(ClientOperation command) {
     return sent.isEmpty()
         || (sent.getLast().id < command.id && sent.getLast().target.equals(leader));
@@ -505,17 +509,17 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   /// Returns the outcome of a failed operation. A command that may have been executed is reported
   /// as indeterminate, never as rejected.
-  private static Outcome failed(ClientOperation operation, boolean mayHaveExecuted, Refusal why) {
+  private static Outcome failed(ClientOperation operation, boolean mayHaveExecuted, Refusal refusal) {
     return mayHaveExecuted && operation.isCommand()
-        ? new Outcome.Indeterminate(why.sentence())
-        : Outcome.failed(why);
+        ? new Outcome.Indeterminate(refusal.sentence())
+        : Outcome.failed(refusal);
   }
 
   private void onAnswered(ClientOperation operation) {
     operation.route.onAnswered();
-    // Followers also answer queries, so such a reply does not identify the leader.
-    boolean leads = operation.kind != Kind.QUERY || leader.equals(NodeId.NONE);
-    if (operation.route == toLeader && leads) {
+    // Followers also answer queries, so a reply to a query must not replace a known leader.
+    boolean assumeLeader = operation.kind != Kind.QUERY || leader.equals(NodeId.NONE);
+    if (operation.route == toLeader && assumeLeader) {
       leader = operation.target;
       redirects = 0;
     }
@@ -526,8 +530,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     }
   }
 
-  /// Queues the operation for another attempt. If the failed call is outdated, it says nothing
-  /// about the route's current state, so the presumed leader and the backoff stay unchanged.
+  /// Queues the operation for another attempt, and updates the presumed leader and the backoff. The
+  /// update is skipped if another call has already reported the same outage.
   ///
   /// @param hint the node that may be the leader, or [NodeId#NONE]
   private void retry(ClientOperation operation, NodeId hint, Refusal reason, long backoffNanos) {
@@ -573,10 +577,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   /// Combines the refusals of all stopped replicas. It is empty if there are none.
   private Refusal stoppedRefusal() {
-    boolean full = stopped.values().stream().allMatch(why -> why.code() == ErrorCode.STORE_FULL);
-    List<String> sentences = stopped.values().stream().map(Refusal::sentence).distinct().toList();
+    boolean full = stopped.values().stream().allMatch(refusal -> refusal.code() == ErrorCode.STORE_FULL);
+    List<String> messages = stopped.values().stream().map(Refusal::sentence).distinct().toList();
     return new Refusal(
-        full ? ErrorCode.STORE_FULL : ErrorCode.FAILED_PRECONDITION, String.join("; ", sentences));
+        full ? ErrorCode.STORE_FULL : ErrorCode.FAILED_PRECONDITION, String.join("; ", messages));
   }
 
   private void onRefused(
@@ -613,7 +617,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     if (reply instanceof ClientReply.Stopped) {
       stopped.put(target, reply.refusal());
     } else if (reply instanceof ClientReply.Written || reply instanceof ClientReply.Answered) {
-      // The call succeeded, so a majority is working without the stopped replicas.
+      // The call succeeded, so a majority is working and the stopped remote replicas no longer
+      // matter. The local replica (NONE) stays marked as stopped unless it sent this reply.
       stopped.keySet().removeIf(node -> !node.equals(NodeId.NONE) || target.equals(node));
     } else {
       stopped.remove(target);
@@ -622,7 +627,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   // ------------------------------------------------------------------------------------------ time
 
-  private void onTime(Effects<ClientEffect> effects) {
+  private void handleTimeouts(Effects<ClientEffect> effects) {
     while (!byDeadline.isEmpty() && byDeadline.first().deadlineNanos <= nowNanos) {
       expire(byDeadline.first(), effects);
     }
@@ -655,11 +660,11 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private void expire(ClientOperation operation, Effects<ClientEffect> effects) {
     ClientRoute route = operation.route;
-    Refusal why = route == toLeader ? stoppedRefusal() : route.refusal();
+    Refusal refusal = route == toLeader ? stoppedRefusal() : route.refusal();
     boolean causeKnown = route == toLocalState || route.isReachable() || !stopped.isEmpty();
     String reason =
         "no answer in time"
-            + (why.isEmpty() ? "" : ": " + why.sentence())
+            + (refusal.isEmpty() ? "" : ": " + refusal.sentence())
             + (causeKnown ? "" : "; check that a majority of the voters is running and can vote");
     Refusal timeout = new Refusal(causeKnown ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, reason);
     complete(operation, failed(operation, mayHaveExecuted(operation), timeout), effects);

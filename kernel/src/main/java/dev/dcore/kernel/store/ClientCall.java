@@ -8,12 +8,12 @@ public sealed interface ClientCall {
   /// Appends an operation to the log and applies it. Only a leader can do this.
   record Write(Operation operation) implements ClientCall {}
 
-  /// Like [Write], but for a command whose predecessor is still in flight. The leader appends the
-  /// command only if it has already appended the predecessor, and otherwise answers
-  /// [ClientReply.NotLeader]. Leaders of releases 0.2 and 0.3 treat this call as a plain [Write].
+  /// Like [Write], but preserves the order of a client's pipelined commands. The leader appends the
+  /// command only if it has already appended the previous one, and otherwise answers
+  /// [ClientReply.NotLeader] so that the client retries. Leaders of releases 0.2 and 0.3 treat this
+  /// call as a plain [Write].
   ///
-  /// @param previous the predecessor's sequence number. The predecessor is the latest of the
-  ///   client's earlier commands that have no outcome yet
+  /// @param previous the sequence number of the previous command that is still in flight
   record WriteAfter(Operation.Execute command, long previous) implements ClientCall {
     public WriteAfter {
       if (previous < 1 || previous >= command.sequence()) {

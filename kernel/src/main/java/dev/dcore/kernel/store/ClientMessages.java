@@ -144,7 +144,8 @@ public final class ClientMessages {
           .build(ClientMessages::batch);
 
   /// The message types. Their codes come after those of Raft's own messages, in the range reserved
-  /// for Raft. Fields 14 and 15 of each are reserved for the node that sends it.
+  /// for Raft. Do not use field numbers 14 and 15 in these messages: the sending node may append
+  /// fields with those numbers.
   public static final MessageTable<ClientMessage> TABLE =
       new MessageTable.Builder<ClientMessage>()
           .add(120, ClientMessage.Call.class, CALL)
@@ -212,9 +213,9 @@ public final class ClientMessages {
         : call;
   }
 
-  /// Decodes a redirect. Release 0.2 sends no error code, so a fixed default is used. Deriving the
-  /// code from the message could yield [ErrorCode#UNAVAILABLE], which would stop the client from
-  /// trying other nodes.
+  /// Decodes a redirect. Release 0.2 sends no error code, so a fixed default is used. Unlike in
+  /// other refusals, the code is not inferred from the error text. That could yield
+  /// [ErrorCode#UNAVAILABLE], which would stop the client from trying other nodes.
   private static ClientReply.NotLeader notLeader(RecordCodec.Values in) {
     ErrorCode code = ErrorCode.numbered(in.number(3)).orElse(ErrorCode.FAILED_PRECONDITION);
     return new ClientReply.NotLeader(code, in.text(1), in.id(2));

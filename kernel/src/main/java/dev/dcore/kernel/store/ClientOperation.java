@@ -4,9 +4,9 @@ import dev.dcore.kernel.identity.NodeId;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one operation of a [Client], from its submission to its outcome. It has at most one
-/// call in flight, and each retry gets a new call id, so a late reply to an earlier call is
-/// ignored.
+/// The state of one operation of a [Client], from its submission to its outcome. Each attempt to
+/// send the operation is a *call*, and at most one call is in flight. Every call has a new id, so a
+/// late reply to an earlier call is ignored.
 final class ClientOperation {
   enum Kind {
     COMMAND,
@@ -62,7 +62,9 @@ final class ClientOperation {
   /// says nothing about that attempt.
   boolean maybeExecuted;
 
-  /// @param level the level of a query; [ReadLevel#LINEARIZABLE] for other kinds
+  /// Creates an operation that has not been sent yet.
+  ///
+  /// @param level the consistency level of a query. Other kinds use [ReadLevel#LINEARIZABLE]
   ClientOperation(
       long id,
       long ticket,

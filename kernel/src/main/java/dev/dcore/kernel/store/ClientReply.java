@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// A replica's reply to a [ClientCall]. Each type says whether the call was executed, certainly was
 /// not, or may have been.
 ///
-/// [NotLeader], [Stopped] and [Rejected] pack their error code into `reason`, because adding a
-/// component to a released record would break compatibility. Their accessors and `equals` hide
-/// this; see [Refusal].
+/// In [NotLeader], [Stopped] and [Rejected], the `reason` field stores both an error code and a
+/// message, encoded by [Refusal]. A separate component for the code would have broken the released
+/// API. `reason()`, `equals` and `toString` use only the message, and `refusal()` returns both.
 @Internal
 public sealed interface ClientReply {
   /// Returns why the call was not executed, in one sentence, or an empty string on success.

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class ClientRoute {
   private final TreeSet<ClientOperation> commands = new TreeSet<>(ClientOperation.OLDEST_FIRST);
 
-  /// The queued operations that are not commands (writes). They may overtake a command that has to
-  /// wait.
+  /// The queued queries and requests to open or close a session. They may overtake a command that
+  /// has to wait.
   private final TreeSet<ClientOperation> others = new TreeSet<>(ClientOperation.OLDEST_FIRST);
 
   /// The probe in flight. Always null while the destination is reachable.

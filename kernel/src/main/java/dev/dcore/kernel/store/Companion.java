@@ -56,13 +56,14 @@ public interface Companion {
     return NEVER;
   }
 
-  /// Answers a query about information that only the leader has. This node was confirmed as the
-  /// leader after the query arrived. The client may retry if it gets no response.
+  /// Answers a query about information that only the leader has. Before this method is called, the
+  /// node confirms that it is still the leader. The same query may arrive twice, because the client
+  /// retries if it gets no response.
   ///
   /// @throws UnknownQuery if the bytes are not such a query
   default byte[] askedAsLeader(long nowNanos, byte[] question, StateHistory state)
       throws UnknownQuery {
-    throw new UnknownQuery("this state machine has no companion that could answer");
+    throw new UnknownQuery("this state machine does not support leader queries");
   }
 
   /// Starts a watch, which collects the events that `question` asks for.
@@ -97,9 +98,9 @@ public interface Companion {
     return ready().contains(watch);
   }
 
-  /// Returns the watches that have become [#ready] since the last call, and possibly other ready
-  /// ones. Override it if there can be many watches. Otherwise a watch whose client has stopped
-  /// reading is returned on every call.
+  /// Returns the watches that have become [#ready] since the last call. The result may also include
+  /// watches that were already ready. The default returns all ready watches on every call, even
+  /// those whose clients have stopped reading, so override it if there can be many watches.
   default List<Long> newlyReady() {
     return ready();
   }

@@ -64,8 +64,9 @@ final class EtcdCommands {
   /// hand.
   private static final long FIRST_GENERATED_LEASE_ID = 1L << 61;
 
-  /// Attaching an existing key to a lease uses extra space. [#growingSteps] represents that space
-  /// as a put of a placeholder key with this prefix. Such keys are never stored.
+  /// The prefix of the placeholder keys that [#sizeEquivalentOps] uses to estimate space. Attaching
+  /// an existing key to a lease uses extra space, which is counted as a put of such a key. These
+  /// keys are never stored.
   private static final byte[] ATTACHMENT = Bytes.utf8("dcore/attached/");
 
   private final StateWriter state;
@@ -91,7 +92,7 @@ final class EtcdCommands {
     EtcdResponse response;
     try {
       EtcdRules.check(command, EtcdMessages.limitsOf(bytes));
-      response = new EtcdCommands(state, BUDGET.of(bytes)).apply(command);
+      response = new EtcdCommands(state, BUDGET.forRequest(bytes)).apply(command);
     } catch (EtcdFailed e) {
       state.discard();
       response = new EtcdResponse.Failed(state.before().lastChange(), e.error());
@@ -107,10 +108,10 @@ final class EtcdCommands {
     return EtcdMessages.proposesClusterId(command) ? CLUSTER_ID_VERSION : VERSION;
   }
 
-  /// Prepares a transaction branch for the check that the store has enough space. It translates the
-  /// branch into this store's own puts and single-key deletions, which change the store's size by
-  /// the same amount. These operations are never executed.
-  static List<KvOp> growingSteps(List<Op> branch, StateReader state) {
+  /// Translates a branch of an etcd transaction into native puts and single-key deletions that have
+  /// the same effect on the store's size. The result is used only to check that the store has
+  /// enough space, and is never executed.
+  static List<KvOp> sizeEquivalentOps(List<Op> branch, StateReader state) {
     List<KvOp> steps = new ArrayList<>(branch.size());
     for (Op op : branch) {
       switch (op) {
@@ -122,7 +123,7 @@ final class EtcdCommands {
         case DeleteRange(byte[] key, byte[] end, boolean _)
             when end.length == 0 && !EtcdKeys.isReserved(key) ->
             steps.add(new KvOp.Delete(EtcdKeys.range(key, end)));
-        case Txn nested -> steps.addAll(growingSteps(nested, state));
+        case Txn nested -> steps.addAll(sizeEquivalentOps(nested, state));
         case Put _, DeleteRange _, Range _ -> {}
       }
     }
@@ -136,11 +137,12 @@ final class EtcdCommands {
   }
 
   /// Returns the puts that describe the worst-case growth of a nested transaction. Either branch
-  /// may run, so the result has the puts from both that would grow the store. They are sorted by
-  /// size, so that the largest put of each key comes last and determines the key's size.
-  private static List<KvOp.Put> growingSteps(Txn nested, StateReader state) {
+  /// may run, so this collects every put in both branches that would grow the store. The puts are
+  /// sorted by ascending size. If several write the same key, the largest therefore comes last and
+  /// is the one that counts.
+  private static List<KvOp.Put> sizeEquivalentOps(Txn nested, StateReader state) {
     return Stream.of(nested.success(), nested.failure())
-        .flatMap(branch -> growingSteps(branch, state).stream())
+        .flatMap(branch -> sizeEquivalentOps(branch, state).stream())
         .filter(KvOp.Put.class::isInstance)
         .map(KvOp.Put.class::cast)
         .filter(put -> heldBytes(put) > KvState.heldBytes(put.key(), state))
@@ -152,8 +154,8 @@ final class EtcdCommands {
     return KvLayout.heldBytes(put.key(), put.value().length, put.lease());
   }
 
-  /// Converts an etcd put into one that uses the same amount of space. For that, it matters only
-  /// whether the key will have a lease, so the id 1 stands for any lease.
+  /// Converts an etcd put into a native put that uses the same amount of space. The size depends on
+  /// whether the key has a lease but not on which one, so 1 serves as a dummy lease id.
   private static KvOp.Put equivalentPut(Put put, StateReader state) {
     Entry before = put.ignoreLease() ? state.entry(KvLayout.data(put.key())) : null;
     long lease = before == null ? put.lease() : KvLayout.leaseOfData(before);
@@ -171,11 +173,11 @@ final class EtcdCommands {
       }
       case DeleteRange delete -> delete(delete);
       case Txn txn -> {
-        EtcdResponse.Txn decided = executeTxn(txn);
+        EtcdResponse.Txn executed = executeTxn(txn);
         if (failedRead != null) {
           throw failedRead;
         }
-        yield new EtcdResponse.Txn(reads.revision(), decided.succeeded(), decided.responses());
+        yield new EtcdResponse.Txn(reads.revision(), executed.succeeded(), executed.responses());
       }
       case EtcdRequest.Compact(long revision) -> compact(revision);
       case EtcdRequest.LeaseGrant grant -> grant(grant);
@@ -196,7 +198,7 @@ final class EtcdCommands {
     boolean succeeded = reads.allHold(txn.compares());
     List<EtcdResponse.Op> responses = new ArrayList<>();
     for (Op op : succeeded ? txn.success() : txn.failure()) {
-      reads.onStep();
+      reads.chargeOperation();
       switch (op) {
         case Put put -> responses.add(put(put));
         case DeleteRange delete -> responses.add(delete(delete));
@@ -250,7 +252,7 @@ final class EtcdCommands {
     List<KeyValue> previous = new ArrayList<>();
     if (delete.prevKv()) {
       for (Entry head : found) {
-        previous.add(Invariant.present(reads.previous(head.key()), "a listed key exists"));
+        previous.add(Invariant.present(reads.previous(head.key()), "a key that was just listed must exist"));
       }
     }
     var _ = writes.delete(found);
@@ -269,12 +271,12 @@ final class EtcdCommands {
   }
 
   private EtcdResponse adoptClusterId(long clusterId) {
-    EtcdResponse.ClusterId known = EtcdQueries.clusterId(state.before(), reads.revision());
-    if (known.exists()) {
-      return known;
+    EtcdResponse.ClusterId existing = EtcdQueries.clusterId(state.before(), reads.revision());
+    if (existing.exists()) {
+      return existing;
     }
     Entry _ = state.overwrite(KvLayout.clusterIdKey(), Bytes.ofLong(clusterId));
-    return new EtcdResponse.ClusterId(known.revision(), clusterId, false);
+    return new EtcdResponse.ClusterId(existing.revision(), clusterId, false);
   }
 
   // ---------------------------------------------------------------------------------------- leases
@@ -284,7 +286,7 @@ final class EtcdCommands {
     if (id == 0) {
       id = FIRST_GENERATED_LEASE_ID + state.position();
       while (Lease.find(state, LeaseKind.ETCD, id) != null) {
-        id += 1L << 53; // Positions are smaller, so no later grant chooses this one.
+        id += 1L << 53; // Exceeds any log position, so no later generated id collides.
       }
     }
     EtcdRules.require(

@@ -34,7 +34,7 @@ public final class EtcdQueries {
   /// Answers a query of any size from a snapshot of the whole state, on the calling thread.
   ///
   /// @param bytesMax the maximum size of the keys and values in the response
-  @SuppressWarnings("exports") // Those who can name these types are the only callers.
+  @SuppressWarnings("exports") // Only modules that can access these types call this method.
   public static EtcdResponse answer(EtcdRequest.Query query, StateView snapshot, long bytesMax) {
     return answer(
         query, new StateHistory(snapshot), new EtcdReads.Budget(Long.MAX_VALUE, bytesMax));
@@ -50,7 +50,7 @@ public final class EtcdQueries {
     if (EtcdMessages.isOversized(bytes) && state.storeVersion() < EtcdCommands.OVERSIZED_VERSION) {
       return EtcdMessages.RESPONSES.encode(new EtcdResponse.Failed(0, EtcdError.NOT_UPGRADED));
     }
-    return EtcdMessages.RESPONSES.encode(answer(query, state, EVENT_LOOP_BUDGET.of(bytes)));
+    return EtcdMessages.RESPONSES.encode(answer(query, state, EVENT_LOOP_BUDGET.forRequest(bytes)));
   }
 
   private static EtcdResponse answer(
@@ -94,7 +94,7 @@ public final class EtcdQueries {
     boolean succeeded = reads.allHold(txn.compares());
     List<EtcdResponse.Op> responses = new ArrayList<>();
     for (Op op : succeeded ? txn.success() : txn.failure()) {
-      reads.onStep();
+      reads.chargeOperation();
       responses.add(
           op instanceof Txn nested ? evaluateTxn(nested, reads, 0) : reads.range((Range) op));
     }

@@ -66,7 +66,7 @@ final class EtcdReads {
     /// Returns the budget for an encoded request. The byte limit is lower if the sender has marked
     /// the request as [brief][EtcdMessages#brief], and higher if it is marked as
     /// [oversized][EtcdMessages#oversized].
-    Budget of(byte[] request) {
+    Budget forRequest(byte[] request) {
       if (EtcdMessages.isOversized(request)) {
         return new Budget(keys, EtcdCommands.OVERSIZED_RESPONSE_BYTES_MAX);
       }
@@ -142,6 +142,7 @@ final class EtcdReads {
     boolean comparesValue = compare.target() == Compare.Target.VALUE;
     Comparison comparison = new Comparison(compare);
     visit(source, compare.key(), compare.rangeEnd(), comparesValue ? WHOLE : HEAD, comparison);
+    // As in etcd, a missing key fails a value comparison, and counts as 0 in all other comparisons.
     return comparison.anyKey
         ? comparison.holds
         : !comparesValue && accepts(compare.result(), Long.compare(0, compare.number()));
@@ -233,7 +234,7 @@ final class EtcdReads {
     for (Entry head : selection.sorted()) {
       Entry data =
           byValue || range.keysOnly() ? head : source.get(head.key(), readableValueBytes());
-      kvs.add(toKeyValue(Invariant.present(data, "a listed key exists"), range.keysOnly()));
+      kvs.add(toKeyValue(Invariant.present(data, "a key that was just listed must exist"), range.keysOnly()));
       checkBytes();
     }
     return new EtcdResponse.Range(revision(), kvs, selection.matched > kvs.size(), count);
@@ -246,7 +247,7 @@ final class EtcdReads {
     private final long limit;
     private final int valueBytes;
     private final Comparator<Entry> order;
-    private final PriorityQueue<Entry> lastFirst;
+    private final PriorityQueue<Entry> maxHeap;
 
     /// Whether only the first `limit + 1` keys of the range are sorted. etcd does this if a request
     /// has a sort target, but neither a sort order nor a filter.
@@ -274,7 +275,7 @@ final class EtcdReads {
       this.order =
           (range.sortOrder() == SortOrder.DESCEND ? byTarget.reversed() : byTarget)
               .thenComparing(byKey);
-      this.lastFirst = new PriorityQueue<>(order.reversed());
+      this.maxHeap = new PriorityQueue<>(order.reversed());
     }
 
     @Override
@@ -282,27 +283,27 @@ final class EtcdReads {
       if (!(firstKeysOnly && matched > limit)
           && range.filter().accepts(data.position(), data.createdPosition())) {
         matched++;
-        lastFirst.add(data);
+        maxHeap.add(data);
         bytesLeft -= bytes(data, valueBytes);
-        if (lastFirst.size() > limit) {
-          bytesLeft += bytes(lastFirst.remove(), valueBytes);
+        if (maxHeap.size() > limit) {
+          bytesLeft += bytes(maxHeap.remove(), valueBytes);
         }
       }
       return bytesLeft >= 0;
     }
 
     List<Entry> sorted() {
-      List<Entry> sorted = new ArrayList<>(lastFirst);
+      List<Entry> sorted = new ArrayList<>(maxHeap);
       sorted.sort(order);
       return sorted;
     }
   }
 
-  /// Returns the heads of the records that deleting this range would remove. They give each key and
-  /// its lease.
+  /// Returns the records that deleting this range would remove. Only their keys and lease ids are
+  /// read.
   List<Entry> heads(byte[] key, byte[] rangeEnd, DeletedKeys deleted) throws EtcdFailed {
     long _ = visit(sourceAt(0), key, rangeEnd, HEAD, deleted);
-    EtcdRules.require(deleted.fit(), EtcdError.TOO_MANY_KEYS);
+    EtcdRules.require(deleted.withinLimits(), EtcdError.TOO_MANY_KEYS);
     return deleted.take();
   }
 
@@ -335,7 +336,7 @@ final class EtcdReads {
 
   /// Charges the budget for the response to one operation of a transaction. These small costs add
   /// up, because a transaction may have tens of thousands of operations.
-  void onStep() throws EtcdFailed {
+  void chargeOperation() throws EtcdFailed {
     keysLeft--;
     bytesLeft -= KEY_OVERHEAD_BYTES;
     checkKeys();
@@ -348,7 +349,7 @@ final class EtcdReads {
     return HEAD + Math.clamp(bytesLeft, 0, WHOLE - HEAD);
   }
 
-  private boolean onPastKey() {
+  private boolean chargeHistoricalKey() {
     keysLeft -= VISITS_PER_PAST_KEY;
     return keysLeft >= 0;
   }
@@ -408,19 +409,19 @@ final class EtcdReads {
       throws EtcdFailed {
     class Walk implements Predicate<Entry> {
       long count;
-      boolean wanted = true;
+      boolean shouldContinue = true;
 
       @Override
       public boolean test(Entry data) {
         count++;
         keysLeft -= 1 + bytes(data, valueBytes) / BYTES_PER_KEY;
-        wanted = keysLeft >= 0 && visitor.test(data);
-        return wanted;
+        shouldContinue = keysLeft >= 0 && visitor.test(data);
+        return shouldContinue;
       }
     }
     Walk walk = new Walk();
     for (KeyRange part : EtcdKeys.visible(range)) {
-      if (walk.wanted) {
+      if (walk.shouldContinue) {
         source.walk(KvLayout.data(part), valueBytes, walk);
       }
     }
@@ -454,7 +455,7 @@ final class EtcdReads {
       @Override
       public void walk(KeyRange data, int valueBytes, Predicate<Entry> visitor) {
         base.walkAt(
-            data, Order.ASCENDING, revision, valueBytes, EtcdReads.this::onPastKey, visitor);
+            data, Order.ASCENDING, revision, valueBytes, EtcdReads.this::chargeHistoricalKey, visitor);
       }
     };
   }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// polls a feed for pending notices by calling [Companion#take].
 @Internal
 public final class FeedMessages {
-  /// A request to the replica's [Companion], the component that serves watches. The type codes
-  /// differ from those of [WatchMessages#WATCHES], so that the two kinds of request can be told
-  /// apart.
+  /// A request to the replica's [Companion], the component that serves watches. The companion also
+  /// receives requests for single watches ([WatchMessages#WATCHES]), so the type codes of the two
+  /// must not overlap.
   public sealed interface Request {}
 
   /// Opens a feed without watchers.
@@ -30,10 +30,11 @@ public final class FeedMessages {
   public record Adjust(long feed, long serial, List<Join> joins, List<Long> leaves, long awaited)
       implements Request {}
 
-  /// An [Adjust] for a feed that serves etcd's API. Such a feed behaves differently in three ways.
-  /// Its current revision is the revision of the last change to any key. A watcher may skip
-  /// compacted history if its keys did not change there. And if a key's previous value is no longer
-  /// stored, the change is delivered without that value.
+  /// An [Adjust] for a feed that serves etcd's API. Such a feed differs in three ways:
+  ///
+  /// - It reports the revision of the last change to any key as its current revision.
+  /// - A watcher may skip compacted history if none of its keys changed in that history.
+  /// - If a key's previous value is no longer stored, the change is delivered without that value.
   ///
   /// @param ignoringPuts the ids of the new watchers whose clients filter out puts
   public record AdjustEtcd(Adjust adjust, List<Long> ignoringPuts) implements Request {}

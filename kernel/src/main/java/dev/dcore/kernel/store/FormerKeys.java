@@ -23,29 +23,29 @@ public final class FormerKeys {
   ///
   /// @param state a state that a [KvStateMachine] wrote
   public static List<Entry> adopted(StateView state) {
-    List<Entry> adopted = new ArrayList<>();
+    List<Entry> converted = new ArrayList<>();
     for (Entry entry : state.list(KeyRange.ALL, Integer.MAX_VALUE, Order.ASCENDING)) {
       long lease = 0;
       if (entry.expiresAtNanos() != StateStore.NEVER) {
         // Each log entry of the old store wrote one key, so the key's log position can serve as a
         // unique lease id.
         lease = entry.position();
-        long left = Math.max(1, entry.expiresAtNanos() - state.nowNanos());
-        byte[] record = new Lease(lease, left, lease, 1).encode();
-        adopted.add(of(entry, LeaseKind.NATIVE.lease(lease), record));
-        adopted.add(
-            of(entry, LeaseKind.NATIVE.attached(lease, entry.key()), KvLayout.attachment(true)));
+        long remainingNanos = Math.max(1, entry.expiresAtNanos() - state.nowNanos());
+        byte[] record = new Lease(lease, remainingNanos, lease, 1).encode();
+        converted.add(withMetadataOf(entry, LeaseKind.NATIVE.lease(lease), record));
+        converted.add(
+            withMetadataOf(entry, LeaseKind.NATIVE.attached(lease, entry.key()), KvLayout.attachment(true)));
       }
-      adopted.add(
-          of(
+      converted.add(
+          withMetadataOf(
               entry,
               KvLayout.data(entry.key()),
               KvLayout.value(entry.value(), LeaseKind.NATIVE, lease)));
     }
-    return adopted;
+    return converted;
   }
 
-  private static Entry of(Entry entry, byte[] key, byte[] value) {
+  private static Entry withMetadataOf(Entry entry, byte[] key, byte[] value) {
     return new Entry(
         KeySpace.MACHINE.in(key),
         value,

@@ -11,10 +11,12 @@ import dev.dcore.kernel.store.mvcc.KvRetention;
 /// size limit. As long as the history is smaller than 32 MiB, the last 10,000 revisions are kept
 /// regardless of their age.
 ///
+/// The default size limit is called the history's *share*. It is a quarter of the store's capacity,
+/// but at least 32 MiB. If a higher limit is set, the history may exceed its share, but only while
+/// the store has free space.
+///
 /// @param nanos how long changes are retained
-/// @param bytes the maximum size of the history, or 0 for the default. The default is the history's
-///   *share* of the store: a quarter of the capacity, but at least 32 MiB. With a higher limit, the
-///   history grows beyond its share only into space that the keys do not use.
+/// @param bytes the maximum size of the history, or 0 for the default
 @Internal
 public record HistoryLimits(long nanos, long bytes) {
   /// The defaults retain five minutes of history, because Kubernetes compacts at that interval and

@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// A page never splits a revision. Watchers with the same range and options form a [WatcherGroup],
 /// and share a page if they resume from the same revision.
 ///
-/// The *horizon* is the revision up to which the history has been compacted; that part of the
-/// history is *expired*. A watcher that uses the etcd API may skip the expired part if it provably
-/// missed nothing there.
+/// The *horizon* is the revision up to which the history has been compacted. A watcher that uses
+/// the etcd API may skip the compacted history if none of its keys changed during that period.
 final class HistoryPages {
   /// The maximum number of changes in a page, and in one delivery to a watcher. Reading or sending
   /// this many takes a fraction of a millisecond.
@@ -42,7 +41,7 @@ final class HistoryPages {
   /// Maximum number of keys and tombstones to examine when proving that a watcher missed nothing in
   /// the compacted history. This takes some tens of milliseconds. A watcher of a larger range can
   /// skip that history only if no key in the whole store changed.
-  private static final int EXPIRED_KEYS_MAX = 1 << 16;
+  private static final int EXAMINED_KEYS_MAX = 1 << 16;
 
   private final Map<Start, Page> pages = new LinkedHashMap<>();
   private final StateHistory state;
@@ -86,44 +85,44 @@ final class HistoryPages {
     return pages.get(start);
   }
 
-  /// Reads the page after a revision. If the watcher can skip compacted history, the same page
-  /// continues past the horizon. Otherwise the advancing horizon could overtake the watcher again
-  /// and again.
+  /// Reads the page after a revision. If the watcher can skip the compacted history, this also
+  /// reads the first retained changes. Stopping at the horizon would not be enough: compaction
+  /// could move the horizon before each read, and the watcher would never catch up.
   private Page read(WatcherGroup group, long after) {
     int changesMax = Math.min(CHANGES_MAX, changesLeft);
-    boolean expired = after < state.horizon() && group.kind != Watcher.Kind.NATIVE;
-    List<SharedChanges> first = expired ? expiredChanges(group, after) : null;
-    return first == null
+    boolean maySkipCompacted = after < state.horizon() && group.kind != Watcher.Kind.NATIVE;
+    List<SharedChanges> recovered = maySkipCompacted ? recoverCompactedChanges(group, after) : null;
+    return recovered == null
         ? read(group, after, changesMax, new ArrayList<>())
-        : read(group, state.horizon(), changesMax, first);
+        : read(group, state.horizon(), changesMax, recovered);
   }
 
-  /// Returns the group's changes in the compacted history, provided that they all belong to
-  /// revision `after + 1`. That case is common, because clients often start a watch at the last
-  /// revision that they saw rather than at the next one.
+  /// Tries to recover the group's changes between `after` and the horizon. This succeeds if there
+  /// are none, or if they all belong to revision `after + 1`. The second case is common, because
+  /// clients often start a watch at the last revision that they saw rather than at the next one.
   ///
-  /// @return null if the compacted history may have later changes too
-  private @Nullable List<SharedChanges> expiredChanges(WatcherGroup group, long after) {
+  /// @return the changes, or null if they cannot be recovered
+  private @Nullable List<SharedChanges> recoverCompactedChanges(WatcherGroup group, long after) {
     if (state.unchangedUntilHorizon(after)) {
       return new ArrayList<>();
     }
-    SharedChanges first = new SharedChanges(after + 1);
-    boolean puts = group.kind != Watcher.Kind.ETCD_DELETIONS;
+    SharedChanges recovered = new SharedChanges(after + 1);
+    boolean includePuts = group.kind != Watcher.Kind.ETCD_DELETIONS;
     examined = 0;
     for (KeyRange part : EtcdKeys.visible(KvLayout.rangeOfData(group.range))) {
       List<Entry> found =
-          state.lastExpiredChanges(KvLayout.data(part), after + 1, puts, this::mayExamine);
+          state.lastExpiredChanges(KvLayout.data(part), after + 1, includePuts, this::mayExamine);
       if (found == null) {
         return null;
       }
-      found.forEach(entry -> first.add(change(entry, null)));
+      found.forEach(entry -> recovered.add(change(entry, null)));
     }
-    return new ArrayList<>(first.changes.isEmpty() ? List.of() : List.of(first));
+    return new ArrayList<>(recovered.changes.isEmpty() ? List.of() : List.of(recovered));
   }
 
   private boolean mayExamine() {
     changesLeft--;
-    return ++examined <= EXPIRED_KEYS_MAX;
+    return ++examined <= EXAMINED_KEYS_MAX;
   }
 
   /// Reads a page from the retained history, and charges its cost to the budget.

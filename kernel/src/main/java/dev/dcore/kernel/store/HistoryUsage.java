@@ -11,7 +11,7 @@ import dev.dcore.kernel.store.mvcc.JournalRetention;
 /// @param bytes the size of the history, measured in the same way as its limit
 @Internal
 public record HistoryUsage(long horizon, long bytes) {
-  /// Returns the usage of a whole state.
+  /// Measures the history of a replica's state.
   public static HistoryUsage of(StateView state) {
     return new HistoryUsage(state.horizon(JournalRetention.KEYS), state.historyBytes());
   }

@@ -6,10 +6,10 @@ import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.StateView;
 import java.util.List;
 
-/// Keeps the ids of different standalone (unreplicated) stores apart.
+/// Prevents different standalone (unreplicated) stores from issuing the same ids.
 ///
-/// A store derives each [id][StateWriter#uniqueId], such as a lease id, from a log position. All
-/// standalone stores count through the same positions. If a client failed over to another store,
+/// A store derives each [id][StateWriter#uniqueId], such as a lease id, from a log position. Every
+/// standalone store's log starts at the same position. If a client failed over to another store,
 /// its ids would therefore collide with ids that the other store has issued. To prevent this, each
 /// store adds its own offset to the position.
 ///
@@ -42,16 +42,16 @@ final class IdOffset {
       return List.of();
     }
     long hash = 0;
-    for (byte each : voters) {
-      hash = Mix.combine(hash, each);
+    for (byte b : voters) {
+      hash = Mix.combine(hash, b);
     }
     byte[] record = Bytes.ofLong(1 + Math.floorMod(hash, OFFSET_MAX));
     return List.of(new Change.Overwrite(ReplicatedState.systemKey(STANDALONE_RECORD), record));
   }
 
-  /// Returns the id for a newly granted lease. The id must not equal a future log position.
-  /// Otherwise it could collide with the lease of a [KvMutation.PutForTime], which uses its log
-  /// position as the lease id.
+  /// Returns the id for a newly granted lease. Without an offset, this is the current log position.
+  /// With an offset, the id would equal a future log position, and a [KvMutation.PutForTime] at
+  /// that position would choose the same lease id. Adding [#LEASE_BASE] prevents that collision.
   static long leaseId(StateWriter state) {
     long id = state.uniqueId();
     return id == state.position() ? id : LEASE_BASE + id;

@@ -27,15 +27,15 @@ public record KvAddition(byte[] key, long amount) {
   public static OptionalLong sum(KvAnswer answer) {
     return answer instanceof KvAnswer.Decided decided && decided.succeeded()
         ? OptionalLong.of(
-            number(((KvAnswer.Found) decided.answers().getFirst()).items().getFirst()))
+            parseValue(((KvAnswer.Found) decided.answers().getFirst()).items().getFirst()))
         : OptionalLong.empty();
   }
 
   /// Returns the equivalent put, or null if the key holds no number or the sum overflows.
-  KvOp.@Nullable Put write(StateReader state) {
+  KvOp.@Nullable Put toPut(StateReader state) {
     KvItem item = KvState.item(state, key);
     try {
-      long sum = Math.addExact(item == null ? 0 : number(item), amount);
+      long sum = Math.addExact(item == null ? 0 : parseValue(item), amount);
       return new KvOp.Put(key, Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
     } catch (NumberFormatException | ArithmeticException _) {
       return null;
@@ -44,7 +44,7 @@ public record KvAddition(byte[] key, long amount) {
 
   /// Parses the value as ASCII. Other Unicode digits are rejected, because replicas on different
   /// JDKs could disagree about them.
-  private static long number(KvItem item) {
+  private static long parseValue(KvItem item) {
     return Long.parseLong(new String(item.value(), StandardCharsets.US_ASCII));
   }
 }

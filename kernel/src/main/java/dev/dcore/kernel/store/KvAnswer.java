@@ -59,6 +59,8 @@ public sealed interface KvAnswer {
   /// Old history was discarded, as [KvMutation.Compact] requested.
   record Compacted(long revision) implements KvAnswer {}
 
+  /// One page of leases, in answer to [KvQuery.Leases].
+  ///
   /// @hidden
   @Internal
   record Leases(long revision, List<Lease> leases) implements KvAnswer {

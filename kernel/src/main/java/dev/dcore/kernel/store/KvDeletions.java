@@ -18,15 +18,15 @@ public final class KvDeletions {
   /// @return 0 if the key exists, had a lease when it was deleted, or has no deletion in the
   ///   retained history
   public static long revision(StateView state, byte[] key) {
-    byte[] data = KeySpace.MACHINE.in(KvLayout.data(key));
-    List<Entry> last = state.versions(data, 1);
+    byte[] storageKey = KeySpace.MACHINE.in(KvLayout.data(key));
+    List<Entry> last = state.versions(storageKey, 1);
     if (last.isEmpty()
         || !last.getFirst().tombstone()
         || last.getFirst().position() <= state.horizon(JournalRetention.KEYS)) {
       return 0;
     }
     long revision = last.getFirst().position();
-    Entry deleted = state.get(data, revision - 1);
+    Entry deleted = state.get(storageKey, revision - 1);
     return deleted == null || KvLayout.leaseOfData(deleted) != 0 ? 0 : revision;
   }
 }

@@ -22,6 +22,8 @@ public record KvEntry(long nowNanos, KvCommand command) {
     return ReplicatedEntry.encode(COMMANDS, nowNanos, command);
   }
 
+  /// Decodes an entry that [#encode] produced.
+  ///
   /// @throws UnknownCommand if the bytes are not a valid entry; no other exception is thrown
   public static KvEntry decode(byte[] bytes) throws UnknownCommand {
     KvCommand command = ReplicatedEntry.decode(COMMANDS, "command", bytes);

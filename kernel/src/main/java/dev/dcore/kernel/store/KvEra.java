@@ -32,15 +32,16 @@ public final class KvEra {
     return new KvQuery.Get(KEY.clone(), 0);
   }
 
-  /// Returns the era, or 0 if the store was never restored or is an external coordinator.
+  /// Extracts the era from the answer to [#query]. Returns 0 if the store was never restored, or if
+  /// it is an external system such as etcd.
   public static long of(KvAnswer.Found answer) {
-    return answer.items().isEmpty() ? 0 : Math.max(0, number(answer.items().getFirst().value(), 0));
+    return answer.items().isEmpty() ? 0 : Math.max(0, parseNumber(answer.items().getFirst().value(), 0));
   }
 
   /// Returns a transaction that the leader refuses with [ErrorCode#CONFLICT] in any later era.
   public static KvMutation.Txn fenced(long era, List<KvCompare> compares, List<KvOp> steps) {
-    KvOp mark = new KvOp.Get(Bytes.joined(FENCE, Bytes.utf8(Long.toString(era))));
-    return new KvMutation.Txn(compares, steps, List.of(mark));
+    KvOp fence = new KvOp.Get(Bytes.joined(FENCE, Bytes.utf8(Long.toString(era))));
+    return new KvMutation.Txn(compares, steps, List.of(fence));
   }
 
   /// Reads a key for a query. In a restored store, `dcore/era` yields a synthetic item that holds
@@ -61,14 +62,15 @@ public final class KvEra {
         || Arrays.mismatch(key, FENCE) != FENCE.length) {
       return Refusal.NONE;
     }
-    long era = number(key, FENCE.length);
+    long era = parseNumber(key, FENCE.length);
     return era >= 0 && era < state.era()
         ? new Refusal(ErrorCode.CONFLICT, "the store was restored during the call; try again")
         : Refusal.NONE;
   }
 
-  /// @return -1 if the bytes from the offset on are not a number
-  private static long number(byte[] bytes, int offset) {
+  /// Parses the bytes that start at `offset` as a decimal number. Returns -1 if they are not a
+  /// number.
+  private static long parseNumber(byte[] bytes, int offset) {
     String digits = new String(bytes, offset, bytes.length - offset, StandardCharsets.US_ASCII);
     return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
   }

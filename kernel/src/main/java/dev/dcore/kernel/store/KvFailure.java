@@ -9,12 +9,12 @@ import dev.dcore.kernel.errors.ErrorCode;
 public enum KvFailure {
   NO_SUCH_LEASE(ErrorCode.NOT_FOUND, "there is no lease %d"),
   LEASE_EXISTS(ErrorCode.CONFLICT, "there is already a lease %d"),
-  LEASE_FULL(ErrorCode.LIMIT_EXCEEDED, "a lease can have at most %d keys; use another one"),
+  LEASE_FULL(ErrorCode.LIMIT_EXCEEDED, "a lease can have at most %d keys; use another lease"),
   TOO_MANY_KEYS(
       ErrorCode.LIMIT_EXCEEDED, "a command can delete at most %d keys; delete them in parts"),
   ANSWER_TOO_LARGE(
       ErrorCode.LIMIT_EXCEEDED, "the answer would have more than %d bytes; read it in parts"),
-  COMPACTED(ErrorCode.COMPACTED, "the revision was compacted; the oldest one kept is %d"),
+  COMPACTED(ErrorCode.COMPACTED, "the revision was compacted; the oldest available is %d"),
   FUTURE_REVISION(
       ErrorCode.FAILED_PRECONDITION, "the revision does not exist yet; the latest one is %d"),
   /// Too many clients are waiting for one lock. Each waiter must find the one ahead of it in the

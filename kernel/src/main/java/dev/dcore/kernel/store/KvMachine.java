@@ -59,26 +59,32 @@ public final class KvMachine implements StateMachine {
   /// ordinary read.
   private static final byte[] RESERVE_KEY = Bytes.utf8("dcore/reserve");
 
-  private static final Refusal LEADER_EXPIRES =
+  private static final Refusal ONLY_LEADER_MAY_EXPIRE =
       new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can expire a lease");
 
   private final StoreLimits limits;
   private final WatchLimits watchLimits;
   private final HistoryLimits historyLimits;
 
+  /// Creates a state machine with the default limits on watches and history.
+  ///
   /// @param limits the limits on proposals, which may differ between replicas
   public KvMachine(StoreLimits limits) {
     this(limits, WatchLimits.DEFAULT);
   }
 
-  /// @param limits as for [#KvMachine(StoreLimits)]
+  /// Creates a state machine with the default limits on history.
+  ///
+  /// @param limits the limits on proposals, which may differ between replicas
   /// @param watchLimits this replica's limits on watches, which may also differ between replicas
   public KvMachine(StoreLimits limits, WatchLimits watchLimits) {
     this(limits, watchLimits, HistoryLimits.DEFAULT);
   }
 
-  /// @param historyLimits the limits on retained history. While this replica is the leader, it sets
-  ///   them for the whole group
+  /// Creates a state machine with the given limits.
+  ///
+  /// @param historyLimits the limits on retained history. While this replica is the leader, they
+  ///   apply to all replicas
   public KvMachine(StoreLimits limits, WatchLimits watchLimits, HistoryLimits historyLimits) {
     this.limits = limits;
     this.watchLimits = watchLimits;
@@ -140,7 +146,7 @@ public final class KvMachine implements StateMachine {
   }
 
   private static KvAnswer add(KvAddition addition, StateWriter state) {
-    KvOp.Put put = addition.write(state);
+    KvOp.Put put = addition.toPut(state);
     if (put == null) {
       return new KvAnswer.Decided(state.position(), false, List.of());
     }
@@ -169,9 +175,9 @@ public final class KvMachine implements StateMachine {
       }
       // A value written through etcd's API may exceed the answer limit. Allow reading it if that is
       // the branch's only step.
-      boolean oneValue =
+      boolean singleGet =
           state.version() >= EtcdCommands.VERSION && op instanceof KvOp.Get && branch.size() == 1;
-      if (bytes > KvState.ANSWER_BYTES_MAX && !oneValue) {
+      if (bytes > KvState.ANSWER_BYTES_MAX && !singleGet) {
         return writes.failed(KvFailure.ANSWER_TOO_LARGE, KvState.ANSWER_BYTES_MAX);
       }
     }
@@ -198,7 +204,7 @@ public final class KvMachine implements StateMachine {
     if (EtcdMessages.isRequest(query)) {
       return EtcdQueries.answer(query, state);
     }
-    if (AttachedKeys.isIn(query)) {
+    if (AttachedKeys.matches(query)) {
       return KvMessages.ANSWERS.encode(AttachedKeys.answer(query, state));
     }
     KvQuery decoded = KvMessages.QUERIES.decodeOrThrow(query, "a query", UnknownQuery::new);
@@ -211,7 +217,7 @@ public final class KvMachine implements StateMachine {
       case KvQuery.Get get -> onGet(get, state);
       case KvQuery.Scan scan -> onScan(scan, state);
       case KvQuery.Leases(long after, int limit) -> onLeases(after, limit, state);
-      case KvQuery.Predecessor search -> new PredecessorSearch(search.revision()).in(search, state);
+      case KvQuery.Predecessor search -> new PredecessorSearch(search.revision()).run(search, state);
     };
   }
 
@@ -259,8 +265,8 @@ public final class KvMachine implements StateMachine {
   }
 
   /// Returns the lease id to pass to a [KvOp.Put] so that the key keeps its current `lease`.
-  /// Normally that is the same id. A client of etcd's API may have chosen a negative id, which is
-  /// represented by `Long.MAX_VALUE`.
+  /// Normally that is the same id. However, clients of etcd's API may choose negative ids, which
+  /// [KvOp.Put] rejects, so `Long.MAX_VALUE` stands in for those.
   public static long keeping(long lease) {
     return lease < 0 ? Long.MAX_VALUE : lease;
   }
@@ -270,9 +276,9 @@ public final class KvMachine implements StateMachine {
     return limits.stateBytesMax();
   }
 
-  /// Counts the users' keys in a whole state, by scanning all of them.
+  /// Returns the number of user keys in a replica's state.
   public static long keys(StateView state) {
-    // The users' keys may be many, so count the few other records and subtract them.
+    // There may be many user keys, so count the few other records and subtract them from the total.
     KeyRange data = KeySpace.MACHINE.in(KvLayout.data(KeyRange.ALL));
     KeyRange rangeBeforeData = new KeyRange(new byte[0], data.from());
     byte[] end = data.to();
@@ -297,6 +303,7 @@ public final class KvMachine implements StateMachine {
     if (EtcdMessages.isRequest(command)) {
       return EtcdCommands.versionOf(command);
     }
+    // The first byte is the type code, and each version added higher codes.
     return command[0] < KvMessages.VERSION_2_FROM ? 1 : command[0] < KvMessages.ADD ? 2 : 3;
   }
 
@@ -331,7 +338,7 @@ public final class KvMachine implements StateMachine {
         return refusal(EtcdMessages.COMMANDS.decode(EtcdMessages.unmarked(command)), state);
       }
       if (KvAddition.isIn(command)) {
-        KvOp.Put put = KvMessages.ADDITIONS.decode(command).write(state);
+        KvOp.Put put = KvMessages.ADDITIONS.decode(command).toPut(state);
         return put == null ? Refusal.NONE : refusal((KvMutation) put, state);
       }
       return refusal(KvMessages.MUTATIONS.decode(command), state);
@@ -362,7 +369,7 @@ public final class KvMachine implements StateMachine {
       case KvMutation.DeletePart(KeyRange range, int keys) ->
           rangeRefusal(range).or(partRefusal(keys));
       case KvMutation.EndLeasePart(long _, long _, int keys) -> partRefusal(keys);
-      case KvMutation.ExpireLease _ -> LEADER_EXPIRES;
+      case KvMutation.ExpireLease _ -> ONLY_LEADER_MAY_EXPIRE;
     };
   }
 
@@ -372,10 +379,10 @@ public final class KvMachine implements StateMachine {
     long limit = bytesMax(state);
     return switch (command) {
       case EtcdRequest.Put put ->
-          capacityRefusal(EtcdCommands.growingSteps(List.of(put), state), state, limit);
+          capacityRefusal(EtcdCommands.sizeEquivalentOps(List.of(put), state), state, limit);
       case EtcdRequest.Txn txn ->
-          capacityRefusal(EtcdCommands.growingSteps(txn.success(), state), state, limit)
-              .or(capacityRefusal(EtcdCommands.growingSteps(txn.failure(), state), state, limit));
+          capacityRefusal(EtcdCommands.sizeEquivalentOps(txn.success(), state), state, limit)
+              .or(capacityRefusal(EtcdCommands.sizeEquivalentOps(txn.failure(), state), state, limit));
       case EtcdRequest.LeaseGrant _ ->
           capacityRefusal(StoreLimits.KEY_OVERHEAD_BYTES, state, limit);
       case EtcdRequest.DeleteRange _,
@@ -383,7 +390,7 @@ public final class KvMachine implements StateMachine {
           EtcdRequest.LeaseRevoke _,
           EtcdRequest.ProposeClusterId _ ->
           Refusal.NONE;
-      case EtcdRequest.LeaseExpire _ -> LEADER_EXPIRES;
+      case EtcdRequest.LeaseExpire _ -> ONLY_LEADER_MAY_EXPIRE;
     };
   }
 
@@ -399,7 +406,8 @@ public final class KvMachine implements StateMachine {
           ErrorCode.LIMIT_EXCEEDED,
           "the transaction has " + steps + " steps; the limit is " + limits.operationsMax());
     }
-    if (LargePut.is(txn)
+    // A large put is exempt from the native limits on key and value sizes.
+    if (LargePut.matches(txn)
         && state instanceof StateHistory store
         && store.storeVersion() >= EtcdCommands.VERSION) {
       return capacityRefusal(txn.then(), state, bytesMax(state));
@@ -431,7 +439,7 @@ public final class KvMachine implements StateMachine {
   private static Refusal partRefusal(int keys) {
     return keys > KvMutation.PART_KEYS
         ? new Refusal(
-            ErrorCode.LIMIT_EXCEEDED, "a part can have at most " + KvMutation.PART_KEYS + " keys")
+            ErrorCode.LIMIT_EXCEEDED, "a partial deletion can remove at most " + KvMutation.PART_KEYS + " keys")
         : Refusal.NONE;
   }
 
@@ -439,7 +447,7 @@ public final class KvMachine implements StateMachine {
     return ttl < LEASE_NANOS_MIN || ttl > LEASE_NANOS_MAX
         ? new Refusal(
             ErrorCode.INVALID_ARGUMENT,
-            "a lease must last " + LEASE_NANOS_MIN / 1_000_000 + " ms to a year")
+            "a lease must last between " + LEASE_NANOS_MIN / 1_000_000 + " ms and a year")
         : Refusal.NONE;
   }
 

@@ -231,7 +231,7 @@ public final class KvMessages {
           .flag(3, KvAnswer.Found::more)
           .build(in -> new KvAnswer.Found(in.number(1), in.list(2, ITEM), in.flag(3)));
 
-  private static final RecordCodec<KvAnswer.OfOp> OF_OP =
+  private static final RecordCodec<KvAnswer.OfOp> STEP_ANSWER =
       typed(
           "answer of a step",
           new MessageTable.Builder<KvAnswer.OfOp>()
@@ -244,8 +244,8 @@ public final class KvMessages {
       RecordCodec.<KvAnswer.Decided>of("decided")
           .number(1, KvAnswer.Decided::revision)
           .flag(2, KvAnswer.Decided::succeeded)
-          .list(3, OF_OP, KvAnswer.Decided::answers)
-          .build(in -> new KvAnswer.Decided(in.number(1), in.flag(2), in.list(3, OF_OP)));
+          .list(3, STEP_ANSWER, KvAnswer.Decided::answers)
+          .build(in -> new KvAnswer.Decided(in.number(1), in.flag(2), in.list(3, STEP_ANSWER)));
 
   private static final RecordCodec<KvAnswer.Granted> GRANTED =
       RecordCodec.<KvAnswer.Granted>of("granted")

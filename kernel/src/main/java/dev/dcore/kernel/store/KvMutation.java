@@ -38,16 +38,16 @@ public sealed interface KvMutation
     /// Returns a transaction that puts the key if it has the expected value, and otherwise reads
     /// it.
     public static Txn compareAndSet(byte[] key, byte[] expected, byte[] value) {
-      return when(KvCompare.valueIs(key, expected), key, value);
+      return putIf(KvCompare.valueIs(key, expected), key, value);
     }
 
     /// Returns a transaction that puts the key if it does not exist, and otherwise reads it.
     public static Txn create(byte[] key, byte[] value) {
-      return when(KvCompare.absent(key), key, value);
+      return putIf(KvCompare.absent(key), key, value);
     }
 
-    private static Txn when(KvCompare holds, byte[] key, byte[] value) {
-      return new Txn(List.of(holds), List.of(new KvOp.Put(key, value)), List.of(new KvOp.Get(key)));
+    private static Txn putIf(KvCompare condition, byte[] key, byte[] value) {
+      return new Txn(List.of(condition), List.of(new KvOp.Put(key, value)), List.of(new KvOp.Get(key)));
     }
   }
 

@@ -43,8 +43,8 @@ public sealed interface KvQuery {
     }
   }
 
-  /// Finds the last key in a range that was created before the given revision, in order of
-  /// creation. It scans the whole range.
+  /// Finds the most recently created key in a range, among the keys that were created before
+  /// `revision`. The query scans the whole range.
   ///
   /// @hidden
   @Internal

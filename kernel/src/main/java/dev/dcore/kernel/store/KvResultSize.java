@@ -49,17 +49,17 @@ final class KvResultSize {
             case KvOp.Get(byte[] key) ->
                 KvState.heldBytes(key, state) + Math.min(entryBytesMax, bytesInFlight);
             case KvOp.Scan scan ->
-                presentBytes(scan, state) + Math.min(entryBytesMax * scan.limit(), bytesInFlight);
+                currentScanBytes(scan, state) + Math.min(entryBytesMax * scan.limit(), bytesInFlight);
             case KvOp.Put _, KvOp.Delete _ -> 0;
           };
       if (bytes > KvState.ANSWER_BYTES_MAX) {
-        break; // The transaction ends here.
+        break; // No further steps run once the answer exceeds its size limit.
       }
     }
     return Math.min(bytes, EtcdLimits.LARGEST.requestBytesMax());
   }
 
-  private static long presentBytes(KvOp.Scan scan, StateHistory state) {
+  private static long currentScanBytes(KvOp.Scan scan, StateHistory state) {
     KvQuery query = new KvQuery.Scan(scan.range(), scan.limit(), scan.descending(), 0);
     return KvState.bytes((KvAnswer.Found) KvMachine.query(query, state));
   }

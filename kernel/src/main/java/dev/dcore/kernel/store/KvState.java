@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The reads and writes of the key-value store, on the records of [KvLayout]. The static methods
-/// read; an instance makes the writes of one command.
+/// Implements the reads and writes of the key-value store on top of the storage records that
+/// [KvLayout] defines. Reads are static methods. An instance performs the writes of one command.
 ///
-/// The writes keep leases consistent: a leased key has one *attachment*, a record that lists the
-/// key under its lease, and a lease counts exactly its attachments. A write that returns
-/// [KvAnswer.Failed] may have written part of its changes, which the caller must discard.
+/// Every key with a lease has one *attachment*, an index record that lists the key under the lease.
+/// The writes ensure that a lease's key count always equals the number of its attachments.
+///
+/// A write that returns [KvAnswer.Failed] may have made some of its changes, which the caller must
+/// discard.
 final class KvState {
   /// The maximum number of keys per scan, which takes about a millisecond.
   static final int SCAN_KEYS_MAX = 1_000;
@@ -49,11 +51,11 @@ final class KvState {
   /// Source of the entries of a range: the latest ones, or those of an earlier revision.
   @FunctionalInterface
   interface Source {
-    /// @param visitor returns whether to continue
+    /// Passes each entry of the range to `visitor`, until the visitor returns false.
     void walk(KeyRange range, Order order, Predicate<Entry> visitor);
   }
 
-  /// @param data the stored record of a user's key, not a tombstone
+  /// Decodes the stored record of a user key. The record must not be a tombstone.
   static KvItem item(Entry data) {
     return new KvItem(
         KvLayout.keyOfData(data.key()),
@@ -100,7 +102,7 @@ final class KvState {
       this.keysMax = keysMax;
     }
 
-    /// @return whether the entry fitted
+    /// Adds the entry if it fits in the page, and returns whether it was added.
     boolean add(Entry entry) {
       KvItem item = item(entry);
       bytes += bytes(item);
@@ -174,11 +176,12 @@ final class KvState {
 
   KvAnswer delete(KeyRange range) {
     if (deleted == null) {
+      // Versions that support etcd's API allow long keys, so they also limit the keys' total size.
       boolean longKeys = state.version() >= EtcdCommands.VERSION;
       deleted = new DeletedKeys(KEYS_MAX, longKeys ? DeletedKeys.BYTES_MAX : Long.MAX_VALUE);
     }
     state.walk(KvLayout.data(range), Order.ASCENDING, KvLayout.LEASE_BYTES, deleted);
-    return deleted.fit()
+    return deleted.withinLimits()
         ? delete(deleted.take())
         : failed(KvFailure.TOO_MANY_KEYS, deleted.limit());
   }
@@ -196,7 +199,7 @@ final class KvState {
   KvAnswer delete(List<Entry> found) {
     for (Entry entry : found) {
       detach(entry, KvLayout.keyOfData(entry.key()));
-      Invariant.check(state.delete(entry.key()), "a listed key exists");
+      Invariant.check(state.delete(entry.key()), "a key that was just listed must exist");
     }
     return new KvAnswer.Deleted(state.position(), found.size());
   }
@@ -247,20 +250,23 @@ final class KvState {
   /// deletes the lease itself.
   KvAnswer deleteLease(LeaseKind kind, Lease lease, int keysMax) {
     List<Entry> attached = state.list(kind.allAttached(lease.id()), keysMax, Order.ASCENDING);
-    Invariant.check(attached.size() == Math.min(lease.keys(), keysMax), "a lease counts its keys");
+    Invariant.check(attached.size() == Math.min(lease.keys(), keysMax), "a lease's key count must match its attachments");
     for (Entry entry : attached) {
       byte[] key = KvLayout.keyOfAttached(entry.key());
-      Invariant.check(state.delete(KvLayout.data(key)), "an attached key exists");
-      Invariant.check(state.erase(entry.key()), "a listed key exists");
+      Invariant.check(state.delete(KvLayout.data(key)), "an attached key must exist");
+      Invariant.check(state.erase(entry.key()), "a key that was just listed must exist");
     }
     if (attached.size() < keysMax) {
-      Invariant.check(state.erase(kind.lease(lease.id())), "the revoked lease exists");
+      Invariant.check(state.erase(kind.lease(lease.id())), "the lease to revoke must exist");
     } else {
       write(kind, lease.withKeys(lease.keys() - keysMax));
     }
     return new KvAnswer.Revoked(state.position(), attached.size());
   }
 
+  /// Attaches a key to a lease.
+  ///
+  /// @param ownsLease whether the lease was created only for this key's time to live
   /// @return the failure, or null on success
   private KvAnswer.@Nullable Failed attach(LeaseKind kind, long id, byte[] key, boolean ownsLease) {
     Lease lease = Lease.find(state, kind, id);
@@ -289,15 +295,15 @@ final class KvState {
       return;
     }
     LeaseKind kind = LeaseKind.ofData(data);
-    Lease lease = Invariant.present(Lease.find(state, kind, id), "a key's lease exists");
+    Lease lease = Invariant.present(Lease.find(state, kind, id), "a key's lease must exist");
     byte[] attached = kind.attached(id, key);
-    Entry attachment = Invariant.present(state.entry(attached), "a leased key has an attachment");
+    Entry attachment = Invariant.present(state.entry(attached), "a leased key must have an attachment");
     if (KvLayout.ownsLease(attachment) && lease.keys() == 1) {
-      Invariant.check(state.erase(kind.lease(id)), "the revoked lease exists");
+      Invariant.check(state.erase(kind.lease(id)), "the lease to revoke must exist");
     } else {
       write(kind, lease.withKeys(lease.keys() - 1));
     }
-    Invariant.check(state.erase(attached), "the attachment exists");
+    Invariant.check(state.erase(attached), "the attachment must exist");
   }
 
   private void write(LeaseKind kind, Lease lease) {

@@ -13,7 +13,7 @@ import java.util.List;
 public final class KvStateMachine {
   private final StateStore store;
 
-  /// @param store the store to apply entries to, which need not be empty
+  /// Creates a state machine that applies entries to `store`, which need not be empty.
   public KvStateMachine(StateStore store) {
     this.store = store;
   }
@@ -38,7 +38,7 @@ public final class KvStateMachine {
 
   private long expiry(long nowNanos, long ttlNanos) {
     long time = Math.max(nowNanos, store.nowNanos());
-    boolean forEver = ttlNanos == 0 || ttlNanos >= StateStore.NEVER - time;
-    return forEver ? StateStore.NEVER : time + ttlNanos;
+    boolean neverExpires = ttlNanos == 0 || ttlNanos >= StateStore.NEVER - time;
+    return neverExpires ? StateStore.NEVER : time + ttlNanos;
   }
 }

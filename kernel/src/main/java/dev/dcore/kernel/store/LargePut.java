@@ -25,7 +25,7 @@ public final class LargePut {
   /// the transaction's condition.
   public static final int COMMAND_BYTES_MAX = BYTES_MAX + KEY_BYTES_MAX + (1 << 10);
 
-  private static final byte[] MARK = Bytes.utf8("dcore/large");
+  private static final byte[] MARKER_KEY = Bytes.utf8("dcore/large");
 
   private LargePut() {}
 
@@ -36,14 +36,14 @@ public final class LargePut {
     return new KvMutation.Txn(
         replace ? List.of() : List.of(KvCompare.absent(key)),
         List.of(new KvOp.Put(key, value)),
-        List.of(new KvOp.Get(MARK.clone())));
+        List.of(new KvOp.Get(MARKER_KEY.clone())));
   }
 
   /// Returns whether the transaction encodes a large put and is within the size limits above.
-  static boolean is(KvMutation.Txn txn) {
+  static boolean matches(KvMutation.Txn txn) {
     return txn.otherwise().size() == 1
-        && txn.otherwise().getFirst() instanceof KvOp.Get(byte[] mark)
-        && Arrays.equals(mark, MARK)
+        && txn.otherwise().getFirst() instanceof KvOp.Get(byte[] marker)
+        && Arrays.equals(marker, MARKER_KEY)
         && txn.then().size() == 1
         && txn.then().getFirst() instanceof KvOp.Put(byte[] key, byte[] value, long _)
         && key.length <= KEY_BYTES_MAX
@@ -51,9 +51,9 @@ public final class LargePut {
   }
 
   /// Returns whether an encoded command is a large put within the size limits.
-  static boolean isIn(byte[] command) {
+  static boolean matches(byte[] command) {
     try {
-      return KvMessages.MUTATIONS.decode(command) instanceof KvMutation.Txn txn && is(txn);
+      return KvMessages.MUTATIONS.decode(command) instanceof KvMutation.Txn txn && matches(txn);
     } catch (MalformedFrame _) {
       return false;
     }

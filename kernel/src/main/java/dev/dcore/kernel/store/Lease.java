@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// @param keys the number of attached keys
 @Internal
 public record Lease(long id, long ttlNanos, long granted, int keys) {
-  /// Lease ids from this value up are reserved for clients whose access is restricted to certain
-  /// names. Such an id encodes the client that owns the lease. The store uses revisions for the ids
-  /// that it assigns, and no revision gets this high, so the two kinds never collide.
+  /// Lease ids from this value up are reserved for clients that may access only certain key
+  /// prefixes. Such an id also identifies the client that owns the lease. Ids that the store
+  /// assigns are derived from revisions, which never get this high, so the two kinds cannot
+  /// collide.
   public static final long OWNED_IDS = 1L << 62;
 
   private static final int BYTES = 20;
@@ -57,7 +58,7 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
   }
 
   static Lease decode(long id, byte[] bytes) {
-    Invariant.check(bytes.length >= BYTES, "a lease record is complete");
+    Invariant.check(bytes.length >= BYTES, "a lease record is truncated");
     ByteBuffer in = ByteBuffer.wrap(bytes);
     return new Lease(id, in.getLong(), in.getLong(), in.getInt());
   }

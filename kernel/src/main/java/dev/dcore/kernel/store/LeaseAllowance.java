@@ -15,14 +15,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the data that quotas do not cover. A quota applies to a prefix of the users' keys, so it
-/// misses two kinds of records: leases without keys, and the *guard keys* that locks write under
-/// `dcore/guard/`. [QuotaLedger] charges both to a fixed allowance per owner. A lease that has an
-/// ordinary key is limited by that key's quota instead.
+/// Limits the space used by two kinds of records that storage quotas do not cover:
 ///
-/// In the native API, an *owner* is a client that may access only certain names, and a lease's id
-/// encodes its owner. Clients of etcd's API choose their own ids, so their [Lease] records store
-/// the owner's name. All etcd leases without an owner share one allowance.
+/// - Leases without keys. (A lease with an ordinary key is limited by that key's quota.)
+/// - *Guard keys*, the internal keys that locks write under `dcore/guard/`.
+///
+/// [QuotaLedger] charges these records to their *owner*, the client that created them. Every owner
+/// has the same fixed allowance.
+///
+/// In the native API, only clients that are restricted to certain prefixes have an allowance, and
+/// the owner is encoded in the lease id. Clients of etcd's API choose their own ids, so their
+/// [Lease] records store the owner's name. All etcd leases without an owner share one allowance.
 ///
 /// The usage is derived from the state, and is kept only in memory. These rules must never change:
 /// they affect the results of commands, which must be the same on every replica.
@@ -36,6 +39,7 @@ final class LeaseAllowance {
   private static final int LISTED_MAX = 4_000;
 
   private static final Owner UNNAMED = new Owner(true, "(unnamed)");
+  /// The number of leading characters in a guard key's name that identify its owner.
   private static final int OWNER_DIGITS = 8;
   private static final byte[] GUARDS = KvLayout.data(Bytes.utf8("dcore/guard/"));
 
@@ -45,7 +49,7 @@ final class LeaseAllowance {
 
   private record Owner(boolean etcd, String name) {}
 
-  private record Use(Owner owner, long bytes) {}
+  private record Charge(Owner owner, long bytes) {}
 
   void load(StateHistory state) {
     bytesByOwner.clear();
@@ -56,7 +60,7 @@ final class LeaseAllowance {
           Order.ASCENDING,
           Integer.MAX_VALUE,
           each -> {
-            add(use(each), 1);
+            add(chargeFor(each), 1);
             return true;
           });
     }
@@ -85,18 +89,20 @@ final class LeaseAllowance {
     for (Entry newEntry : written) {
       if (isCounted(newEntry.key())) {
         Entry before = state.before().entry(newEntry.key());
-        Use oldUse = use(before);
-        Use newUse = use(newEntry);
-        add(oldUse, -1);
-        add(newUse, 1);
-        boolean grows = newUse != null && (oldUse == null || newUse.bytes > oldUse.bytes);
+        Charge oldCharge = chargeFor(before);
+        Charge newCharge = chargeFor(newEntry);
+        add(oldCharge, -1);
+        add(newCharge, 1);
+        boolean grows = newCharge != null && (oldCharge == null || newCharge.bytes > oldCharge.bytes);
+        // A lease can be refused only when it is created. A guard key can be refused unless the
+        // write releases a lock.
         boolean refusable =
             isGuard(newEntry.key()) ? !releasesLock(newEntry, state) : before == null;
-        if (newUse != null
+        if (newCharge != null
             && grows
             && refusable
-            && bytesByOwner.getOrDefault(newUse.owner, 0L) > BYTES_MAX) {
-          ownerOverLimit = newUse.owner;
+            && bytesByOwner.getOrDefault(newCharge.owner, 0L) > BYTES_MAX) {
+          ownerOverLimit = newCharge.owner;
         }
       }
     }
@@ -104,8 +110,8 @@ final class LeaseAllowance {
       return "";
     }
     for (Entry newEntry : written) {
-      add(use(newEntry), -1);
-      add(use(state.before().entry(newEntry.key())), 1);
+      add(chargeFor(newEntry), -1);
+      add(chargeFor(state.before().entry(newEntry.key())), 1);
     }
     return "%s too many leases that hold no data; revoke some, or let them expire"
         .formatted(ownerOverLimit.equals(UNNAMED) ? "etcd's clients have" : "this holder has");
@@ -123,9 +129,9 @@ final class LeaseAllowance {
     return Arrays.equals(guard.key(), Bytes.joined(GUARDS, name));
   }
 
-  private void add(@Nullable Use use, int sign) {
-    if (use != null) {
-      bytesByOwner.merge(use.owner, sign * use.bytes, (a, b) -> a + b == 0 ? null : a + b);
+  private void add(@Nullable Charge charge, int sign) {
+    if (charge != null) {
+      bytesByOwner.merge(charge.owner, sign * charge.bytes, (a, b) -> a + b == 0 ? null : a + b);
     }
   }
 
@@ -139,7 +145,7 @@ final class LeaseAllowance {
   }
 
   /// Returns a record's owner and size, or null if the record is not charged to any allowance.
-  private static @Nullable Use use(@Nullable Entry record) {
+  private static @Nullable Charge chargeFor(@Nullable Entry record) {
     if (record == null || record.tombstone() || !isCounted(record.key())) {
       return null;
     }
@@ -149,10 +155,11 @@ final class LeaseAllowance {
           new String(key, GUARDS.length, key.length - GUARDS.length, StandardCharsets.ISO_8859_1);
       long lease = KvLayout.leaseOfData(record);
       // Do not charge a guard key that is named after a store-assigned lease id. Such leases belong
-      // to cluster members or to clients with a role, and neither has an allowance.
+      // to cluster members or to clients that are not restricted to prefixes, and no allowance
+      // applies to them.
       return lease < Lease.OWNED_IDS && name.equals(Long.toHexString(lease))
           ? null
-          : new Use(
+          : new Charge(
               new Owner(false, name.substring(0, OWNER_DIGITS)),
               KvLayout.heldBytes(KvLayout.keyOfData(key), record));
     }
@@ -162,10 +169,10 @@ final class LeaseAllowance {
     }
     if (LeaseKind.ETCD.isLease(key)) {
       String owner = Lease.ownerOf(record);
-      return new Use(owner == null ? UNNAMED : new Owner(true, owner), LEASE_BYTES);
+      return new Charge(owner == null ? UNNAMED : new Owner(true, owner), LEASE_BYTES);
     }
     return lease.id() < Lease.OWNED_IDS
         ? null
-        : new Use(new Owner(false, LeaseUsage.nativeOwner(lease.id())), LEASE_BYTES);
+        : new Charge(new Owner(false, LeaseUsage.nativeOwner(lease.id())), LEASE_BYTES);
   }
 }

@@ -89,7 +89,7 @@ final class LeaseDeadlines {
   /// Marks the lease with the earliest deadline as expiring, and returns it.
   Lease expireFirst(long nowNanos) {
     Lease lease = byDeadline.first().lease();
-    set(new Countdown(lease, after(nowNanos, KvCompanion.EXPIRY_RETRY_NANOS), true));
+    set(new Countdown(lease, deadlineAfter(nowNanos, KvCompanion.EXPIRY_RETRY_NANOS), true));
     return lease;
   }
 
@@ -108,23 +108,23 @@ final class LeaseDeadlines {
   }
 
   private void renew(long nowNanos, Lease lease) {
-    set(new Countdown(lease, after(nowNanos, lease.ttlNanos()), false));
+    set(new Countdown(lease, deadlineAfter(nowNanos, lease.ttlNanos()), false));
   }
 
   private void set(Countdown countdown) {
     remove(countdown.lease().id());
     leases.put(countdown.lease().id(), countdown);
-    Invariant.check(byDeadline.add(countdown), "a lease has one deadline");
+    Invariant.check(byDeadline.add(countdown), "a lease must have only one deadline");
   }
 
   private void remove(long id) {
     Countdown removed = leases.remove(id);
     if (removed != null) {
-      Invariant.check(byDeadline.remove(removed), "a lease is in both indexes");
+      Invariant.check(byDeadline.remove(removed), "a lease must be in both indexes");
     }
   }
 
-  private static long after(long nowNanos, long nanos) {
+  private static long deadlineAfter(long nowNanos, long nanos) {
     return nanos >= Companion.NEVER - nowNanos ? Companion.NEVER : nowNanos + nanos;
   }
 }

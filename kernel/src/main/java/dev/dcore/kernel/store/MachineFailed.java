@@ -9,7 +9,7 @@ import dev.dcore.kernel.annotations.Internal;
 public final class MachineFailed extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  MachineFailed(String what, Throwable cause) {
-    super("the state machine failed on " + what + ": " + cause, cause);
+  MachineFailed(String operation, Throwable cause) {
+    super("the state machine failed on " + operation + ": " + cause, cause);
   }
 }

@@ -15,8 +15,8 @@ public interface Metered {
   /// see [NamedRules#keys].
   byte[] meteredKinds();
 
-  /// Returns the bytes charged for a record, in addition to its key and the per-key overhead. The
-  /// charge must not grow when a consumer makes progress, or a queue that has reached its quota
-  /// could never be drained.
+  /// Returns the number of bytes to charge for a record's value. The key and a fixed overhead are
+  /// charged separately. The charge must not grow when a consumer makes progress. Otherwise a queue
+  /// that has reached its quota could never be drained.
   long meteredBytes(Entry record);
 }

@@ -50,25 +50,26 @@ final class NamedCompanions implements Companion {
       named.values().forEach(each -> each.companion.applied(nowNanos, applied));
       return;
     }
-    Applied untouched = new Applied.Executed(position, result, List.of());
+    Applied withoutWrites = new Applied.Executed(position, result, List.of());
     for (Named each : named.values()) {
       List<Entry> machineEntries = within(each.keys, written);
       each.companion.applied(
           nowNanos,
           machineEntries.isEmpty()
-              ? untouched
+              ? withoutWrites
               : new Applied.Executed(position, result, machineEntries));
     }
   }
 
-  /// Restricts the written entries to one state machine's keys.
+  /// Returns the written entries that belong to one state machine, with its prefix removed from
+  /// their keys.
   private static List<Entry> within(KeySpace keys, List<Entry> written) {
     List<Entry> machineEntries = List.of();
     byte[] prefix = keys.prefix();
     for (int i = 0; i < written.size(); i++) {
       byte[] key = written.get(i).key();
       if (key.length >= prefix.length
-          && key[0] == prefix[0] // Decides for all keys of the key-value store.
+          && key[0] == prefix[0] // Quickly rules out the key-value store's keys.
           && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)) {
         machineEntries = machineEntries.isEmpty() ? new ArrayList<>() : machineEntries;
         machineEntries.add(keys.out(written.get(i)));
@@ -122,10 +123,10 @@ final class NamedCompanions implements Companion {
     Request request = Request.of(question);
     return request == null
         ? keyValues.askedAsLeader(nowNanos, question, state)
-        : of(request).askedAsLeader(nowNanos, request.body(), state.of(request.keys()));
+        : companionFor(request).askedAsLeader(nowNanos, request.body(), state.of(request.keys()));
   }
 
-  private Companion of(Request request) throws UnknownQuery {
+  private Companion companionFor(Request request) throws UnknownQuery {
     Named found = named.get(request.name());
     if (found == null) {
       throw new UnknownQuery(
@@ -141,7 +142,7 @@ final class NamedCompanions implements Companion {
     if (request == null) {
       return keyValues.watch(watch, question, state);
     }
-    Companion companion = of(request);
+    Companion companion = companionFor(request);
     String refusal = companion.watch(watch, request.body(), state.of(request.keys()));
     if (refusal.isEmpty()) {
       byWatch.put(watch, companion);
@@ -155,7 +156,7 @@ final class NamedCompanions implements Companion {
     Request request = Request.of(question);
     return request == null
         ? keyValues.amend(question, state)
-        : of(request).amend(request.body(), state.of(request.keys()));
+        : companionFor(request).amend(request.body(), state.of(request.keys()));
   }
 
   @Override

@@ -18,17 +18,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Combines the key-value store and further state machines, such as queues or a user's own, in one
-/// log and one state. Requests address those by name, and each sees only its own keys. This class
-/// also executes a [StoreTransaction], which spans several of them, and refuses a command that not
-/// all voters support.
+/// Runs the key-value store and several named state machines on one log and one state. The named
+/// state machines are built-in ones, such as queues, or user-defined ones. A request selects a
+/// state machine by name, and each state machine sees only its own keys.
+///
+/// This class also executes [StoreTransaction]s, which span several state machines. It refuses a
+/// command unless all voters support it.
 ///
 /// ```text
-/// command or query       00, length:1, name, the request for that state machine
-///                        any other first byte: a request for the key-value store
+/// Requests (commands and queries)
+///   0x00, name length (1 byte), name, body   for the named state machine
+///   any other first byte                     for the key-value store
 ///
-/// key of the state       m name / key  a key of that state machine
-///                        v name        the newest command version that it has executed, 4 bytes
+/// Storage keys
+///   m<name>/<key>   a key of the named state machine
+///   v<name>         the highest command version that it has executed (4 bytes)
 /// ```
 @Internal
 public final class NamedMachines implements StateMachine {
@@ -132,8 +136,8 @@ public final class NamedMachines implements StateMachine {
     if (machine == null) {
       throw new UnknownCommand(request.missingOn("this node").sentence());
     }
-    int before = request.version(state);
-    if (before > machine.version()) {
+    int versionInUse = request.version(state);
+    if (versionInUse > machine.version()) {
       throw new UnknownCommand(
           "the group uses newer commands of the state machine \""
               + request.name
@@ -141,7 +145,7 @@ public final class NamedMachines implements StateMachine {
     }
     byte[] result = machine.apply(request.body, machineState);
     int version = machine.versionOf(request.body);
-    if (version > before) {
+    if (version > versionInUse) {
       var _ = state.overwrite(request.versionKey(), ByteBuffer.allocate(4).putInt(version).array());
     }
     return result;
@@ -220,10 +224,12 @@ public final class NamedMachines implements StateMachine {
                 + "\": start each of them with the same program");
   }
 
-  /// Returns the version of the state machine that all voters must support. For a user's state
-  /// machine this is the leader's version, because a program deploys it everywhere at once. For a
-  /// built-in one, whose name begins with a dot, it is only the command's version, so that older
-  /// commands keep working during a rolling upgrade.
+  /// Returns the version of the state machine that all voters must support.
+  ///
+  /// Built-in state machines have names that begin with a dot. They require only the version of
+  /// this command, so that older commands keep working during a rolling upgrade. User-defined state
+  /// machines require the version that the leader runs, because an application deploys them to all
+  /// nodes together.
   private static int requiredVersion(Request request, StateMachine machine) {
     return request.name.startsWith(".") ? machine.versionOf(request.body) : machine.version();
   }

@@ -18,8 +18,8 @@ public sealed interface Operation {
   record Execute(SessionId session, long sequence, long firstIncomplete, byte[] command)
       implements Operation {
     public Execute {
-      boolean none = session.opened() == 0;
-      if (none ? sequence != 0 || firstIncomplete != 0 : firstIncomplete < 1) {
+      boolean sessionless = session.opened() == 0;
+      if (sessionless ? sequence != 0 || firstIncomplete != 0 : firstIncomplete < 1) {
         throw new IllegalArgumentException(
             "sequence numbers must be positive in a session, and 0 without one");
       }

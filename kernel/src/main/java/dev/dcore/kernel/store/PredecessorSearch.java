@@ -21,7 +21,7 @@ final class PredecessorSearch {
     this.revision = revision;
   }
 
-  KvAnswer in(KvQuery.Predecessor query, StateHistory state) {
+  KvAnswer run(KvQuery.Predecessor query, StateHistory state) {
     state.walk(
         KvLayout.data(query.range()), Order.ASCENDING, KvLayout.LEASE_BYTES, entry -> visit(entry));
     if (scanned > KvQuery.Predecessor.KEYS_MAX) {
@@ -34,7 +34,7 @@ final class PredecessorSearch {
         found == null ? null : KvState.item(state, KvLayout.keyOfData(found.key())));
   }
 
-  /// @return whether to continue the scan
+  /// Considers one entry as a candidate, and returns whether to continue the scan.
   private boolean visit(Entry entry) {
     Entry best = predecessor;
     if (entry.createdPosition() < revision

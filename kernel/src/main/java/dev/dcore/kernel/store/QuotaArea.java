@@ -24,8 +24,9 @@ import java.util.function.ToLongFunction;
 /// @param start the common prefix of the records' keys, as stored by [NamedMachines]
 /// @param meter a function that returns the number of bytes to charge for a record
 record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
-  /// The minimum charge for a key of the service registry. A health record can grow up to this size
-  /// at no extra charge, so a failing instance can be marked unhealthy even when the quota is full.
+  /// The minimum charge for a key of the service registry. An instance's health record can grow to
+  /// this size at no extra charge, so the instance can be marked unhealthy even when the quota is
+  /// full.
   private static final int SERVICE_BYTES_MIN = 4 << 10;
 
   /// The minimum charge for the record that stores when a scheduled method last ran. Updates within
@@ -36,23 +37,25 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
   /// nothing extra, so a full quota does not prevent the resource from failing over.
   private static final int RESOURCE_BYTES = 4 << 10;
 
-  /// Returns the areas of a quota's prefix, in key order. They do not overlap, with one exception:
-  /// for a prefix such as `d`, the area of plain keys includes the reserved `dcore/` keys. It
-  /// charges nothing for those keys, so none is counted twice.
+  /// Returns the areas of a quota's prefix, in key order.
+  ///
+  /// No record is charged twice. Areas overlap only if the prefix, such as `d`, also matches the
+  /// reserved `dcore/` keys. The area of plain keys then contains other areas, but it charges
+  /// nothing for reserved keys.
   static List<QuotaArea> of(String prefix, SortedMap<String, Metered> machines, int version) {
     List<QuotaArea> areas = new ArrayList<>();
-    areas.add(new QuotaArea(data(prefix), QuotaArea::plainKeyBytes));
+    areas.add(new QuotaArea(storageKey(prefix), QuotaArea::plainKeyBytes));
     String escaped = NamedRules.escaped(prefix);
-    areas.add(new QuotaArea(data("dcore/config/" + escaped), QuotaArea::keyBytes));
+    areas.add(new QuotaArea(storageKey("dcore/config/" + escaped), QuotaArea::keyBytes));
     if (version >= QuotaLedger.TEAMS_VERSION) {
-      areas.addAll(addedForTeams(prefix));
+      areas.addAll(addedInVersion6(prefix));
     }
     for (String directory : NamedRules.PRIMITIVES) {
-      areas.add(new QuotaArea(data("dcore/" + directory + "/" + escaped), QuotaArea::keyBytes));
+      areas.add(new QuotaArea(storageKey("dcore/" + directory + "/" + escaped), QuotaArea::keyBytes));
     }
     areas.add(reservedArea("service/" + prefix, SERVICE_BYTES_MIN));
     for (String directory : List.of("dcore/resource/at/", "dcore/resource/type/")) {
-      areas.add(new QuotaArea(data(directory + prefix), _ -> RESOURCE_BYTES));
+      areas.add(new QuotaArea(storageKey(directory + prefix), _ -> RESOURCE_BYTES));
     }
     machines.forEach(
         (name, machine) -> {
@@ -75,12 +78,12 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
     return areas;
   }
 
-  /// Returns the areas that were added in command version [QuotaLedger#TEAMS_VERSION].
+  /// Returns the areas that command version 6 added: settings, the keys of framework integrations,
+  /// and services whose names were converted to lower case.
   ///
-  /// One of them is `dcore/setting/`, which is used only in clusters that coordinate through
-  /// gossip. It is charged anyway, because a client that may change settings can write there in any
-  /// store.
-  static List<QuotaArea> addedForTeams(String prefix) {
+  /// Only clusters that coordinate through gossip use `dcore/setting/`. It is charged in every
+  /// cluster, because a client that may change settings could otherwise store unlimited data there.
+  static List<QuotaArea> addedInVersion6(String prefix) {
     String escaped = NamedRules.escaped(prefix);
     List<String> starts = new ArrayList<>(List.of("setting/" + escaped));
     starts.addAll(FrameworkKeys.ofSchedules(prefix, escaped));
@@ -101,7 +104,7 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
   }
 
   private static QuotaArea reservedArea(String start, int bytesMin) {
-    return new QuotaArea(data("dcore/" + start), each -> Math.max(bytesMin, keyBytes(each)));
+    return new QuotaArea(storageKey("dcore/" + start), each -> Math.max(bytesMin, keyBytes(each)));
   }
 
   boolean contains(byte[] key) {
@@ -109,7 +112,7 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
     return mismatchIndex < 0 || mismatchIndex == start.length;
   }
 
-  private static byte[] data(String key) {
+  private static byte[] storageKey(String key) {
     return KvLayout.data(Bytes.utf8(key));
   }
 

@@ -29,9 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// Only an index of the areas is kept in memory, and it is rebuilt from the [QuotaMachine]'s
 /// records. A store without quotas does no extra reads or writes.
 final class QuotaLedger {
-  /// The command version that introduced three changes. Quotas also cover the areas in
-  /// [QuotaArea#addedForTeams]. Leases created through etcd's API have owners. A [LeaseAllowance]
-  /// no longer blocks the release of a lock.
+  /// The command version that improved support for stores shared by several teams:
+  ///
+  /// - Quotas also cover the areas in [QuotaArea#addedInVersion6].
+  /// - Leases created through etcd's API have owners.
+  /// - A [LeaseAllowance] no longer blocks the release of a lock.
   static final int TEAMS_VERSION = 6;
 
   private static final byte[] USAGE = NamedMachines.request(QuotaMachine.NAME, LeaseUsage.query());
@@ -42,13 +44,13 @@ final class QuotaLedger {
   private final @Nullable QuotaMachine machine;
 
   /// The areas of all quotas, by their start key. Quotas such as `A/` and `a/` can share an area.
-  private final TreeMap<byte[], List<Indexed>> index = new TreeMap<>(Arrays::compareUnsigned);
+  private final TreeMap<byte[], List<IndexEntry>> index = new TreeMap<>(Arrays::compareUnsigned);
 
   /// The usage of leases that no quota covers. It is maintained only while at least one quota
   /// exists.
   private final LeaseAllowance leases = new LeaseAllowance();
 
-  private record Indexed(String prefix, QuotaArea area) {}
+  private record IndexEntry(String prefix, QuotaArea area) {}
 
   /// The change that one command makes to one quota's usage. `countedGrowth` is the part of
   /// `growth` in records that the quota has already counted.
@@ -73,7 +75,7 @@ final class QuotaLedger {
     index.clear();
     if (machine != null) {
       QuotaMachine.all(state.of(QUOTAS))
-          .forEach(quota -> index(quota.prefix(), true, state.storeVersion()));
+          .forEach(quota -> updateIndex(quota.prefix(), true, state.storeVersion()));
     }
     if (!index.isEmpty()) {
       leases.load(state);
@@ -85,19 +87,19 @@ final class QuotaLedger {
   /// data, such as that of a large Vert.x cluster.
   void upgrade(StateWriter state) {
     for (Quota quota : QuotaMachine.all(state.before().of(QUOTAS))) {
-      long[] found = {0};
-      for (QuotaArea area : QuotaArea.addedForTeams(quota.prefix())) {
+      long[] addedBytes = {0};
+      for (QuotaArea area : QuotaArea.addedInVersion6(quota.prefix())) {
         state.walk(
             KeyRange.ofPrefix(area.start()),
             Order.ASCENDING,
             Integer.MAX_VALUE,
             each -> {
-              found[0] += quota.hasCounted(each.key()) ? bytes(area, each) : 0;
+              addedBytes[0] += quota.hasCounted(each.key()) ? bytes(area, each) : 0;
               return true;
             });
       }
-      add(quota, found[0], state);
-      index(quota.prefix(), true, TEAMS_VERSION);
+      add(quota, addedBytes[0], state);
+      updateIndex(quota.prefix(), true, TEAMS_VERSION);
     }
   }
 
@@ -111,14 +113,14 @@ final class QuotaLedger {
     return LeaseUsage.CODEC.encode((index.isEmpty() ? new LeaseAllowance() : leases).usage());
   }
 
-  private void index(String prefix, boolean exists, int version) {
+  private void updateIndex(String prefix, boolean exists, int version) {
     for (QuotaArea area :
-        Invariant.present(machine, "quotas have a machine").areas(prefix, version)) {
-      List<Indexed> sharing = index.computeIfAbsent(area.start(), _ -> new ArrayList<>());
-      sharing.removeIf(each -> each.prefix.equals(prefix));
+        Invariant.present(machine, "the quota state machine is missing").areas(prefix, version)) {
+      List<IndexEntry> entries = index.computeIfAbsent(area.start(), _ -> new ArrayList<>());
+      entries.removeIf(each -> each.prefix.equals(prefix));
       if (exists) {
-        sharing.add(new Indexed(prefix, area));
-      } else if (sharing.isEmpty()) {
+        entries.add(new IndexEntry(prefix, area));
+      } else if (entries.isEmpty()) {
         index.remove(area.start());
       }
     }
@@ -139,8 +141,7 @@ final class QuotaLedger {
       }
       for (Entry each : state.written()) {
         if (Arrays.mismatch(each.key(), QUOTAS.prefix()) == QUOTAS.prefix().length) {
-          index(
-              new String(QUOTAS.out(each).key(), StandardCharsets.UTF_8),
+          updateIndex(new String(QUOTAS.out(each).key(), StandardCharsets.UTF_8),
               !each.tombstone(),
               state.version());
         }
@@ -171,11 +172,11 @@ final class QuotaLedger {
   private Iterable<Charge> charges(StateWriter state) {
     Map<String, Charge> charges = new TreeMap<>();
     for (Entry after : state.written()) {
-      List<Indexed> areas = areasOf(after.key());
+      List<IndexEntry> areas = areasOf(after.key());
       Entry before = areas.isEmpty() ? null : state.before().entry(after.key());
-      for (Indexed each : areas) {
+      for (IndexEntry each : areas) {
         long growth = bytes(each.area, after) - bytes(each.area, before);
-        Charge charge = charges.computeIfAbsent(each.prefix, prefix -> open(prefix, state));
+        Charge charge = charges.computeIfAbsent(each.prefix, prefix -> newCharge(prefix, state));
         charge.growth += growth;
         charge.countedGrowth += charge.quota.hasCounted(after.key()) ? growth : 0;
       }
@@ -183,9 +184,9 @@ final class QuotaLedger {
     return charges.values();
   }
 
-  private static Charge open(String prefix, StateWriter state) {
+  private static Charge newCharge(String prefix, StateWriter state) {
     byte[] stored = state.get(QUOTAS.in(Quota.key(prefix)));
-    return new Charge(Quota.decode(Invariant.present(stored, "an indexed quota exists")));
+    return new Charge(Quota.decode(Invariant.present(stored, "an indexed quota must exist")));
   }
 
   private static long bytes(QuotaArea area, @Nullable Entry record) {
@@ -194,8 +195,8 @@ final class QuotaLedger {
 
   /// Returns the areas whose start is a prefix of the key, by looking up ever shorter prefixes of
   /// the key in the index.
-  private List<Indexed> areasOf(byte[] key) {
-    List<Indexed> areas = new ArrayList<>();
+  private List<IndexEntry> areasOf(byte[] key) {
+    List<IndexEntry> areas = new ArrayList<>();
     for (var floor = index.floorEntry(key); floor != null; ) {
       byte[] start = floor.getKey();
       boolean contains = floor.getValue().getFirst().area.contains(key);

@@ -76,7 +76,10 @@ public final class QuotaMachine implements StateMachine {
 
   private final SortedMap<String, Metered> metered = new TreeMap<>();
 
-  /// @param machines the store's other state machines by name
+  /// Creates the quota state machine.
+  ///
+  /// @param machines the store's other state machines by name. Those that implement [Metered] count
+  ///   towards quotas
   public QuotaMachine(SortedMap<String, ? extends StateMachine> machines) {
     machines.forEach(
         (name, machine) -> {
@@ -92,7 +95,7 @@ public final class QuotaMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] bytes, StateWriter state) throws UnknownCommand {
-    Command command = COMMANDS.decodeOrThrow(bytes, "a command for a quota", UnknownCommand::new);
+    Command command = COMMANDS.decodeOrThrow(bytes, "a quota command", UnknownCommand::new);
     byte[] key = Quota.key(command.prefix());
     byte[] stored = state.get(key);
     Quota quota = stored == null ? null : Quota.decode(stored);
@@ -121,7 +124,7 @@ public final class QuotaMachine implements StateMachine {
     for (QuotaArea area : page.areas) {
       KeyRange range = KeyRange.ofPrefix(area.start());
       KeyRange rest = range.contains(from) ? new KeyRange(from, range.to()) : range;
-      if (page.next.length == 0 && !quota.hasCounted(rest.from()) && !page.spans(area)) {
+      if (page.next.length == 0 && !quota.hasCounted(rest.from()) && !page.isNestedArea(area)) {
         state.walk(rest, Order.ASCENDING, Integer.MAX_VALUE, page::add);
       }
     }
@@ -142,7 +145,7 @@ public final class QuotaMachine implements StateMachine {
     }
 
     /// Returns whether this area lies within another area, whose scan already visits its records.
-    boolean spans(QuotaArea area) {
+    boolean isNestedArea(QuotaArea area) {
       return areas.stream()
           .anyMatch(
               each -> each.start().length < area.start().length && each.contains(area.start()));
@@ -164,16 +167,16 @@ public final class QuotaMachine implements StateMachine {
 
   @Override
   public byte[] query(byte[] query, StateHistory state) throws UnknownQuery {
-    ListAll _ = QUERIES.decodeOrThrow(query, "a question about quotas", UnknownQuery::new);
+    ListAll _ = QUERIES.decodeOrThrow(query, "a quota query", UnknownQuery::new);
     return ANSWERS.encode(new Quotas(all(state)));
   }
 
   static List<Quota> all(StateReader state) {
-    List<Quota> all = new ArrayList<>();
+    List<Quota> quotas = new ArrayList<>();
     for (Entry each : state.list(KeyRange.ALL, QUOTAS_MAX, Order.ASCENDING)) {
-      all.add(Quota.decode(each.value()));
+      quotas.add(Quota.decode(each.value()));
     }
-    return all;
+    return quotas;
   }
 
   @Override
@@ -181,8 +184,8 @@ public final class QuotaMachine implements StateMachine {
     return codedRefusal(command, state).sentence();
   }
 
-  /// A full store still accepts new quotas, so that an administrator can stop the team that is
-  /// filling it.
+  /// Validates a command. It does not check for free space, so that an administrator can still set
+  /// a quota on the team that has filled the store.
   @Override
   public Refusal codedRefusal(byte[] bytes, StateReader state) {
     if (!NamedMachines.replicasAreAfter03(state)) {
@@ -195,13 +198,13 @@ public final class QuotaMachine implements StateMachine {
       return new Refusal(ErrorCode.INVALID_ARGUMENT, validationError(COMMANDS.decode(bytes)));
     } catch (MalformedFrame e) {
       return new Refusal(
-          ErrorCode.UNSUPPORTED, "a command for a quota cannot be read: " + e.reason());
+          ErrorCode.UNSUPPORTED, "a quota command cannot be read: " + e.reason());
     }
   }
 
   private static String validationError(Command command) {
     if (EtcdKeys.isReserved(Bytes.utf8(command.prefix()))) {
-      return "the keys below dcore/ cannot have a quota; locks and settings count by their names";
+      return "the keys below dcore/ cannot have a quota; use a prefix of the lock or setting name";
     }
     return command instanceof SetLimit(String _, long limit) && limit < 0
         ? "a quota must be 0 bytes or more"

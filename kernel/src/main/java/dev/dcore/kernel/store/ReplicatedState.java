@@ -60,10 +60,9 @@ public final class ReplicatedState {
   /// It has room for thousands of typical results, or a few of the largest.
   static final long SESSION_BYTES_MAX = 16L << 20;
 
-  /// Keys whose first byte is at least this value are short-lived. Pass it to [StateStore#late],
-  /// which creates a store that buffers writes to such keys. The value selects the session keys,
-  /// which sort last. They are short-lived because a command's result is erased once the client
-  /// acknowledges it.
+  /// The lowest first byte of short-lived keys. Pass it to [StateStore#late], which creates a store
+  /// that buffers writes to such keys. Only session keys are in this range. They are short-lived
+  /// because a command's result is erased once the client acknowledges it.
   public static final int BRIEF_FROM = KeySpace.SESSIONS_PREFIX;
 
   private static final String VERSION = "version";
@@ -108,11 +107,11 @@ public final class ReplicatedState {
     public Config {
       Invariant.check(
           retainedPositions >= 0 && retainedBytes > 0 && requestBytesMax > 0,
-          "the limits are positive");
+          "the byte limits must be positive, and retainedPositions must not be negative");
     }
   }
 
-  /// @param store the storage for the state. It may already contain applied entries
+  /// Opens the replicated state in `store`, which may already contain applied entries.
   public ReplicatedState(StateStore store, StateMachine machine, Config config) {
     this.store = store;
     this.machine = machine;
@@ -126,11 +125,11 @@ public final class ReplicatedState {
     this.historyLimits =
         switch (machine) {
           case KvMachine keys -> keys.historyLimits();
-          case NamedMachines all -> all.historyLimits();
+          case NamedMachines named -> named.historyLimits();
           default -> null;
         };
     this.requestBytesMax = config.requestBytesMax();
-    this.quotas = new QuotaLedger(machine instanceof NamedMachines all ? all.quotas() : null);
+    this.quotas = new QuotaLedger(machine instanceof NamedMachines named ? named.quotas() : null);
     load();
   }
 
@@ -188,26 +187,26 @@ public final class ReplicatedState {
   ///
   /// @param unusedSince a log position. Sessions that were last used before it are evicted
   public Operation.@Nullable TrimSessions trimDue(long unusedSince) {
-    boolean large = sessions.heldBytes() > SESSION_BYTES_MAX;
-    return large || sessions.oldestUse() < unusedSince
-        ? new Operation.TrimSessions(unusedSince, large ? SESSION_BYTES_MAX / 2 : SESSION_BYTES_MAX)
+    boolean overLimit = sessions.heldBytes() > SESSION_BYTES_MAX;
+    return overLimit || sessions.oldestUse() < unusedSince
+        ? new Operation.TrimSessions(unusedSince, overLimit ? SESSION_BYTES_MAX / 2 : SESSION_BYTES_MAX)
         : null;
   }
 
   /// Returns an operation that brings the history within this replica's [HistoryLimits], or null if
   /// none is needed. Only a leader calls this, and it then proposes the operation.
   ///
-  /// @param all the limits that the replicas have reported so far, including the smallest capacity
-  /// @param versionOfAll the newest version that all voters and learners support, or 0 if any of
+  /// @param abilities what the replicas have reported so far, including the smallest capacity
+  /// @param commonVersion the newest version that all voters and learners support, or 0 if any of
   ///   them has not reported yet
   /// @param idleNanos the time since the last entry was applied
-  public @Nullable Operation historyDue(Abilities all, int versionOfAll, long idleNanos) {
+  public @Nullable Operation historyDue(Abilities abilities, int commonVersion, long idleNanos) {
     HistoryLimits limits = historyLimits;
     if (limits == null || !hasJournal()) {
       return null;
     }
-    KvRetention wanted = new KvRetention(limits.nanos(), limits.bytes(), all.heldBytesMax());
-    KvRetention due = journal.due(wanted, versionOfAll > 0, idleNanos);
+    KvRetention wanted = new KvRetention(limits.nanos(), limits.bytes(), abilities.heldBytesMax());
+    KvRetention due = journal.due(wanted, commonVersion > 0, idleNanos);
     return due == null ? null : Operation.Execute.once(due.encode());
   }
 
@@ -234,12 +233,12 @@ public final class ReplicatedState {
     return applied instanceof Applied.Rejected rejected
             && rejected.reason() == Applied.Rejection.OVER_QUOTA
         ? new ClientReply.Rejected(
-            ErrorCode.STORE_FULL, Invariant.present(lastQuotaError, "a refusal has a reason"))
+            ErrorCode.STORE_FULL, Invariant.present(lastQuotaError, "the quota error message is missing"))
         : new ClientReply.Written(applied);
   }
 
   private Applied apply(long position, byte[] entry, boolean enforceQuotas) throws UnknownCommand {
-    Invariant.check(position > store.position(), "an entry is applied once, in order");
+    Invariant.check(position > store.position(), "entries must be applied once, in order");
     ReplicatedEntry decoded = ReplicatedEntry.decode(entry);
     long now = Math.max(decoded.nowNanos(), store.nowNanos());
     return switch (decoded.operation()) {
@@ -295,9 +294,9 @@ public final class ReplicatedState {
   }
 
   /// Returns whether etcd's API reports a hash of the cluster's label as the cluster id, instead of
-  /// a stored id. Release 0.3 used the hash, so a store keeps using it if it has ever run that
-  /// release's command version ([EtcdCommands#VERSION]). A store created by a later release skips
-  /// that version.
+  /// a stored id. Release 0.3 used the hash, and a cluster's id must not change in an upgrade. The
+  /// result is therefore true for any store that has run that release's command version
+  /// ([EtcdCommands#VERSION]). Stores created by later releases skip that version.
   static boolean hasLabelId(StateView state) {
     return version(state) == EtcdCommands.VERSION || system(state, LABEL_ID) != null;
   }
@@ -335,16 +334,16 @@ public final class ReplicatedState {
   /// string if the operation may be proposed.
   ///
   /// @param bytesInFlight the size of the entries that are proposed but not yet applied
-  /// @param all the versions, features and capacity that all replicas support
-  public String refusal(Operation operation, long bytesInFlight, Abilities all) {
-    return codedRefusal(operation, bytesInFlight, all).sentence();
+  /// @param abilities the versions, features and capacity that all replicas support
+  public String refusal(Operation operation, long bytesInFlight, Abilities abilities) {
+    return codedRefusal(operation, bytesInFlight, abilities).sentence();
   }
 
   /// Like [#refusal(Operation, long, Abilities)], but also returns the error code.
-  public Refusal codedRefusal(Operation operation, long bytesInFlight, Abilities all) {
+  public Refusal codedRefusal(Operation operation, long bytesInFlight, Abilities abilities) {
     return switch (operation) {
       case Operation.Execute execute -> {
-        Refusal refusal = refusal(execute, reader(bytesInFlight, all));
+        Refusal refusal = refusal(execute, reader(bytesInFlight, abilities));
         yield refusal.isEmpty() || isRepeated(execute) ? Refusal.NONE : refusal;
       }
       case Operation.OpenSession _, Operation.CloseSession _ -> Refusal.NONE;
@@ -414,7 +413,7 @@ public final class ReplicatedState {
   /// known in advance.
   public boolean isForUserMachine(byte[] command) {
     return machine instanceof UserMachine
-        || (machine instanceof NamedMachines all && all.isForUserMachine(command));
+        || (machine instanceof NamedMachines named && named.isForUserMachine(command));
   }
 
   private boolean hasKeyValues() {
@@ -430,20 +429,22 @@ public final class ReplicatedState {
           + (EtcdMessages.isMarked(command) ? 1 : 0);
     }
     return command.length > requestBytesMax
-            && (LargePut.isIn(command) || (version >= KvSwap.VERSION && KvSwap.isIn(command)))
+            && (LargePut.matches(command) || (version >= KvSwap.VERSION && KvSwap.isIn(command)))
         ? LargePut.COMMAND_BYTES_MAX
         : requestBytesMax;
   }
 
-  /// Returns an equivalent of a [KvSwap] that the log's version can execute in one step, or null if
-  /// the operation needs no translation. It is equivalent only if it is the next entry applied.
+  /// Rewrites a compare-and-set ([KvSwap]) as a plain transaction if the log's command version does
+  /// not support swaps yet. The translation depends on the current state, so it is equivalent only
+  /// if it is the next entry applied.
   ///
-  /// Nothing is translated while a voter is known to run an older release. That voter would not
-  /// translate as the leader, so callers could not rely on it.
+  /// Nothing is translated while a voter is known to run an older release. If that voter became the
+  /// leader, translation would stop, so clients could not rely on it anyway.
   ///
-  /// @param all what the voters support; its version is 0 until all of them have reported
-  public @Nullable Operation translateSwap(Operation operation, Abilities all) {
-    boolean hasOldVoter = all.version() > 0 && all.version() < KvSwap.VERSION;
+  /// @param abilities what the voters support; its version is 0 until all of them have reported
+  /// @return the translated operation, or null if the operation is not translated
+  public @Nullable Operation translateSwap(Operation operation, Abilities abilities) {
+    boolean hasOldVoter = abilities.version() > 0 && abilities.version() < KvSwap.VERSION;
     if (version >= KvSwap.VERSION
         || hasOldVoter
         || !hasKeyValues()
@@ -481,9 +482,9 @@ public final class ReplicatedState {
     return reader(0, StateHistory.UNLIMITED);
   }
 
-  private StateHistory reader(long bytesInFlight, Abilities all) {
+  private StateHistory reader(long bytesInFlight, Abilities abilities) {
     return new StateHistory(
-        store::latest, KeySpace.MACHINE, bytesInFlight - sessions.heldBytes(), all);
+        store::latest, KeySpace.MACHINE, bytesInFlight - sessions.heldBytes(), abilities);
   }
 
   /// Returns a view of the whole state, valid until the next entry.
@@ -555,7 +556,7 @@ public final class ReplicatedState {
     if (inSession) {
       sessions.complete(position, execute, result, changes);
     }
-    if (retention.counts(execute.command().length)) {
+    if (retention.exceedsAllowance(execute.command().length)) {
       changes.add(retention.count(position, execute.command().length));
     }
     KvRetention limits = writer.retention();
@@ -618,18 +619,19 @@ public final class ReplicatedState {
   private void write(
       long position, long now, long horizon, List<Change> changes, boolean hasJournal) {
     long versionHorizon = Math.max(horizon, retention.horizon(position));
+    // From this version on, the store also keeps a summary of the compacted history.
     boolean summarized = hasKeyValues() && version >= JournalRetention.SUMMARY_VERSION;
     if (!hasJournal && !summarized) {
       StateStore.Applied _ = store.apply(new StateBatch(position, now, versionHorizon, changes));
       return;
     }
-    List<Change> all = changes;
+    List<Change> batchChanges = changes;
     Change journalUpdate = journal.advance(position, now);
     if (journalUpdate != null) {
-      all = new ArrayList<>(changes);
-      all.add(journalUpdate);
+      batchChanges = new ArrayList<>(changes);
+      batchChanges.add(journalUpdate);
     }
-    StateBatch batch = new StateBatch(position, now, versionHorizon, all);
+    StateBatch batch = new StateBatch(position, now, versionHorizon, batchChanges);
     byte[] hidden = summarized ? JournalRetention.hiddenPrefix() : new byte[0];
     StateStore.Applied _ = store.apply(batch, journal.rule(position, horizon), hidden, horizon);
   }

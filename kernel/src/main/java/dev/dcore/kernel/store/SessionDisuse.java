@@ -17,7 +17,7 @@ public final class SessionDisuse {
   /// session, and is unaffected unless it had a command in progress.
   static final long DISUSE_NANOS = Duration.ofHours(1).toNanos();
 
-  private static final long STEP_NANOS = DISUSE_NANOS / 8;
+  private static final long SAMPLE_INTERVAL_NANOS = DISUSE_NANOS / 8;
 
   /// A sample of the state's position at a logical time.
   private record Sample(long nanos, long position) {}
@@ -29,21 +29,20 @@ public final class SessionDisuse {
     samples.clear();
   }
 
-  /// Returns the cutoff position for idle sessions: those last used before it have been idle for at
-  /// least an hour. Each call also takes a sample if one is due, and drops samples that are at
-  /// least an hour old.
+  /// Returns a log position such that sessions last used before it have been idle for at least an
+  /// hour. Returns 0 if that cutoff has not advanced since the previous call. Also takes a new
+  /// sample if one is due.
   ///
   /// @param position the state's current log position
   /// @param nanos the state's current logical time
-  /// @return the position of the newest sample that this call dropped, or 0 if it dropped none
   public long unusedSince(long position, long nanos) {
-    if (samples.isEmpty() || nanos - samples.getLast().nanos() >= STEP_NANOS) {
+    if (samples.isEmpty() || nanos - samples.getLast().nanos() >= SAMPLE_INTERVAL_NANOS) {
       samples.add(new Sample(nanos, position));
     }
-    long since = 0;
+    long cutoff = 0;
     while (nanos - samples.getFirst().nanos() >= DISUSE_NANOS) {
-      since = samples.removeFirst().position();
+      cutoff = samples.removeFirst().position();
     }
-    return since;
+    return cutoff;
   }
 }

@@ -17,6 +17,6 @@ public record SessionLimits(int sessionsMax, int windowMax) {
   public static final SessionLimits DEFAULT = new SessionLimits(4_096, 4_096);
 
   public SessionLimits {
-    Invariant.check(sessionsMax > 0 && windowMax > 0, "the session limits are positive");
+    Invariant.check(sessionsMax > 0 && windowMax > 0, "the session limits must be positive");
   }
 }

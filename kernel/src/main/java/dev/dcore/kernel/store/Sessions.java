@@ -19,30 +19,29 @@ import java.util.Map;
 /// Client sessions, which make a command take effect once even if the log contains it several times
 /// (Ongaro's dissertation, section 6.3). A session keeps each result until the client acknowledges
 /// it, like the completion records of RIFL (Lee et al., SOSP 2015). The records are part of the
-/// replicated state:
+/// replicated state (sizes in bytes):
 ///
 /// ```text
 /// key                                value
 /// s opened:8 nonce:8                 empty; written when the session is opened
-/// s opened:8 nonce:8 sequence:8      first incomplete:8, the result
+/// s opened:8 nonce:8 sequence:8      firstIncomplete:8, the result
 /// ```
 ///
-/// `opened` and `nonce` form the [SessionId]. *First incomplete* is the lowest sequence number that
-/// the client has not acknowledged. A session accepts only a limited *window* of sequence numbers
-/// from there on.
+/// `opened` and `nonce` form the [SessionId]. `firstIncomplete` is the lowest sequence number that
+/// the client has not acknowledged. A session accepts only a limited *window* of sequence numbers,
+/// starting at that number. Storing it with each result means that a command writes only one key.
 ///
-/// If the highest bit of the first incomplete field is set, the record holds no result. Either the
-/// result was evicted, and nothing follows the field, or the command exceeded a quota, and the
-/// reason for the refusal follows.
+/// If the highest bit of `firstIncomplete` is set, the record holds no result. The rest of the
+/// value is then empty if the result was evicted, or an error message if the command exceeded a
+/// quota.
 ///
-/// Everything in memory here can be rebuilt from these records, so a replica that was restored from
-/// a snapshot evicts the same sessions as the others. A session's last use is the log position of
-/// its newest record. Its first incomplete sequence is the largest such value in any of its
-/// records. That value is stored with each result so that a command needs to write only one key.
+/// All in-memory state can be rebuilt from these records, so a replica that was restored from a
+/// snapshot evicts the same sessions as the others. A session's last use is the log position of its
+/// newest record, and its `firstIncomplete` is the maximum over its records.
 final class Sessions {
   private static final int ID_BYTES = 17;
   private static final int PAGE = 1_024;
-  private static final long EVICTED = Long.MIN_VALUE;
+  private static final long NO_RESULT_FLAG = Long.MIN_VALUE;
 
   /// The size of a session's record, as [StateReader#heldBytes] counts it. `RESULT_BYTES` is the
   /// fixed overhead of a record that holds a result.
@@ -164,7 +163,7 @@ final class Sessions {
     session.lastUsed = Math.max(session.lastUsed, record.position());
     if (record.key().length > ID_BYTES) {
       long sequence = Bytes.getLong(record.key(), ID_BYTES);
-      long first = Bytes.getLong(record.value(), 0) & ~EVICTED;
+      long first = Bytes.getLong(record.value(), 0) & ~NO_RESULT_FLAG;
       session.firstIncomplete = Math.max(session.firstIncomplete, first);
       long _ = session.put(slot(sequence), heldBytes(record.value()));
     }
@@ -191,13 +190,13 @@ final class Sessions {
     }
     boolean inWindow = sequence - session.firstIncomplete < limits.windowMax();
     if (inWindow && session.has(slot(sequence))) {
-      Entry known =
+      Entry stored =
           Invariant.present(
-              state.get(key(session.id, sequence)), "a result that is kept is in the state");
-      byte[] value = known.value();
+              state.get(key(session.id, sequence)), "a retained result is missing from the state");
+      byte[] value = stored.value();
       byte[] result = Arrays.copyOfRange(value, Long.BYTES, value.length);
       if (Bytes.getLong(value, 0) >= 0) {
-        return new Verdict.Completed(known.position(), result);
+        return new Verdict.Completed(stored.position(), result);
       }
       return result.length == 0
           ? new Verdict.Refused(Applied.Rejection.RESULT_FORGOTTEN)
@@ -219,13 +218,13 @@ final class Sessions {
   /// Records that a new command was refused for exceeding a quota, so that a duplicate of it is not
   /// executed later.
   void refuse(long position, Operation.Execute command, String reason, List<Change> changes) {
-    complete(position, command, EVICTED, Bytes.utf8(reason), changes);
+    complete(position, command, NO_RESULT_FLAG, Bytes.utf8(reason), changes);
   }
 
   private void complete(
       long position, Operation.Execute command, long flag, byte[] result, List<Change> changes) {
     SessionId id = command.session();
-    Session session = Invariant.present(byUse.get(id), "the command's session exists");
+    Session session = Invariant.present(byUse.get(id), "the command's session must exist");
     byUse.putLast(id, session);
     session.lastUsed = position;
     dropBefore(session, Math.max(session.firstIncomplete, command.firstIncomplete()), changes);
@@ -267,10 +266,10 @@ final class Sessions {
     Session closed = byUse.remove(id);
     if (closed != null) {
       heldBytes -= closed.heldBytes;
-      KeyRange all = KeyRange.ofPrefix(key(id));
+      KeyRange sessionRange = KeyRange.ofPrefix(key(id));
       // This limit covers all of the session's records: at most one window of results, plus the
       // record of the session itself.
-      for (Entry record : state.list(all, limits.windowMax() + 1, OrderedView.Order.ASCENDING)) {
+      for (Entry record : state.list(sessionRange, limits.windowMax() + 1, OrderedView.Order.ASCENDING)) {
         changes.add(new Change.Erase(record.key()));
       }
     }
@@ -308,10 +307,10 @@ final class Sessions {
   /// rewrites its record, so the session counts as used at this position.
   private void evictLargeResults(
       long position, Session session, long bytesMax, StateView state, List<Change> changes) {
-    KeyRange all = KeyRange.ofPrefix(key(session.id));
+    KeyRange sessionRange = KeyRange.ofPrefix(key(session.id));
     byte[] value = new byte[Long.BYTES];
-    Bytes.putLong(value, 0, session.firstIncomplete | EVICTED);
-    for (Entry record : state.list(all, limits.windowMax() + 1, OrderedView.Order.ASCENDING)) {
+    Bytes.putLong(value, 0, session.firstIncomplete | NO_RESULT_FLAG);
+    for (Entry record : state.list(sessionRange, limits.windowMax() + 1, OrderedView.Order.ASCENDING)) {
       if (heldBytes > bytesMax && record.value().length > LARGE_RESULT_BYTES) {
         int slot = slot(Bytes.getLong(record.key(), ID_BYTES));
         heldBytes += session.put(slot, heldBytes(value));

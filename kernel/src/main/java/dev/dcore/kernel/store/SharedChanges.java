@@ -14,8 +14,8 @@ final class SharedChanges {
   final long revision;
   final List<KvChange> changes = new ArrayList<>();
 
-  /// The number of watchers that still have these changes in their backlog. As long as there is
-  /// any, the changes count towards the limit on the total size of all backlogs, but only once.
+  /// The reference count: the number of watchers that still have these changes in their backlog.
+  /// While it is positive, the changes count once towards the total size of all backlogs.
   int holders;
 
   private long bytes;

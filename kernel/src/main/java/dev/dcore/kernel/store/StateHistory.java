@@ -34,12 +34,16 @@ public final class StateHistory implements StateReader {
   private final long heldBytesOffset;
   private final Abilities abilities;
 
+  /// Creates a view of the state machine's keys in a fixed snapshot.
+  ///
   /// @hidden
   @Internal
   public StateHistory(StateView view) {
     this(() -> view, KeySpace.MACHINE, 0, UNLIMITED);
   }
 
+  /// Creates a view of the current state.
+  ///
   /// @param latest a supplier of the current state
   /// @param space the key space that belongs to the state machine
   /// @param heldBytesOffset a correction to [#heldBytes]: the size of the log entries in flight,
@@ -55,8 +59,8 @@ public final class StateHistory implements StateReader {
     this.abilities = abilities;
   }
 
-  /// Returns a view that contains only the keys in `part`. Each named state machine that shares the
-  /// store with the main one gets such a view.
+  /// Returns a view that contains only the keys in `part`. When several state machines share a
+  /// store, this isolates their keys from each other.
   StateHistory of(KeySpace part) {
     return new StateHistory(
         latest, new KeySpace(space.in(part.prefix())), heldBytesOffset, abilities);
@@ -247,7 +251,7 @@ public final class StateHistory implements StateReader {
 
   /// @deprecated Use [#changes(KeyRange, long, int, long)], which also bounds the result's size.
   @Deprecated(since = "0.2")
-  @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.
+  @SuppressWarnings("InlineMeSuggester") // Using @InlineMe would add a dependency.
   public @Nullable List<Entry> changes(KeyRange range, long after, int scanMax) {
     return changes(range, after, scanMax, Long.MAX_VALUE);
   }

@@ -69,16 +69,16 @@ public interface StateMachine {
     return 1;
   }
 
-  /// Returns the lowest [#version] that the Raft group must run to serve this code's callers. This
-  /// value determines whether an upgrade waits for learners (non-voting replicas). A learner halts
-  /// if the group moves to a version that the learner does not support.
+  /// Returns the lowest [#version] that the Raft group must use for the application to work. The
+  /// value decides whether an upgrade waits for learners (non-voting replicas), which halt on a
+  /// version that they do not support:
   ///
-  /// While the group is below the required version, it upgrades as soon as all voters support the
-  /// new version. Once it has reached the required version, further upgrades also wait for the
-  /// learners.
+  /// - If the group is below the required version, it upgrades as soon as all voters support the
+  ///   new version, even if that halts a learner.
+  /// - Otherwise, it waits until all learners support the new version too.
   ///
-  /// This applies only to a group's main state machine. A named state machine that is added to the
-  /// key-value store waits only for the voters.
+  /// The value is ignored for a named state machine that runs alongside the key-value store.
+  /// Upgrades of such a state machine never wait for learners.
   default int versionRequired() {
     return version();
   }

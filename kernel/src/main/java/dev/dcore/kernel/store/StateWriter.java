@@ -179,14 +179,13 @@ public final class StateWriter implements StateReader {
 
   /// Allows the store to discard versions that were replaced up to this position.
   public void forget(long upTo) {
-    Invariant.check(upTo >= 0 && upTo <= position, "upTo is between 0 and the command's position");
+    Invariant.check(upTo >= 0 && upTo <= position, "upTo must be between 0 and the command's position");
     horizon = Math.max(horizon, upTo);
   }
 
-  /// Enables the *journal* from this command on. The journal is the long-term history of the users'
-  /// keys in the key-value store. [#discard] does not undo this call. The call has no effect if the
-  /// journal already exists, or if this writer belongs to a named state machine (one that runs
-  /// alongside the key-value store).
+  /// Makes the key-value store record its *journal*, the long-term history of user keys, from this
+  /// command on. [#discard] does not undo this call. It has no effect if the journal is already
+  /// enabled, or on a nested writer returned by [#of].
   void journal() {
     journals = true;
   }
@@ -257,9 +256,9 @@ public final class StateWriter implements StateReader {
     Entry old = head(key, 0);
     long created = old == null ? position : old.createdPosition();
     int version = Entry.nextVersion(old == null ? 0 : old.version());
-    Entry fresh = new Entry(key, value, position, created, version, StateStore.NEVER);
-    written.put(key, fresh);
-    return fresh;
+    Entry updated = new Entry(key, value, position, created, version, StateStore.NEVER);
+    written.put(key, updated);
+    return updated;
   }
 
   private boolean remove(byte[] key, Change change) {

@@ -37,7 +37,7 @@ public record StoreLimits(
   public StoreLimits {
     Invariant.check(
         keyBytesMax > 0 && valueBytesMax >= 0 && requestBytesMax > 0 && operationsMax > 0,
-        "the limits are positive");
+        "the limits must be positive");
   }
 
   /// Returns the default limits for a replica with this maximum heap size.

@@ -8,6 +8,8 @@ import dev.dcore.kernel.annotations.Api;
 public final class UnknownCommand extends Exception {
   private static final long serialVersionUID = 1L;
 
+  /// Creates the exception.
+  ///
   /// @param reason one sentence that says why the command cannot be applied
   public UnknownCommand(String reason) {
     super(reason);

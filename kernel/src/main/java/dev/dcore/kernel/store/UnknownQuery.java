@@ -12,6 +12,8 @@ public final class UnknownQuery extends Exception implements Coded {
 
   private final ErrorCode code;
 
+  /// Creates the exception with the code `INVALID_ARGUMENT`.
+  ///
   /// @param reason one sentence that says why the query cannot be answered
   public UnknownQuery(String reason) {
     this(ErrorCode.INVALID_ARGUMENT, reason);

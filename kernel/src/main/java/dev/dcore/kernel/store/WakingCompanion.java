@@ -15,9 +15,10 @@ import java.util.function.LongSupplier;
 /// consumers that are waiting at this replica when there may be work for them, so that they need
 /// not poll.
 ///
-/// A watch request consists of the name of a queue or topic. Each notification is an eight-byte
-/// time on the logical clock, which is driven by the timestamps of log entries. It says when the
-/// first of the newly written items becomes available, and is 0 if an item is available now.
+/// A watch request consists of the name of a queue or topic. A notification is an eight-byte
+/// timestamp: the time at which the earliest new item becomes available, or 0 if one is available
+/// now. Timestamps use the logical clock, which log entries advance.
+///
 /// Installing a snapshot notifies every watch, because the snapshot may contain new items.
 @Internal
 public abstract class WakingCompanion implements Companion {
@@ -26,15 +27,15 @@ public abstract class WakingCompanion implements Companion {
   /// many consumers are waiting on it.
   private static final int WATCHES_MAX = 1_000;
 
-  private static final class Watched {
+  private static final class Watch {
     private final byte[] prefix;
     private long dueNanos = NEVER;
 
-    Watched(byte[] prefix) {
+    Watch(byte[] prefix) {
       this.prefix = prefix;
     }
 
-    boolean has(Entry entry) {
+    boolean matches(Entry entry) {
       byte[] key = entry.key();
       return !entry.tombstone()
           && key.length >= prefix.length
@@ -42,7 +43,7 @@ public abstract class WakingCompanion implements Companion {
     }
   }
 
-  private final Map<Long, Watched> watches = new LinkedHashMap<>();
+  private final Map<Long, Watch> watches = new LinkedHashMap<>();
 
   /// Supplies the logical time. It is set when a watch begins or a snapshot is installed.
   private LongSupplier clock = () -> 0;
@@ -58,8 +59,8 @@ public abstract class WakingCompanion implements Companion {
   public void applied(long nowNanos, Applied applied) {
     if (!watches.isEmpty() && applied instanceof Applied.Executed executed) {
       for (Entry entry : executed.written()) {
-        for (Watched each : watches.values()) {
-          if (each.has(entry)) {
+        for (Watch each : watches.values()) {
+          if (each.matches(entry)) {
             // Report 0 for an item that is already due. Consumers can only estimate the logical
             // clock. If they were given the exact due time and their estimate lagged, they would
             // wait needlessly.
@@ -86,12 +87,12 @@ public abstract class WakingCompanion implements Companion {
   @Override
   public String watch(long watch, byte[] question, StateHistory state) {
     if (watches.size() >= WATCHES_MAX) {
-      return "callers at this node wait for "
+      return "this node is already watching "
           + WATCHES_MAX
-          + " queues or topics, which is its limit";
+          + " queues or topics, which is the limit";
     }
     clock = state.clock();
-    watches.put(watch, new Watched(watched(new String(question, StandardCharsets.UTF_8))));
+    watches.put(watch, new Watch(watched(new String(question, StandardCharsets.UTF_8))));
     return ""; // An empty reason accepts the watch.
   }
 
@@ -114,7 +115,7 @@ public abstract class WakingCompanion implements Companion {
 
   @Override
   public List<byte[]> take(long watch) {
-    Watched watched = watches.get(watch);
+    Watch watched = watches.get(watch);
     if (watched == null || watched.dueNanos == NEVER) {
       return List.of();
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchFeeds {
   /// A poll stops collecting changes once it has this many bytes, so that it lasts only a few
   /// milliseconds. The next poll serves the remaining watchers.
-  private static final long TAKEN_BYTES_MAX = 4 * HistoryPages.BYTES_MAX;
+  private static final long POLL_BYTES_MAX = 4 * HistoryPages.BYTES_MAX;
 
   private final Watches watches;
   private final Map<Long, Feed> feeds = new LinkedHashMap<>();
@@ -41,7 +41,7 @@ final class WatchFeeds {
     final Map<Long, Watcher> watchers = new LinkedHashMap<>();
 
     /// The responses to the client's requests to add watchers. The next poll delivers them first.
-    final List<Notice> answers = new ArrayList<>();
+    final List<Notice> joinReplies = new ArrayList<>();
 
     final Watches.Owner owner;
 
@@ -56,7 +56,7 @@ final class WatchFeeds {
 
     /// Set only if the feed serves etcd's API. Such a feed reads its current revision from this
     /// state.
-    @Nullable StateHistory etcd;
+    @Nullable StateHistory etcdState;
 
     Feed(long id) {
       owner = new Watches.Owner(id, new LinkedHashSet<>());
@@ -72,7 +72,7 @@ final class WatchFeeds {
   }
 
   private long revision(Feed feed) {
-    return feed.etcd == null ? watches.revision() : feed.etcd.latest().lastChange();
+    return feed.etcdState == null ? watches.revision() : feed.etcdState.latest().lastChange();
   }
 
   boolean has(long id) {
@@ -93,7 +93,7 @@ final class WatchFeeds {
   void adjust(FeedMessages.AdjustEtcd etcd, StateHistory state) {
     Feed feed = feeds.get(etcd.adjust().feed());
     if (feed != null) {
-      feed.etcd = state;
+      feed.etcdState = state;
       Set<Long> ignoringPuts = new LinkedHashSet<>(etcd.ignoringPuts());
       adjust(
           etcd.adjust(), id -> ignoringPuts.contains(id) ? Kind.ETCD_DELETIONS : Kind.ETCD, state);
@@ -109,7 +109,7 @@ final class WatchFeeds {
       return;
     }
     for (Join join : adjust.joins()) {
-      feed.answers.add(join(feed, join, kinds.apply(join.watcher()), state));
+      feed.joinReplies.add(join(feed, join, kinds.apply(join.watcher()), state));
     }
     for (long id : adjust.leaves()) {
       Watcher removed = feed.watchers.remove(id);
@@ -146,7 +146,7 @@ final class WatchFeeds {
 
   /// Schedules a progress report for each feed that has reached the revision it was waiting for.
   /// Call it whenever the revision of `watches` changes.
-  void advanced() {
+  void onRevisionAdvanced() {
     if (awaiting.isEmpty()) {
       return;
     }
@@ -173,10 +173,10 @@ final class WatchFeeds {
   }
 
   List<byte[]> take(long id) {
-    Feed feed = Invariant.present(feeds.get(id), "the feed exists");
+    Feed feed = Invariant.present(feeds.get(id), "the feed must exist");
     List<byte[]> notices = new ArrayList<>();
-    feed.answers.forEach(each -> notices.add(FeedMessages.NOTICES.encode(each)));
-    feed.answers.clear();
+    feed.joinReplies.forEach(each -> notices.add(FeedMessages.NOTICES.encode(each)));
+    feed.joinReplies.clear();
     feed.reportDue = false;
     if (!feed.owner.ready().isEmpty()) {
       takeChanges(feed, notices);
@@ -190,27 +190,28 @@ final class WatchFeeds {
 
   private void takeChanges(Feed feed, List<byte[]> notices) {
     HistoryPages pages = watches.pages();
+    // Group the watchers by the changes that they receive, so that each list is sent only once.
     Map<List<SharedChanges>, List<Long>> receivers = new LinkedHashMap<>(2);
     long bytes = 0;
     for (Watcher watcher : List.copyOf(feed.owner.ready())) {
-      if (bytes > TAKEN_BYTES_MAX) {
+      if (bytes > POLL_BYTES_MAX) {
         break;
       }
       long from = watcher.from();
-      Watcher.Taken taken = watches.take(watcher, HistoryPages.CHANGES_MAX, pages);
-      if (taken.resync() != 0) {
+      Watcher.Batch batch = watches.take(watcher, HistoryPages.CHANGES_MAX, pages);
+      if (batch.resync() != 0) {
         long horizon = Math.min(pages.horizon(from), revision(feed));
-        Notice missed = new FeedMessages.Missed(watcher.id, taken.resync(), horizon);
+        Notice missed = new FeedMessages.Missed(watcher.id, batch.resync(), horizon);
         notices.add(FeedMessages.NOTICES.encode(missed));
       }
-      if (!taken.revisions().isEmpty()) {
-        List<Long> same = receivers.computeIfAbsent(taken.revisions(), _ -> new ArrayList<>());
-        if (same.isEmpty()) {
-          for (SharedChanges each : taken.revisions()) {
+      if (!batch.revisions().isEmpty()) {
+        List<Long> watcherIds = receivers.computeIfAbsent(batch.revisions(), _ -> new ArrayList<>());
+        if (watcherIds.isEmpty()) {
+          for (SharedChanges each : batch.revisions()) {
             bytes += each.heapBytes();
           }
         }
-        same.add(watcher.id);
+        watcherIds.add(watcher.id);
       }
     }
     receivers.forEach(

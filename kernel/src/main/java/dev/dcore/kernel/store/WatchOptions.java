@@ -33,10 +33,10 @@ public record WatchOptions(boolean previousValues, long progressNanos) {
     return new WatchOptions(true, progressNanos);
   }
 
-  /// Returns a copy of these options with which the watch reports its current revision at this
-  /// interval, even if no key changes.
+  /// Returns a copy that enables progress reports. The watch then reports its current revision
+  /// periodically, even if no key changes.
   ///
-  /// @param interval from 100 ms to one day, or zero for no reports
+  /// @param interval the time between reports, from 100 ms to one day, or zero for no reports
   public WatchOptions withProgressEvery(Duration interval) {
     return new WatchOptions(previousValues, interval.toNanos());
   }

@@ -20,30 +20,30 @@ final class WatchRequests {
   /// Passes the writes of a newly applied log entry to the watchers.
   void applied(long position, List<Entry> written) {
     watches.applied(position, written);
-    feeds.advanced();
+    feeds.onRevisionAdvanced();
   }
 
   /// Called after the state has been replaced, for example by a snapshot.
   void restored(StateHistory state) {
     watches.restored(state);
-    feeds.advanced();
+    feeds.onRevisionAdvanced();
   }
 
   /// Starts a watch or a feed from an encoded request. Returns `Refusal.NONE` on success.
-  Refusal watch(long watch, byte[] question, StateHistory state) throws UnknownQuery {
-    if (FeedMessages.request(question) instanceof FeedMessages.Open) {
+  Refusal watch(long watch, byte[] encoded, StateHistory state) throws UnknownQuery {
+    if (FeedMessages.request(encoded) instanceof FeedMessages.Open) {
       feeds.open(watch);
       return Refusal.NONE;
     }
-    KvWatch request = WatchMessages.WATCHES.decodeOrThrow(question, "a watch", UnknownQuery::new);
+    KvWatch request = WatchMessages.WATCHES.decodeOrThrow(encoded, "a watch", UnknownQuery::new);
     return watches.watch(watch, request.range(), request.from(), state)
         ? Refusal.NONE
         : watches.refusal();
   }
 
   /// Applies a request that modifies an existing feed. Returns false for any other request.
-  boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
-    FeedMessages.Request request = FeedMessages.request(question);
+  boolean amend(byte[] encoded, StateHistory state) throws UnknownQuery {
+    FeedMessages.Request request = FeedMessages.request(encoded);
     if (request instanceof FeedMessages.Adjust adjust) {
       feeds.adjust(adjust, _ -> Watcher.Kind.NATIVE, state);
       return true;
@@ -81,6 +81,6 @@ final class WatchRequests {
   List<byte[]> take(long watch) {
     return feeds.has(watch)
         ? feeds.take(watch)
-        : watches.taken(watch, HistoryPages.CHANGES_MAX).encodedNotices();
+        : watches.takeBatch(watch, HistoryPages.CHANGES_MAX).encodedNotices();
   }
 }

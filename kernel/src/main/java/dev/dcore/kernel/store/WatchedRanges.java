@@ -23,7 +23,7 @@ final class WatchedRanges {
           .thenComparing(each -> each.kind);
 
   /// Every group. Each is also in exactly one of `byKey`, `byPrefix` and `others`.
-  private final TreeMap<WatcherGroup, WatcherGroup> all = new TreeMap<>(BY_RANGE);
+  private final TreeMap<WatcherGroup, WatcherGroup> groups = new TreeMap<>(BY_RANGE);
 
   private final TreeMap<byte[], Set<WatcherGroup>> byKey = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -56,12 +56,12 @@ final class WatchedRanges {
     return enclosingRange != null && enclosingRange.contains(key);
   }
 
-  WatcherGroup of(Watcher watcher) {
-    return Invariant.present(all.get(new WatcherGroup(watcher)), "a watcher has a group");
+  WatcherGroup groupOf(Watcher watcher) {
+    return Invariant.present(groups.get(new WatcherGroup(watcher)), "the watcher has no group");
   }
 
   void add(Watcher watcher) {
-    WatcherGroup group = all.computeIfAbsent(new WatcherGroup(watcher), fresh -> fresh);
+    WatcherGroup group = groups.computeIfAbsent(new WatcherGroup(watcher), fresh -> fresh);
     group.watchers.add(watcher);
     bucket(group.range).add(group);
     enclosingRange = enclosingRange == null ? group.range : enclose(enclosingRange, group.range);
@@ -76,13 +76,13 @@ final class WatchedRanges {
   }
 
   void remove(Watcher watcher) {
-    WatcherGroup group = of(watcher);
+    WatcherGroup group = groupOf(watcher);
     group.watchers.remove(watcher);
     if (!group.watchers.isEmpty()) {
       return;
     }
-    all.remove(group);
-    enclosingRange = all.isEmpty() ? null : enclosingRange;
+    groups.remove(group);
+    enclosingRange = groups.isEmpty() ? null : enclosingRange;
     bucket(group.range).remove(group);
     byte[] from = group.range.from();
     byKey.computeIfPresent(from, (_, remaining) -> remaining.isEmpty() ? null : remaining);

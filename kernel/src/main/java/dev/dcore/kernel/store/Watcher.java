@@ -57,7 +57,7 @@ public final class Watcher {
   ///
   /// @param resync the revision of a [KvUpdate.Resync] to deliver before the changes, or 0 if there
   ///   is none
-  record Taken(long resync, List<SharedChanges> revisions) {
+  record Batch(long resync, List<SharedChanges> revisions) {
     /// Returns the batch as the notices that the public `take` methods return. A replica uses
     /// [#encodedNotices] instead.
     List<WatchNotice> notices() {
@@ -82,6 +82,8 @@ public final class Watcher {
     }
   }
 
+  /// Creates a watcher of the native API that does not report previous values.
+  ///
   /// @param from the first revision to report
   public Watcher(long id, KeyRange range, long from) {
     this(id, range, from, false, Kind.NATIVE);
@@ -187,7 +189,7 @@ public final class Watcher {
     return take(eventsMax, Long.MAX_VALUE).notices();
   }
 
-  Taken take(int eventsMax, long bytesMax) {
+  Batch take(int eventsMax, long bytesMax) {
     List<SharedChanges> taken = new ArrayList<>();
     long eventsLeft = eventsMax;
     long bytesLeft = bytesMax;
@@ -199,9 +201,9 @@ public final class Watcher {
       }
       taken.add(subtractFromTotals(backlog.remove()));
     }
-    Taken all = new Taken(resync, taken);
+    Batch batch = new Batch(resync, taken);
     resync = 0;
-    return all;
+    return batch;
   }
 
   List<SharedChanges> drop() {

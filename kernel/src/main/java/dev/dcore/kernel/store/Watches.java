@@ -70,6 +70,8 @@ public final class Watches {
   /// @param ready the set in which the watcher is queued while it has pending changes or is behind
   record Owner(long watch, Set<Watcher> ready) {}
 
+  /// Starts with no watchers.
+  ///
   /// @param revision the revision of the initial state
   public Watches(WatchLimits limits, long revision) {
     this.limits = limits;
@@ -82,7 +84,7 @@ public final class Watches {
   /// @param from the first revision to report, which may be in the future; 0 for the next one
   /// @return whether there was room for another watcher
   public boolean watch(long id, KeyRange range, long from, StateHistory state) {
-    Invariant.check(!byId.containsKey(id), "a watch id is unique");
+    Invariant.check(!byId.containsKey(id), "the watch id is already in use");
     Watcher watcher = new Watcher(id, KvLayout.data(range), from == 0 ? revision + 1 : from);
     if (!add(watcher, new Owner(id, ready), state)) {
       return false;
@@ -107,7 +109,7 @@ public final class Watches {
   ///
   /// @param written the records that the entry wrote (see [Applied.Executed]), or an empty list
   public void applied(long position, List<Entry> written) {
-    Invariant.check(position > revision, "watches see each position once, in order");
+    Invariant.check(position > revision, "positions must be applied once, in order");
     revision = position;
     if (!mayBeWatched(written)) {
       return;
@@ -156,14 +158,14 @@ public final class Watches {
   /// @return the notices to deliver. Even for a watcher that is behind, the list is empty if the
   ///   next page of the history has no changes in its range
   public List<WatchNotice> take(long id, int eventsMax) {
-    return taken(id, eventsMax).notices();
+    return takeBatch(id, eventsMax).notices();
   }
 
-  Watcher.Taken taken(long id, int eventsMax) {
-    Watcher watcher = Invariant.present(byId.get(id), "the watcher exists");
-    Watcher.Taken taken = take(watcher, eventsMax, pages());
+  Watcher.Batch takeBatch(long id, int eventsMax) {
+    Watcher watcher = Invariant.present(byId.get(id), "the watcher must exist");
+    Watcher.Batch batch = take(watcher, eventsMax, pages());
     dropLargestBacklogs();
-    return taken;
+    return batch;
   }
 
   boolean isReady(long id) {
@@ -172,9 +174,9 @@ public final class Watches {
 
   /// Returns the watches that may have become ready since the last call.
   List<Long> takeNewlyReady() {
-    List<Long> all = List.copyOf(newlyReady);
+    List<Long> ids = List.copyOf(newlyReady);
     newlyReady.clear();
-    return all;
+    return ids;
   }
 
   void markReady(long watch) {
@@ -201,9 +203,9 @@ public final class Watches {
             + " watchers, which is its limit; close one of them");
   }
 
-  /// @return whether there was room for another watcher
+  /// Registers a watcher. Returns false, and does nothing, if that would exceed a limit.
   boolean add(Watcher watcher, Owner owner, StateHistory state) {
-    Invariant.check(state.position() == revision, "watches have seen every applied position");
+    Invariant.check(state.position() == revision, "the watches missed an applied position");
     if (owners.size() >= limits.watchersMax()
         || rangeBytes + watcher.rangeBytes() > RANGE_BYTES_MAX) {
       return false;
@@ -235,16 +237,16 @@ public final class Watches {
 
   /// Takes a watcher's pending changes. A watcher that was served moves to the end of its ready
   /// set, so that all watchers get their turn.
-  Watcher.Taken take(Watcher watcher, int eventsMax, HistoryPages pages) {
+  Watcher.Batch take(Watcher watcher, int eventsMax, HistoryPages pages) {
     long from = watcher.from();
     catchUp(watcher, pages);
     if (watcher.waits() || watcher.from() != from) {
       owner(watcher).ready.remove(watcher);
     }
-    Watcher.Taken taken = watcher.take(eventsMax, HistoryPages.BYTES_MAX);
-    release(taken.revisions());
+    Watcher.Batch batch = watcher.take(eventsMax, HistoryPages.BYTES_MAX);
+    release(batch.revisions());
     updateReadiness(watcher);
-    return taken;
+    return batch;
   }
 
   /// Adds the current revision's changes to the backlogs of a group of watchers. A watcher whose
@@ -274,7 +276,7 @@ public final class Watches {
   private void catchUp(Watcher watcher, HistoryPages pages) {
     HistoryPages.Page page =
         watcher.isBehind() && !watcher.waits()
-            ? pages.after(ranges.of(watcher), watcher.from() - 1)
+            ? pages.after(ranges.groupOf(watcher), watcher.from() - 1)
             : null;
     if (page == null) {
       return;
@@ -325,13 +327,13 @@ public final class Watches {
   }
 
   private Owner owner(Watcher watcher) {
-    return Invariant.present(owners.get(watcher), "a watcher was added");
+    return Invariant.present(owners.get(watcher), "the watcher is not registered");
   }
 
   private StateHistory latest() {
     StateHistory latest =
-        Invariant.present(history, "the first watcher has set the history").latest();
-    Invariant.check(latest.position() == revision, "watches have seen every applied position");
+        Invariant.present(history, "no watcher has been added yet").latest();
+    Invariant.check(latest.position() == revision, "the watches missed an applied position");
     return latest;
   }
 }

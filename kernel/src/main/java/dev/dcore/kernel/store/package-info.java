@@ -1,7 +1,7 @@
-/// Replicated state machines, which give log entries their meaning.
+/// Replicated state machines, which execute the commands in the Raft log.
 ///
 /// Start with [StateMachine], which users implement, and [ReplicatedState], which applies log
-/// entries to it. The package has four jobs, and they share it because released types cannot move.
+/// entries to it. The four areas below share one package because released types cannot be moved.
 /// The key layout and the compaction of history are in `dev.dcore.kernel.store.mvcc`.
 ///
 /// ## Applying the log
@@ -15,7 +15,7 @@
 ///
 /// ## Clients
 ///
-/// The sections are those of Ongaro's dissertation, "Consensus: Bridging Theory and Practice".
+/// Section numbers refer to Ongaro's dissertation, "Consensus: Bridging Theory and Practice".
 ///
 /// | section | classes |
 /// |---|---|

@@ -45,8 +45,8 @@ final class OrphanedReaders {
   }
 
   static void forgetExpired(StateWriter state) {
-    KeyRange all = KeyRange.ofPrefix(new byte[] {ORPHAN});
-    for (Entry each : state.list(all, TopicState.REMOVED_MAX, Order.ASCENDING)) {
+    KeyRange range = KeyRange.ofPrefix(new byte[] {ORPHAN});
+    for (Entry each : state.list(range, TopicState.REMOVED_MAX, Order.ASCENDING)) {
       if (TopicState.read(TopicMessages.SUBSCRIBER, each.value()).untilNanos()
           <= state.nowNanos()) {
         boolean _ = state.erase(each.key());

@@ -11,25 +11,27 @@ public sealed interface TopicAnswer {
   /// @param first the number of the first message; the others follow consecutively
   record Published(long first) implements TopicAnswer {}
 
-  /// A subscriber's position in a topic. Only one *reader* at a time may consume messages for a
-  /// subscriber, and it holds a lease while it does.
+  /// A subscriber's position in a topic. Only one consumer at a time, the *reader*, may consume
+  /// messages for a subscriber, and it must hold a lease to do so.
   ///
-  /// @param reader the id that the reader must pass in its next command. It is 0 if another reader
-  ///   is active, or if this reader must start over
+  /// @param reader the id that the reader must pass in its next command. It is 0 if the caller does
+  ///   not hold the lease, because another reader has it or the caller must acquire it again
   /// @param next the number of the next message to read
   /// @param nowNanos the current logical time of the replicated log
   /// @param untilNanos when the lease expires, after which another reader may take over
   record Place(long reader, long next, long nowNanos, long untilNanos) implements TopicAnswer {}
 
+  /// The result of a command that returns no data, such as a trim or a deletion.
+  ///
   /// @param changed whether the command changed anything
   /// @param more whether it did only part of the work, and must be repeated
   record Changed(boolean changed, boolean more) implements TopicAnswer {}
 
   /// A page of a topic's messages.
   ///
-  /// Message numbers jump ahead when the store is restored from a backup. An empty batch marks such
-  /// a gap. To find how many messages the reader really missed, subtract the empty batch's `first`
-  /// from the following batch's `first`.
+  /// Message numbers jump ahead when the store is restored from a backup, so a gap in the numbers
+  /// does not always mean lost messages. An empty batch is inserted at such a gap. The number of
+  /// messages that the reader really missed is `nextBatch.first() - emptyBatch.first()`.
   ///
   /// @param born the unique id of the log entry that created the topic, or 0 if the topic does not
   ///   exist
@@ -58,9 +60,9 @@ public sealed interface TopicAnswer {
     }
   }
 
-  /// A topic in a listing. Real message numbers jump ahead after a restore, but the numbers in this
-  /// record are adjusted to close those gaps. Subtracting one of them from `topic.next()` therefore
-  /// gives a true count of messages.
+  /// A topic and its subscribers in a listing. The message numbers here are adjusted to hide the
+  /// gaps that restores leave. As a result, `topic.next() - topic.first()` is the number of
+  /// retained messages, and `topic.next() - subscriber.next()` is a subscriber's lag.
   record Listed(String name, TopicRecord topic, List<TopicSubscriber> subscribers) {
     public Listed {
       subscribers = List.copyOf(subscribers);

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 /// On the leader, this class also proposes trim commands that remove expired messages from idle
 /// topics. Trims are delayed a little, so that one log entry removes many messages.
 final class TopicCompanion extends WakingCompanion {
-  /// Trimming is delayed by up to `1/STEPS` of the retention time.
-  private static final int STEPS = 16;
+  /// A trim is delayed by up to the retention time divided by this.
+  private static final int TRIM_DELAY_DIVISOR = 16;
 
   /// The delay before a trim is proposed again, in case the last proposal was lost.
   private static final long RETRY_NANOS = 1_000_000_000;
@@ -32,7 +32,7 @@ final class TopicCompanion extends WakingCompanion {
   private boolean isLeader;
 
   /// How far the logical time in the replicated log is ahead of this node's clock.
-  private long aheadNanos;
+  private long clockOffsetNanos;
 
   @Override
   protected byte[] watched(String name) {
@@ -42,6 +42,7 @@ final class TopicCompanion extends WakingCompanion {
   /// Returns when a write should wake the readers: 0 for immediately, or `NEVER`.
   @Override
   protected long dueNanos(Entry written) {
+    // A reader id of 0 or less means that the subscriber has no active reader.
     boolean wakesReaders =
         TopicState.isTopic(written.key())
             || TopicState.read(TopicMessages.SUBSCRIBER, written.value()).reader() <= 0;
@@ -52,7 +53,7 @@ final class TopicCompanion extends WakingCompanion {
   public void lead(long nowNanos, StateHistory state) {
     follow();
     isLeader = true;
-    aheadNanos = state.nowNanos() - nowNanos;
+    clockOffsetNanos = state.nowNanos() - nowNanos;
     state.walk(
         KeyRange.ofPrefix(new byte[] {TopicState.TOPIC}),
         Order.ASCENDING,
@@ -80,25 +81,25 @@ final class TopicCompanion extends WakingCompanion {
 
   private void onWritten(long nowNanos, Entry entry) {
     if (TopicState.isTopic(entry.key())) {
-      set(
+      scheduleTrim(
           TopicState.topic(entry.key()),
           entry.tombstone()
               ? NEVER
-              : due(nowNanos, TopicState.read(TopicMessages.TOPIC, entry.value())));
+              : trimTime(nowNanos, TopicState.read(TopicMessages.TOPIC, entry.value())));
     }
   }
 
-  private long due(long nowNanos, TopicRecord topic) {
+  private long trimTime(long nowNanos, TopicRecord topic) {
     if (!topic.hasMessages()) {
       return NEVER;
     }
-    long trimAgeNanos = topic.keepNanos() + topic.keepNanos() / STEPS;
+    long trimAgeNanos = topic.keepNanos() + topic.keepNanos() / TRIM_DELAY_DIVISOR;
     return topic.bytes() > topic.keepBytes()
         ? nowNanos
-        : topic.oldestNanos() + trimAgeNanos - aheadNanos;
+        : topic.oldestNanos() + trimAgeNanos - clockOffsetNanos;
   }
 
-  private void set(String topic, long atNanos) {
+  private void scheduleTrim(String topic, long atNanos) {
     Long previousNanos = atNanos == NEVER ? trims.remove(topic) : trims.put(topic, atNanos);
     if (previousNanos == null || previousNanos != atNanos) {
       nextTrimNanos = trims.values().stream().mapToLong(each -> each).min().orElse(NEVER);
@@ -113,8 +114,8 @@ final class TopicCompanion extends WakingCompanion {
   /// Returns the logical time of the next trim if it lies in the future, and otherwise `NEVER`.
   @Override
   public long awaitedNanos(StateHistory state) {
-    boolean waits = nextTrimNanos != NEVER && nextTrimNanos + aheadNanos > state.nowNanos();
-    return waits ? nextTrimNanos + aheadNanos : NEVER;
+    boolean inFuture = nextTrimNanos != NEVER && nextTrimNanos + clockOffsetNanos > state.nowNanos();
+    return inFuture ? nextTrimNanos + clockOffsetNanos : NEVER;
   }
 
   /// Returns up to `max` trim commands that are due, and schedules a retry for each.
@@ -126,7 +127,7 @@ final class TopicCompanion extends WakingCompanion {
             .limit(Math.max(0, max))
             .map(Map.Entry::getKey)
             .toList();
-    due.forEach(topic -> set(topic, nowNanos + RETRY_NANOS));
+    due.forEach(topic -> scheduleTrim(topic, nowNanos + RETRY_NANOS));
     return due.stream()
         .map(topic -> TopicMessages.COMMANDS.encode(new TopicCommand.Trim(topic)))
         .toList();

@@ -18,8 +18,8 @@ record TopicGaps(List<Entry> entries) {
   private static final byte GAP = 'g';
 
   static TopicGaps of(StateReader state, String topic) {
-    KeyRange all = KeyRange.ofPrefix(NamedRules.keys(GAP, topic));
-    return new TopicGaps(state.list(all, Integer.MAX_VALUE, Order.ASCENDING));
+    KeyRange range = KeyRange.ofPrefix(NamedRules.keys(GAP, topic));
+    return new TopicGaps(state.list(range, Integer.MAX_VALUE, Order.ASCENDING));
   }
 
   /// Records a gap.
@@ -35,8 +35,9 @@ record TopicGaps(List<Entry> entries) {
     entries.forEach(each -> state.erase(each.key()));
   }
 
-  /// Returns `number` plus the size of the gaps between it and `later`. Subtracting the result from
-  /// `later` gives the count of messages in between.
+  /// Shifts `number` forward by the size of the gaps between it and `later`, so that `later -
+  /// result` is the number of messages between the two. For example, if the numbers 10 to 99 were
+  /// skipped, `relativeTo(105, 5)` returns 95.
   long relativeTo(long later, long number) {
     long skipped = 0;
     for (Entry gap : entries) {

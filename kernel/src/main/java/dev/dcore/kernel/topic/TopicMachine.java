@@ -24,9 +24,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine of durable topics. Messages are numbered consecutively and retained for a
-/// limited time. A *subscriber* ([TopicSubscriber]) is a named position in a topic: the number of
-/// the next message to read. Its *reader* is the one consumer that holds a lease on it. The reader
-/// is *dismissed*, and needs a new lease, if the subscriber is moved or deleted, or if the store is
+/// limited time.
+///
+/// A *subscriber* ([TopicSubscriber]) is a named position in a topic: the number of the next
+/// message to read. One consumer at a time, the *reader*, holds a lease on a subscriber. The reader
+/// is *dismissed* (its lease is revoked) if the subscriber is moved or deleted, or if the store is
 /// restored from a backup.
 ///
 /// This class applies [TopicCommand]s, answers [TopicQuestion]s, and returns [TopicAnswer]s.
@@ -60,8 +62,8 @@ public final class TopicMachine implements StateMachine, Metered {
   /// The error message for a command that requires an [#upgrade] first. The error code is
   /// [ErrorCode#UNSUPPORTED].
   static final String NEEDS_UPGRADE =
-      "after a restore, or to dismiss a reader, topics need a command of a newer release: use such"
-          + " an agent";
+      "topics must be upgraded after a restore or to revoke a reader's lease; retry through"
+          + " an agent of a newer release";
 
   /// The encoded upgrade command: a single type code that [TopicMessages#COMMANDS] does not use.
   private static final byte[] UPGRADE = {7};
@@ -132,10 +134,10 @@ public final class TopicMachine implements StateMachine, Metered {
 
   @Override
   public byte[] query(byte[] query, StateHistory state) throws UnknownQuery {
-    TopicQuestion asked =
-        TopicMessages.QUESTIONS.decodeOrThrow(query, "a question about topics", UnknownQuery::new);
+    TopicQuestion question =
+        TopicMessages.QUESTIONS.decodeOrThrow(query, "a topic query", UnknownQuery::new);
     return TopicMessages.ANSWERS.encode(
-        switch (asked) {
+        switch (question) {
           case TopicQuestion.Messages(String topic, long from) -> messages(topic, from, state);
           case TopicQuestion.Find(String topic, long atMillis) -> find(topic, atMillis, state);
           case TopicQuestion.Topics(String after) -> topics(after, state);
@@ -143,7 +145,7 @@ public final class TopicMachine implements StateMachine, Metered {
   }
 
   /// Validates the topic name in a query, and returns the topic, or null if it does not exist.
-  private static @Nullable TopicRecord asked(String name, StateHistory state) throws UnknownQuery {
+  private static @Nullable TopicRecord findQueriedTopic(String name, StateHistory state) throws UnknownQuery {
     String refusal = NamedRules.name("a topic's name", name);
     if (!refusal.isEmpty()) {
       throw new UnknownQuery(refusal);
@@ -153,14 +155,14 @@ public final class TopicMachine implements StateMachine, Metered {
 
   private static TopicAnswer messages(String name, long from, StateHistory state)
       throws UnknownQuery {
-    TopicRecord topic = asked(name, state);
+    TopicRecord topic = findQueriedTopic(name, state);
     if (topic == null) {
       return new TopicAnswer.Messages(0, 1, 1, List.of());
     }
     List<TopicBatch> batches = new ArrayList<>();
     long[] bytesLeft = {ANSWER_BYTES_MAX};
     state.walk(
-        TopicState.from(name, Math.max(from, topic.first())),
+        TopicState.batchesFrom(name, Math.max(from, topic.first())),
         Order.ASCENDING,
         Integer.MAX_VALUE,
         entry -> {
@@ -177,27 +179,27 @@ public final class TopicMachine implements StateMachine, Metered {
   /// Marks each gap that a restore left in the message numbers by inserting an empty batch.
   private static List<TopicBatch> withGaps(
       String name, long from, List<TopicBatch> batches, StateHistory state) {
-    List<TopicBatch> all = new ArrayList<>();
+    List<TopicBatch> result = new ArrayList<>();
     long expected = from;
     for (TopicBatch batch : batches) {
-      long missing =
+      long adjusted =
           batch.first() > expected
               ? TopicGaps.of(state, name).relativeTo(batch.first(), expected)
               : expected;
-      if (missing > expected) {
-        all.add(new TopicBatch(missing, batch.atMillis(), batch.keptNanos(), List.of()));
+      if (adjusted > expected) {
+        result.add(new TopicBatch(adjusted, batch.atMillis(), batch.keptNanos(), List.of()));
       }
-      all.add(batch);
+      result.add(batch);
       expected = batch.next();
     }
-    return all;
+    return result;
   }
 
   /// Finds the number of the first message published at or after the given time. It uses a binary
   /// search, which works because the batches' timestamps never decrease.
   private static TopicAnswer find(String name, long atMillis, StateHistory state)
       throws UnknownQuery {
-    TopicRecord topic = asked(name, state);
+    TopicRecord topic = findQueriedTopic(name, state);
     if (topic == null) {
       return new TopicAnswer.Found(1);
     }
@@ -205,7 +207,7 @@ public final class TopicMachine implements StateMachine, Metered {
     long to = topic.next();
     while (from < to) {
       long middle = from + (to - from) / 2;
-      List<Entry> found = state.list(TopicState.from(name, middle), 1, Order.ASCENDING);
+      List<Entry> found = state.list(TopicState.batchesFrom(name, middle), 1, Order.ASCENDING);
       TopicBatch batch = TopicState.read(TopicMessages.BATCH, found.getFirst().value());
       if (batch.atMillis() < atMillis) {
         from = batch.next();
@@ -217,9 +219,9 @@ public final class TopicMachine implements StateMachine, Metered {
   }
 
   private static TopicAnswer topics(String after, StateHistory state) {
-    KeyRange all = KeyRange.ofPrefix(new byte[] {TopicState.TOPIC});
+    KeyRange allTopics = KeyRange.ofPrefix(new byte[] {TopicState.TOPIC});
     byte[] from = KeyRange.ofPrefix(NamedRules.keys(TopicState.TOPIC, after)).to();
-    KeyRange rest = after.isEmpty() || from == null ? all : new KeyRange(from, all.to());
+    KeyRange rest = after.isEmpty() || from == null ? allTopics : new KeyRange(from, allTopics.to());
     List<Entry> found = state.list(rest, LISTED_MAX + 1, Order.ASCENDING);
     List<TopicAnswer.Listed> topics = new ArrayList<>();
     List<TopicSubscriber> subscribers = new ArrayList<>();
@@ -233,7 +235,8 @@ public final class TopicMachine implements StateMachine, Metered {
       }
     }
     boolean more = found.size() > LISTED_MAX;
-    // The last topic's subscribers may be cut off, so leave it for the next page.
+    // The last topic's subscribers may be cut off, so leave that topic for the next page. The list
+    // is in reverse order, so it is at index 0.
     List<TopicAnswer.Listed> completeTopics =
         more && topics.size() > 1 ? topics.subList(1, topics.size()) : topics;
     return new TopicAnswer.Topics(completeTopics.reversed(), more);
@@ -244,13 +247,13 @@ public final class TopicMachine implements StateMachine, Metered {
     // Adjust the numbers for gaps, so that subtracting one from `topic.next()` gives a message
     // count.
     TopicGaps gaps = TopicGaps.of(state, name);
-    List<TopicSubscriber> all = new ArrayList<>();
+    List<TopicSubscriber> result = new ArrayList<>();
     for (TopicSubscriber each : subscribers) {
       long next = gaps.relativeTo(topic.next(), each.next());
-      all.add(new TopicSubscriber(each.name(), next, each.reader(), each.untilNanos()));
+      result.add(new TopicSubscriber(each.name(), next, each.reader(), each.untilNanos()));
     }
     return new TopicAnswer.Listed(
-        name, topic.from(gaps.relativeTo(topic.next(), topic.first())), all);
+        name, topic.withFirst(gaps.relativeTo(topic.next(), topic.first())), result);
   }
 
   // -------------------------------------------------------------------------------------- refusals
@@ -287,11 +290,11 @@ public final class TopicMachine implements StateMachine, Metered {
       case TopicCommand.Publish publish -> refusal(publish, state);
       case TopicCommand.Follow follow -> {
         Refusal time = invalid(NamedRules.time("a reader's lease", 0, follow.nanos()));
-        yield time.isEmpty() ? subscriber(follow.topic(), follow.subscriber(), state) : time;
+        yield time.isEmpty() ? subscriberRefusal(follow.topic(), follow.subscriber(), state) : time;
       }
       case TopicCommand.Ack ack ->
           invalid(NamedRules.name("a subscriber's name", ack.subscriber()));
-      case TopicCommand.Move move -> subscriber(move.topic(), move.subscriber(), state);
+      case TopicCommand.Move move -> subscriberRefusal(move.topic(), move.subscriber(), state);
       case TopicCommand.Skip skip -> refusal(skip, state);
       case TopicCommand.Keep keep -> refusal(keep, state);
       case TopicCommand.Trim _, TopicCommand.Delete _ -> Refusal.NONE;
@@ -314,7 +317,7 @@ public final class TopicMachine implements StateMachine, Metered {
     return switch (command) {
       // The era is positive if the store has been restored from a backup.
       case TopicCommand.Publish _ -> state.era() > 0;
-      case TopicCommand.Follow follow -> state.era() > 0 || recordsLease(follow, state);
+      case TopicCommand.Follow follow -> state.era() > 0 || mustRecordLongLease(follow, state);
       case TopicCommand.Move move -> wouldDismissReader(move.topic(), move.subscriber(), state);
       case TopicCommand.Delete delete ->
           wouldDismissReader(delete.topic(), delete.subscriber(), state);
@@ -323,13 +326,13 @@ public final class TopicMachine implements StateMachine, Metered {
     };
   }
 
-  private static boolean recordsLease(TopicCommand.Follow follow, StateReader state) {
+  private static boolean mustRecordLongLease(TopicCommand.Follow follow, StateReader state) {
     return NamedMachines.replicasAreUpgraded(state)
-        && follow.nanos() > TopicState.USUAL_LEASE_NANOS;
+        && follow.nanos() > TopicState.DEFAULT_LEASE_NANOS;
   }
 
   private static boolean wouldDismissReader(String topic, String subscriber, StateReader state) {
-    return NamedMachines.replicasAreUpgraded(state) && TopicState.isRead(state, topic, subscriber);
+    return NamedMachines.replicasAreUpgraded(state) && TopicState.hasLeasedReader(state, topic, subscriber);
   }
 
   private static Refusal refusal(TopicCommand.Publish publish, StateReader state) {
@@ -348,11 +351,11 @@ public final class TopicMachine implements StateMachine, Metered {
     }
     return publish.atMillis() < 0
         ? invalid("a message's time must not be before 1970")
-        : room(bytes, 2, state);
+        : capacityRefusal(bytes, 2, state);
   }
 
   /// Returns a refusal if the store has no room for this data, and otherwise an empty refusal.
-  private static Refusal room(long bytes, int keys, StateReader state) {
+  private static Refusal capacityRefusal(long bytes, int keys, StateReader state) {
     return new Refusal(
         ErrorCode.STORE_FULL,
         NamedRules.room(
@@ -363,7 +366,7 @@ public final class TopicMachine implements StateMachine, Metered {
             "reduce the topics' retention, or delete topics"));
   }
 
-  private static Refusal subscriber(String topic, String subscriber, StateReader state) {
+  private static Refusal subscriberRefusal(String topic, String subscriber, StateReader state) {
     Refusal refusal = invalid(NamedRules.name("a subscriber's name", subscriber));
     // Messages may fill only three quarters of the store. Subscribers may use all of it, so that a
     // topic can still be read when there is no room for more messages.
@@ -406,12 +409,12 @@ public final class TopicMachine implements StateMachine, Metered {
     }
     Refusal refusal = invalid(NamedRules.time("a topic's retention time", 0, keep.nanos()));
     return refusal.isEmpty() && TopicState.find(state, keep.topic()) == null
-        ? room(0, 1, state)
+        ? capacityRefusal(0, 1, state)
         : refusal;
   }
 
-  private static Refusal invalid(String sentence) {
-    return new Refusal(ErrorCode.INVALID_ARGUMENT, sentence);
+  private static Refusal invalid(String message) {
+    return new Refusal(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   @Override

@@ -29,12 +29,12 @@ public record TopicRecord(
   public static final long KEEP_BYTES = 16L << 20;
 
   /// Returns the record of a new, empty topic with the default retention.
-  static TopicRecord bornAt(long position) {
+  static TopicRecord createdAt(long position) {
     return new TopicRecord(position, 1, 1, 0, 0, 0, KEEP_NANOS, KEEP_BYTES);
   }
 
   /// Returns a copy that reflects a newly published batch of `size` bytes.
-  TopicRecord with(TopicBatch batch, long size) {
+  TopicRecord withBatch(TopicBatch batch, long size) {
     return new TopicRecord(
         born,
         first,
@@ -50,14 +50,14 @@ public record TopicRecord(
   ///
   /// @param size the size of that batch
   /// @param nextNanos when the following batch was stored
-  TopicRecord without(TopicBatch oldest, long size, long nextNanos) {
+  TopicRecord withoutBatch(TopicBatch oldest, long size, long nextNanos) {
     return new TopicRecord(
         born, oldest.next(), next, bytes - size, nextNanos, newestMillis, keepNanos, keepBytes);
   }
 
   /// Returns a copy with a new retention time and size limit. Pass 0 for either one to leave it
   /// unchanged.
-  TopicRecord keeping(long nanos, long bytesMax) {
+  TopicRecord withRetention(long nanos, long bytesMax) {
     return new TopicRecord(
         born,
         first,
@@ -70,7 +70,7 @@ public record TopicRecord(
   }
 
   /// Returns a copy in which the oldest retained message has the given number.
-  TopicRecord from(long number) {
+  TopicRecord withFirst(long number) {
     return new TopicRecord(
         born, number, next, bytes, oldestNanos, newestMillis, keepNanos, keepBytes);
   }
@@ -80,7 +80,7 @@ public record TopicRecord(
   }
 
   /// Whether the topic exceeds its retention, by age or by size.
-  boolean isOver(long nowNanos) {
+  boolean exceedsRetention(long nowNanos) {
     return hasMessages() && (bytes > keepBytes || nowNanos - oldestNanos >= keepNanos);
   }
 }

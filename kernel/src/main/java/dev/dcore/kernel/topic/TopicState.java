@@ -18,28 +18,31 @@ import org.jspecify.annotations.Nullable;
 
 /// Defines the storage layout of the [TopicMachine], and executes one command against it.
 ///
-/// A *subscriber* ([TopicSubscriber]) is a named position in a topic. Its *reader* is the one
-/// consumer that holds a lease on it. Moving or deleting the subscriber, or restoring the store
-/// from a backup, *dismisses* the reader, which then needs a new lease. The stored reader id is 0
-/// if there is no reader, and is negated while a dismissed reader may still be running.
+/// A *subscriber* ([TopicSubscriber]) is a named position in a topic. One consumer at a time, the
+/// *reader*, holds a lease on it. The reader is *dismissed* (its lease is revoked) when the
+/// subscriber is moved or deleted, or when the store is restored from a backup.
 ///
 /// ```text
-/// key                           value
-/// g topic 00 to:8               the start of a gap in the message numbers; it ends before `to`
-/// l topic 00 subscriber         its longest lease in nanoseconds, if above the default
-/// m topic 00 next:8             messages that were published together; `next` is the last
-///                               message's number plus 1                       (TopicBatch)
-/// r topic 00 subscriber         a deleted subscriber whose reader may still
-///                               be running                                    (TopicSubscriber)
-/// t topic 00                    the topic                                     (TopicRecord)
-/// t topic 00 subscriber         a subscriber's position and lease             (TopicSubscriber)
-/// u                             empty; present if version 2 of the state machine is in use
+/// key                      value
+/// g topic 00 to:8          the start of a gap in the message numbers; it ends before `to`
+/// l topic 00 subscriber    the subscriber's longest lease in nanoseconds, if above the default
+/// m topic 00 next:8        a TopicBatch; `next` is its last message's number plus 1
+/// r topic 00 subscriber    a deleted TopicSubscriber whose reader may still be running
+/// t topic 00               the TopicRecord
+/// t topic 00 subscriber    a TopicSubscriber
+/// u                        empty; present if version 2 of the state machine is in use
 /// ```
 ///
-/// The store's *era* is a number above all ids that were issued before the last restore, or 0 if
-/// there was no restore. A reader whose id is below the era therefore started before the restore.
-/// When a reader stops, the lease's expiry time is set to `-era`, which later shows whether it
-/// stopped before or after the last restore.
+/// The store's *era* is the log position at which it resumed after the last restore, or 0 if there
+/// was none. Ids from before that restore are lower than the era. A subscriber's fields encode the
+/// state of its reader:
+///
+/// ```text
+/// reader > 0           the id of the active reader
+/// reader < 0           the negated id of a dismissed reader that may still be running
+/// reader == 0          there is no reader
+/// untilNanos == -era   the last reader stopped after the last restore
+/// ```
 ///
 /// The limits below affect the results of commands, so they must be the same on all replicas.
 final class TopicState {
@@ -52,7 +55,7 @@ final class TopicState {
 
   /// The default lease of a reader. After a restore, a new reader waits at least this long for a
   /// previous reader that may still be running.
-  static final long USUAL_LEASE_NANOS = 30_000_000_000L;
+  static final long DEFAULT_LEASE_NANOS = 30_000_000_000L;
 
   static final byte BATCH = 'm';
   static final byte TOPIC = 't';
@@ -68,15 +71,15 @@ final class TopicState {
 
   // ---------------------------------------------------------------------------------------- layout
 
-  private static byte[] batch(String topic, long next) {
+  private static byte[] batchKey(String topic, long next) {
     return Bytes.joined(NamedRules.keys(BATCH, topic), Bytes.ofLong(next));
   }
 
-  private static byte[] subscriber(String topic, String name) {
+  private static byte[] subscriberKey(String topic, String name) {
     return Bytes.joined(NamedRules.keys(TOPIC, topic), Bytes.utf8(name));
   }
 
-  private static byte[] lease(String topic, String subscriber) {
+  private static byte[] leaseKey(String topic, String subscriber) {
     return Bytes.joined(NamedRules.keys(LEASE, topic), Bytes.utf8(subscriber));
   }
 
@@ -95,9 +98,9 @@ final class TopicState {
   }
 
   /// Returns the range of a topic's batches, starting with the batch that contains this message.
-  static KeyRange from(String topic, long number) {
+  static KeyRange batchesFrom(String topic, long number) {
     byte @Nullable [] end = KeyRange.ofPrefix(NamedRules.keys(BATCH, topic)).to();
-    return new KeyRange(batch(topic, number + 1), end);
+    return new KeyRange(batchKey(topic, number + 1), end);
   }
 
   /// Returns the memory that an entry uses.
@@ -117,20 +120,20 @@ final class TopicState {
   }
 
   static @Nullable TopicSubscriber find(StateReader state, String topic, String subscriber) {
-    byte[] found = state.get(subscriber(topic, subscriber));
+    byte[] found = state.get(subscriberKey(topic, subscriber));
     return found == null ? null : read(TopicMessages.SUBSCRIBER, found);
   }
 
   /// Whether a reader holds an unexpired lease on the subscriber.
   ///
   /// @param subscriber the subscriber's name, or an empty string for any subscriber of the topic
-  static boolean isRead(StateReader state, String topic, String subscriber) {
+  static boolean hasLeasedReader(StateReader state, String topic, String subscriber) {
     if (!subscriber.isEmpty()) {
       TopicSubscriber found = find(state, topic, subscriber);
       return found != null && found.untilNanos() > state.nowNanos();
     }
-    KeyRange all = KeyRange.ofPrefix(NamedRules.keys(TOPIC, topic));
-    return state.list(all, REMOVED_MAX, Order.DESCENDING).stream()
+    KeyRange range = KeyRange.ofPrefix(NamedRules.keys(TOPIC, topic));
+    return state.list(range, REMOVED_MAX, Order.DESCENDING).stream()
         .filter(each -> !isTopic(each.key()))
         .anyMatch(
             each -> read(TopicMessages.SUBSCRIBER, each.value()).untilNanos() > state.nowNanos());
@@ -139,7 +142,7 @@ final class TopicState {
   /// Returns the lowest number of a retained message that is at least `number`, or empty if there
   /// is no such message yet.
   static OptionalLong retainedFrom(StateReader state, String topic, long number) {
-    return state.list(from(topic, number), 1, Order.ASCENDING).stream()
+    return state.list(batchesFrom(topic, number), 1, Order.ASCENDING).stream()
         .mapToLong(batch -> Math.max(number, read(TopicMessages.BATCH, batch.value()).first()))
         .findFirst();
   }
@@ -155,7 +158,7 @@ final class TopicState {
 
   private TopicRecord findOrCreate(String topic) {
     TopicRecord found = find(state, topic);
-    return found == null ? TopicRecord.bornAt(state.uniqueId()) : found;
+    return found == null ? TopicRecord.createdAt(state.uniqueId()) : found;
   }
 
   // ---------------------------------------------------------------------------------------- writes
@@ -174,40 +177,40 @@ final class TopicState {
       TopicGaps.add(state, name, topic.next(), first);
     }
     TopicBatch batch = new TopicBatch(first, at, state.nowNanos(), publish.bodies());
-    Entry kept = state.overwrite(batch(name, batch.next()), TopicMessages.BATCH.encode(batch));
-    write(name, trimmed(name, topic.with(batch, size(kept))));
+    Entry stored = state.overwrite(batchKey(name, batch.next()), TopicMessages.BATCH.encode(batch));
+    write(name, trimmed(name, topic.withBatch(batch, size(stored))));
     return new TopicAnswer.Published(batch.first());
   }
 
   /// Sets the topic's retention time and size limit.
   TopicAnswer keep(TopicCommand.Keep keep) {
-    TopicRecord topic = findOrCreate(keep.topic()).keeping(keep.nanos(), keep.bytes());
+    TopicRecord topic = findOrCreate(keep.topic()).withRetention(keep.nanos(), keep.bytes());
     write(keep.topic(), trimmed(keep.topic(), topic));
     return new TopicAnswer.Changed(true, false);
   }
 
   TopicAnswer trim(String name) {
     TopicRecord topic = find(state, name);
-    if (topic == null || !topic.isOver(state.nowNanos())) {
+    if (topic == null || !topic.exceedsRetention(state.nowNanos())) {
       return new TopicAnswer.Changed(false, false);
     }
     TopicRecord trimmed = trimmed(name, topic);
     write(name, trimmed);
-    return new TopicAnswer.Changed(true, trimmed.isOver(state.nowNanos()));
+    return new TopicAnswer.Changed(true, trimmed.exceedsRetention(state.nowNanos()));
   }
 
   /// Removes the messages that exceed the topic's retention.
   private TopicRecord trimmed(String name, TopicRecord topic) {
-    return without(name, topic, remaining -> remaining.isOver(state.nowNanos()));
+    return removeBatchesWhile(name, topic, remaining -> remaining.exceedsRetention(state.nowNanos()));
   }
 
-  /// Removes the oldest batches while `more` holds, up to the limits per command.
-  private TopicRecord without(String name, TopicRecord topic, Predicate<TopicRecord> more) {
+  /// Removes the oldest batches while `condition` holds, up to the limits per command.
+  private TopicRecord removeBatchesWhile(String name, TopicRecord topic, Predicate<TopicRecord> condition) {
     TopicRecord remaining = topic;
     for (int i = 0;
         i < REMOVED_MAX
             && topic.bytes() - remaining.bytes() < REMOVED_BYTES_MAX
-            && more.test(remaining);
+            && condition.test(remaining);
         i++) {
       remaining = removeOldestBatch(name, remaining);
     }
@@ -215,14 +218,13 @@ final class TopicState {
   }
 
   private TopicRecord removeOldestBatch(String name, TopicRecord topic) {
-    List<Entry> oldest = state.list(from(name, topic.first()), 2, Order.ASCENDING);
-    Invariant.check(!oldest.isEmpty(), "a topic with messages has a batch");
-    Entry gone = oldest.getFirst();
-    Invariant.check(state.erase(gone.key()), "a batch that was read is there");
+    List<Entry> oldest = state.list(batchesFrom(name, topic.first()), 2, Order.ASCENDING);
+    Invariant.check(!oldest.isEmpty(), "a topic with messages must have a batch");
+    Entry removed = oldest.getFirst();
+    Invariant.check(state.erase(removed.key()), "a batch that was just listed must exist");
     TopicBatch next =
         oldest.size() == 1 ? null : read(TopicMessages.BATCH, oldest.getLast().value());
-    return topic.without(
-        read(TopicMessages.BATCH, gone.value()), size(gone), next == null ? 0 : next.keptNanos());
+    return topic.withoutBatch(read(TopicMessages.BATCH, removed.value()), size(removed), next == null ? 0 : next.keptNanos());
   }
 
   /// Acquires or renews a reader's lease, and records its progress. A lease duration of 0 releases
@@ -235,24 +237,25 @@ final class TopicState {
       topic = findOrCreate(name);
       write(name, topic);
     }
-    TopicSubscriber before = followed(follow, topic);
-    boolean same = before.reader() != 0 && before.reader() == follow.reader();
+    TopicSubscriber before = loadSubscriber(follow, topic);
+    // Whether the caller is the subscriber's current reader.
+    boolean isSame = before.reader() != 0 && before.reader() == follow.reader();
     long leaseNanos = longestLease(name, follow.subscriber());
-    // After a restore, a reader that started after the backup was taken may still be running, and
-    // its lease duration is unknown. That reader is often the same program as the caller, so assume
-    // that its lease is at least as long as the one requested now.
+    // After a restore, a reader that the backup does not know about may still be running. Its lease
+    // duration is unknown. It is often the same program as the caller, so assume at least the
+    // duration that the caller requests.
     long busyUntil = busyUntil(before, Math.max(leaseNanos, follow.nanos()));
     // Refuse if another reader may still be running. Also refuse a reader that was replaced or has
     // stopped, because its request may be stale; it must start over as a new reader.
-    if (!same && (busyUntil > now || follow.reader() != 0)) {
+    if (!isSame && (busyUntil > now || follow.reader() != 0)) {
       return new TopicAnswer.Place(0, before.next(), now, busyUntil);
     }
-    long next = same ? Math.clamp(follow.next(), before.next(), topic.next()) : before.next();
+    long next = isSame ? Math.clamp(follow.next(), before.next(), topic.next()) : before.next();
     boolean releasesLease = follow.nanos() == 0;
-    long reader = same ? before.reader() : state.uniqueId();
+    long reader = isSame ? before.reader() : state.uniqueId();
     long until = releasesLease ? 0 : now + Math.min(follow.nanos(), Long.MAX_VALUE - now);
     if (state.version() >= 2 && follow.nanos() > leaseNanos) {
-      var _ = state.overwrite(lease(name, follow.subscriber()), Bytes.ofLong(follow.nanos()));
+      var _ = state.overwrite(leaseKey(name, follow.subscriber()), Bytes.ofLong(follow.nanos()));
     }
     write(
         name,
@@ -264,7 +267,7 @@ final class TopicState {
   /// Loads the subscriber for a follow command, and updates the state of its reader. A reader from
   /// before the last restore is dismissed. If the command reports that a dismissed reader has
   /// stopped, the subscriber is freed for a new reader.
-  private TopicSubscriber followed(TopicCommand.Follow follow, TopicRecord topic) {
+  private TopicSubscriber loadSubscriber(TopicCommand.Follow follow, TopicRecord topic) {
     String name = follow.topic();
     boolean stops = follow.reader() > 0 && follow.nanos() == 0;
     if (follow.reader() == 0) {
@@ -279,6 +282,8 @@ final class TopicState {
       // Dismiss a reader from before the restore: its position may be past the backup's messages.
       before = before.dismissed(before.next());
     }
+    // Ids increase over time. If the caller's id lies between that of the stored (dismissed) reader
+    // and the era, the caller started after the backup but before the restore.
     boolean startedAfterBackup = -before.reader() < follow.reader() && follow.reader() < era();
     if (stops
         && before.reader() <= 0
@@ -289,25 +294,27 @@ final class TopicState {
     return before;
   }
 
-  /// Returns the time until which a reader may still be running. After a restore, assume that an
-  /// unknown reader acquired or renewed its lease after the backup was taken. That assumption ends
-  /// once any reader has started or stopped since the restore.
+  /// Returns the time until which a reader may still be running.
   ///
-  /// @param leaseNanos the lease to assume for such an unknown reader
+  /// A restored store does not know about leases that were acquired or renewed after the backup was
+  /// taken. It therefore assumes that such a lease began at the time of the restore, unless a
+  /// reader has started or stopped since then.
+  ///
+  /// @param leaseNanos the duration to assume for that lease
   private long busyUntil(TopicSubscriber subscriber, long leaseNanos) {
-    boolean known = Math.abs(subscriber.reader()) >= era() || subscriber.untilNanos() == -era();
-    return Math.max(subscriber.untilNanos(), known ? 0 : state.eraNanos() + leaseNanos);
+    boolean seenSinceRestore = Math.abs(subscriber.reader()) >= era() || subscriber.untilNanos() == -era();
+    return Math.max(subscriber.untilNanos(), seenSinceRestore ? 0 : state.eraNanos() + leaseNanos);
   }
 
   private long longestLease(String topic, String subscriber) {
-    byte[] found = state.get(lease(topic, subscriber));
-    return found == null ? USUAL_LEASE_NANOS : Bytes.getLong(found, 0);
+    byte[] found = state.get(leaseKey(topic, subscriber));
+    return found == null ? DEFAULT_LEASE_NANOS : Bytes.getLong(found, 0);
   }
 
   /// Records how long the reader of a deleted subscriber may still be running.
-  private void orphan(String topic, TopicSubscriber deleted) {
+  private void recordOrphanedReader(String topic, TopicSubscriber deleted) {
     long leaseNanos = longestLease(topic, deleted.name());
-    boolean hadLongLease = state.erase(lease(topic, deleted.name()));
+    boolean hadLongLease = state.erase(leaseKey(topic, deleted.name()));
     long until = hadLongLease ? busyUntil(deleted, leaseNanos) : deleted.untilNanos();
     OrphanedReaders.keep(
         state, topic, new TopicSubscriber(deleted.name(), deleted.next(), deleted.reader(), until));
@@ -334,7 +341,7 @@ final class TopicState {
         ack.reader() == before.reader() && ack.reader() >= Math.max(1, state.era());
     boolean unhandled = before.next() <= ack.number() && ack.number() < topic.next();
     if (isCurrentReader && unhandled) {
-      write(ack.topic(), before.at(ack.number() + 1));
+      write(ack.topic(), before.withNext(ack.number() + 1));
     }
     return new TopicAnswer.Changed(isCurrentReader && unhandled, false);
   }
@@ -373,24 +380,24 @@ final class TopicState {
     if (!delete.subscriber().isEmpty()) {
       TopicSubscriber found = find(state, name, delete.subscriber());
       if (found != null) {
-        orphan(name, found);
+        recordOrphanedReader(name, found);
       }
-      return new TopicAnswer.Changed(state.erase(subscriber(name, delete.subscriber())), false);
+      return new TopicAnswer.Changed(state.erase(subscriberKey(name, delete.subscriber())), false);
     }
     TopicRecord topic = find(state, name);
     if (topic == null) {
       return new TopicAnswer.Changed(false, false);
     }
-    topic = without(name, topic, TopicRecord::hasMessages);
+    topic = removeBatchesWhile(name, topic, TopicRecord::hasMessages);
     if (!topic.hasMessages()) {
       // In descending order, the topic's own key is deleted last.
       List<Entry> rest =
           state.list(
               KeyRange.ofPrefix(NamedRules.keys(TOPIC, name)), REMOVED_MAX, Order.DESCENDING);
       for (Entry each : rest) {
-        Invariant.check(state.erase(each.key()), "what was read is there");
+        Invariant.check(state.erase(each.key()), "a key that was just listed must exist");
         if (!isTopic(each.key())) {
-          orphan(name, read(TopicMessages.SUBSCRIBER, each.value()));
+          recordOrphanedReader(name, read(TopicMessages.SUBSCRIBER, each.value()));
         }
       }
       if (isTopic(rest.getLast().key())) {
@@ -408,7 +415,7 @@ final class TopicState {
   }
 
   private void write(String topic, TopicSubscriber subscriber) {
-    byte[] key = subscriber(topic, subscriber.name());
+    byte[] key = subscriberKey(topic, subscriber.name());
     var _ = state.overwrite(key, TopicMessages.SUBSCRIBER.encode(subscriber));
   }
 }

@@ -14,6 +14,8 @@ public final class Address implements Comparable<Address> {
   private final int port;
   private final int hash;
 
+  /// Creates an address without resolving the host.
+  ///
   /// @param host a name or a literal IP address, without brackets, at most 255 characters
   /// @param port 1 to 65535
   /// @throws IllegalArgumentException if the host or port is invalid

@@ -17,11 +17,11 @@ public final class EnumCodes<E extends Enum<E>> {
     this.byCode = byCode;
     this.codes = new EnumMap<>(byCode.getFirst().getDeclaringClass());
     for (int code = 0; code < byCode.size(); code++) {
-      Invariant.check(codes.put(byCode.get(code), code) == null, "a constant has one code");
+      Invariant.check(codes.put(byCode.get(code), code) == null, "a constant is listed twice");
     }
     Invariant.check(
         byCode.size() == byCode.getFirst().getDeclaringClass().getEnumConstants().length,
-        "every constant has a code");
+        "every constant must have a code");
   }
 
   /// Creates the mapping for an enum.
@@ -35,7 +35,7 @@ public final class EnumCodes<E extends Enum<E>> {
   }
 
   int code(E constant) {
-    return Invariant.present(codes.get(constant), "every constant has a code");
+    return Invariant.present(codes.get(constant), "every constant must have a code");
   }
 
   E constant(long code) {

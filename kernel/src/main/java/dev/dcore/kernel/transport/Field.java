@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/// Encodes and decodes one field of a record for [RecordCodec]. A field has a number, a wire type
-/// and an accessor. This file defines the scalar fields; fields that contain nested records are
-/// defined in [RecordCodec].
+/// Encodes and decodes one field of a record for [RecordCodec], in the Protocol Buffers wire
+/// format. A field has a number, a wire type and an accessor. This file defines the scalar fields;
+/// fields that contain nested records are defined in [RecordCodec].
+///
+/// `Forwards` is the input reader. `Backwards` is an output buffer that is filled from its end, so
+/// a field writes its value first and its tag last.
 abstract class Field<T> {
   /// The highest field number. It is small because a decoder allocates arrays indexed by field
   /// number.
@@ -21,7 +24,7 @@ abstract class Field<T> {
   final int tag;
 
   Field(int number, int wireType) {
-    Invariant.check(number > 0 && number <= NUMBER_MAX, "field number " + number);
+    Invariant.check(number > 0 && number <= NUMBER_MAX, "invalid field number " + number);
     this.number = number;
     this.tag = (number << Forwards.WIRE_TYPE_BITS) | wireType;
   }
@@ -30,14 +33,14 @@ abstract class Field<T> {
 
   abstract void read(Forwards in, RecordCodec.Values values) throws IOException;
 
-  final void delimited(byte[] bytes, Backwards out) {
+  final void writeDelimited(byte[] bytes, Backwards out) {
     out.bytes(bytes);
-    begin(bytes.length, out);
+    writeHeader(bytes.length, out);
   }
 
   /// Writes the tag and length of a delimited value. The output is written backwards, so call this
   /// after writing the value.
-  final void begin(int length, Backwards out) {
+  final void writeHeader(int length, Backwards out) {
     out.varint(length);
     out.varint(tag);
   }
@@ -84,7 +87,7 @@ abstract class Field<T> {
     void write(T record, Backwards out) {
       String value = get.apply(record);
       if (!value.isEmpty()) {
-        delimited(Bytes.utf8(value), out);
+        writeDelimited(Bytes.utf8(value), out);
       }
     }
 
@@ -106,7 +109,7 @@ abstract class Field<T> {
     void write(T record, Backwards out) {
       byte[] value = get.apply(record);
       if (value.length > 0) {
-        delimited(value, out);
+        writeDelimited(value, out);
       }
     }
 
@@ -131,7 +134,7 @@ abstract class Field<T> {
       if (!id.equals(NodeId.NONE)) {
         out.fixed(id.low());
         out.fixed(id.high());
-        begin(BYTES, out);
+        writeHeader(BYTES, out);
       }
     }
 

@@ -114,6 +114,8 @@ public record Frame(
     return bytes;
   }
 
+  /// Parses an unencrypted datagram and verifies its checksum.
+  ///
   /// @throws MalformedFrame when the bytes are not exactly one datagram
   public static Frame ofDatagram(byte[] bytes) throws MalformedFrame {
     Frame frame = ofSealed(bytes);
@@ -137,7 +139,7 @@ public record Frame(
   /// @throws MalformedFrame when the bytes are not exactly one datagram
   static Frame ofSealed(byte[] bytes) throws MalformedFrame {
     if (bytes.length > Transport.DATAGRAM_BYTES_MAX) {
-      throw new MalformedFrame("datagram of " + bytes.length + " bytes");
+      throw new MalformedFrame("datagram of " + bytes.length + " bytes is too large");
     }
     requireFrame(bytes, 0, TAG_BYTES);
     return read(bytes, 0, bytes.length - TAG_BYTES);
@@ -157,10 +159,12 @@ public record Frame(
     return new NodeId(Bytes.getLong(bytes, at), Bytes.getLong(bytes, at + Long.BYTES));
   }
 
+  /// Parses a stream frame and verifies its checksum.
+  ///
   /// @throws MalformedFrame when the bytes are not exactly one stream frame
   public static Frame ofStreamFrame(byte[] bytes) throws MalformedFrame {
     if (bytes.length > Transport.STREAM_FRAME_BYTES_MAX) {
-      throw new MalformedFrame("stream frame of " + bytes.length + " bytes");
+      throw new MalformedFrame("stream frame of " + bytes.length + " bytes is too large");
     }
     requireFrame(bytes, PREFIX_BYTES, 0);
     if (Bytes.getInt(bytes, 0) != bytes.length) {
@@ -206,7 +210,7 @@ public record Frame(
 
   private static void requireNoKey(byte[] bytes, int at) throws MalformedFrame {
     if (bytes[at + KEY_OFFSET] != 0) {
-      throw new MalformedFrame("sealed with a key, and there are no keys here");
+      throw new MalformedFrame("frame is encrypted, but no key is available");
     }
   }
 

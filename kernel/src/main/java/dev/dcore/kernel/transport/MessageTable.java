@@ -33,6 +33,8 @@ public final class MessageTable<M> {
 
   /// Returns the message's code for [Frame#type]. Codes are never reused.
   ///
+  /// Decodes a message that fills the whole array.
+  ///
   /// @hidden
   @Internal
   public int typeOf(M message) {
@@ -70,7 +72,7 @@ public final class MessageTable<M> {
   /// Returns the codec for a code, which must be in the table.
   @SuppressWarnings("unchecked") // the builder takes only records of the family
   RecordCodec<M> codec(int type) {
-    return (RecordCodec<M>) Invariant.present(byCode[type], "a code has a codec");
+    return (RecordCodec<M>) Invariant.present(byCode[type], "the code is not in the table");
   }
 
   /// Decodes a message. Unknown fields are skipped, so messages from newer senders can be read.
@@ -119,8 +121,10 @@ public final class MessageTable<M> {
       return table.decode(Byte.toUnsignedInt(bytes[0]), new Slice(bytes, 1, bytes.length - 1));
     }
 
-    /// Like [#decode], but on failure throws the exception that `error` creates. Its message starts
-    /// with `what`, which describes the bytes, and then says why they cannot be read.
+    /// Like [#decode], but throws an exception of the caller's choice on failure.
+    ///
+    /// @param what how the error message refers to the bytes, such as "a command"
+    /// @param error creates the exception from the error message
     public <E extends Exception> M decodeOrThrow(
         byte[] bytes, String what, Function<String, E> error) throws E {
       try {
@@ -163,6 +167,8 @@ public final class MessageTable<M> {
       return new MessageTable<>(byCode.clone(), byClass);
     }
 
+    /// Builds the table, and wraps it in an encoder that prefixes each message with its type code.
+    ///
     /// @hidden
     @Internal
     public Typed<M> typed() {

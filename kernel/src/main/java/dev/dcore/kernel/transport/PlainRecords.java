@@ -36,13 +36,13 @@ final class PlainRecords {
   ///
   /// @param parts explicit codecs for the components that are not of a basic type, in declaration
   ///   order. When they run out, codecs are derived by reflection.
-  /// @param within the enclosing record types, which are used to detect recursion
+  /// @param enclosingTypes the enclosing record types, which are used to detect recursion
   static <T> RecordCodec<T> codec(
-      String name, Class<T> type, Iterator<RecordCodec<?>> parts, List<Class<?>> within) {
-    if (within.contains(type)) {
+      String name, Class<T> type, Iterator<RecordCodec<?>> parts, List<Class<?>> enclosingTypes) {
+    if (enclosingTypes.contains(type)) {
       throw new IllegalArgumentException("as a message, " + name + " must not contain itself");
     }
-    List<Class<?>> path = new ArrayList<>(within);
+    List<Class<?>> path = new ArrayList<>(enclosingTypes);
     path.add(type);
     Schema<T> schema = RecordCodec.of(name);
     RecordComponent[] components = type.getRecordComponents();
@@ -145,13 +145,13 @@ final class PlainRecords {
   }
 
   @FunctionalInterface
-  private interface Reflected<T> {
+  private interface ReflectiveCall<T> {
     T call() throws Throwable;
   }
 
-  private static <T> T call(Reflected<T> reflected) {
+  private static <T> T call(ReflectiveCall<T> action) {
     try {
-      return reflected.call();
+      return action.call();
     } catch (InvocationTargetException e) {
       switch (e.getCause()) {
         case RuntimeException thrown -> throw thrown;

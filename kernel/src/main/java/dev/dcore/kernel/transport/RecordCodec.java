@@ -105,10 +105,10 @@ public final class RecordCodec<T> {
     }
   }
 
-  /// Decodes bytes that this program wrote itself.
+  /// Decodes trusted bytes that this program wrote itself.
   ///
-  /// @param what the start of the error message
-  /// @throws IllegalStateException when they are not such a record
+  /// @param what how the error message refers to the record
+  /// @throws IllegalStateException if the bytes are not a valid record
   /// @hidden
   @Internal
   public T decodeOwn(byte[] bytes, String what) {
@@ -156,9 +156,8 @@ public final class RecordCodec<T> {
     final long[] numbers;
     final @Nullable Object[] objects;
 
-    /// The instance that was used to decode the last nested record, and that record's codec. The
-    /// instance is reused, because the elements of a list usually contain nested records of the
-    /// same type.
+    /// Scratch space for decoding nested records, and the codec that it was created for. It is
+    /// reused while the codec stays the same, which saves an allocation for each element of a list.
     private @Nullable Values nested;
 
     private @Nullable RecordCodec<?> nestedCodec;
@@ -222,8 +221,12 @@ public final class RecordCodec<T> {
       return objects[field] instanceof NodeId id ? id : NodeId.NONE;
     }
 
+    /// Returns an enum field.
+    ///
     /// @throws IllegalArgumentException if the sender used a constant that this version does not
     ///   know
+    /// Adds an enum field, encoded as a varint.
+    ///
     /// @hidden
     @Internal
     public <E extends Enum<E>> E constant(int field, EnumCodes<E> codes) {
@@ -384,7 +387,7 @@ public final class RecordCodec<T> {
 
     @Override
     void write(T record, Backwards out) {
-      begin(codec.write(get.apply(record), out), out);
+      writeHeader(codec.write(get.apply(record), out), out);
     }
 
     @Override
@@ -409,7 +412,7 @@ public final class RecordCodec<T> {
       int type = family.typeOf(value);
       int length = family.codec(type).write(value, out);
       out.octet(type);
-      begin(1 + length, out);
+      writeHeader(1 + length, out);
     }
 
     @Override
@@ -421,6 +424,8 @@ public final class RecordCodec<T> {
           RecordCodec<M> codec = family.codec(type);
           values.objects[number] = codec.read(value, values.nested(codec));
         } catch (IllegalArgumentException unreadable) {
+          // Store the error instead of failing now. Values.has() then reports the field as missing,
+          // and Values.oneOf() throws the error.
           values.objects[number] = unreadable;
         }
       }
@@ -441,12 +446,12 @@ public final class RecordCodec<T> {
     void write(T record, Backwards out) {
       List<M> elements = get.apply(record);
       for (int i = elements.size() - 1; i >= 0; i--) {
-        begin(codec.write(elements.get(i), out), out);
+        writeHeader(codec.write(elements.get(i), out), out);
       }
     }
 
     @Override
-    @SuppressWarnings("unchecked") // only this field puts anything there
+    @SuppressWarnings("unchecked") // only this field writes to its slot in values.objects
     void read(Forwards in, Values values) throws IOException {
       Elements<M> elements = (Elements<M>) values.objects[number];
       if (elements == null) {

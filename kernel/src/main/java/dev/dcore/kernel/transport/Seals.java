@@ -31,7 +31,7 @@ public final class Seals {
   /// same id and boot number.
   static final int START_SHIFT = 40;
 
-  /// One boot of a sender.
+  /// Identifies one run of a sender's process. `start` is the random upper part of its counter.
   private record SenderBoot(NodeId sender, long boot, long start) {}
 
   private final Crypto crypto;
@@ -50,8 +50,10 @@ public final class Seals {
 
   private Keyring keyring = Keyring.NONE;
   private NodeId self = NodeId.NONE;
-  private @Nullable SenderKey own;
+  private @Nullable SenderKey sendingKey;
 
+  /// Creates an instance that has no keys yet.
+  ///
   /// @param random a new random number for each start of the node
   public Seals(Crypto crypto, long random) {
     this.crypto = crypto;
@@ -74,9 +76,9 @@ public final class Seals {
   }
 
   /// Switches to a new keyring.
-  public void use(Keyring newer) {
-    keyring = newer;
-    own = null;
+  public void use(Keyring newKeyring) {
+    keyring = newKeyring;
+    sendingKey = null;
   }
 
   /// Builds a datagram in place, in the array that holds the frame's body, like [Frame#toDatagram].
@@ -89,16 +91,18 @@ public final class Seals {
     if (number == 0) {
       return keyring.plain() ? frame.toDatagram() : null;
     }
-    SenderKey key = own;
+    SenderKey key = sendingKey;
     if (key == null || !self.equals(frame.sender())) {
-      byte[] secret = Invariant.present(keyring.keys().get(number), "the used key must exist");
+      byte[] secret = Invariant.present(keyring.keys().get(number), "the active key must exist");
       self = frame.sender();
       key = crypto.derive(secret, self);
-      own = key;
+      sendingKey = key;
     }
     return frame.toDatagram(number, key);
   }
 
+  /// Parses a received datagram. If it is encrypted, authenticates and decrypts it.
+  ///
   /// @throws MalformedFrame if the datagram is malformed, unauthenticated or replayed, or its
   ///   sender is revoked
   public Frame ofDatagram(byte[] bytes) throws MalformedFrame {
@@ -119,15 +123,15 @@ public final class Seals {
     }
     SenderBoot senderBoot =
         new SenderBoot(claimed.sender(), claimed.boot(), claimed.counter() >>> START_SHIFT);
-    ReplayWindow known = windows.get(senderBoot);
-    ReplayWindow window = known == null ? new ReplayWindow() : known;
+    ReplayWindow cached = windows.get(senderBoot);
+    ReplayWindow window = cached == null ? new ReplayWindow() : cached;
     if (!window.isNew(claimed.counter())) {
       throw new MalformedFrame("it was received before");
     }
     if (!window
         .key(crypto, claimed.sender(), secret)
         .open(bytes, Frame.NONCE_OFFSET, Frame.DATAGRAM_HEADER_BYTES)) {
-      throw new MalformedFrame("key " + number + " did not seal it");
+      throw new MalformedFrame("authentication with key " + number + " failed");
     }
     window.add(claimed.counter());
     windows.putIfAbsent(senderBoot, window);
@@ -143,13 +147,13 @@ public final class Seals {
     private @Nullable SenderKey key;
 
     SenderKey key(Crypto crypto, NodeId sender, byte[] clusterKey) {
-      SenderKey known = key;
-      if (known == null || !Arrays.equals(secret, clusterKey)) {
-        known = crypto.derive(clusterKey, sender);
-        key = known;
+      SenderKey cached = key;
+      if (cached == null || !Arrays.equals(secret, clusterKey)) {
+        cached = crypto.derive(clusterKey, sender);
+        key = cached;
         secret = clusterKey;
       }
-      return known;
+      return cached;
     }
 
     /// Returns whether the counter is neither a duplicate nor too old.

@@ -69,7 +69,7 @@ class FrameTest {
   @CsvSource({
     "0, magic byte does not match",
     "1, frame version 0 is not known",
-    "3, 'sealed with a key, and there are no keys here'"
+    "3, 'frame is encrypted, but no key is available'"
   })
   void aHeaderOfAnotherFormatIsRefusedByName(int offset, String reason) {
     byte[] datagram = datagram(FRAME);

@@ -135,7 +135,7 @@ class SealsTest {
       Bytes.putLong(forged, Frame.NONCE_OFFSET + Integer.BYTES, counter);
       forged[forged.length - TAG]++;
       String refusal = refusal(receiver, forged);
-      assertEquals(counter < 0 ? AGAIN : "key 1 did not seal it", refusal, "counter " + counter);
+      assertEquals(counter < 0 ? AGAIN : "authentication with key 1 failed", refusal, "counter " + counter);
     }
   }
 
@@ -167,7 +167,7 @@ class SealsTest {
     byte[] forged = datagram.clone();
     forged[forged.length - TAG]++;
 
-    assertEquals("key 1 did not seal it", refusal(receiver, forged));
+    assertEquals("authentication with key 1 failed", refusal(receiver, forged));
     receiver.ofDatagram(datagram);
   }
 

@@ -17,8 +17,8 @@ class AcknowledgementMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "acknowledgement-saves-no-progress",
               STATE,
-              "write(ack.topic(), before.at(ack.number() + 1));",
-              "write(ack.topic(), before.at(ack.number()));",
+              "write(ack.topic(), before.withNext(ack.number() + 1));",
+              "write(ack.topic(), before.withNext(ack.number()));",
               1));
 
   AcknowledgementMutantsTest() {

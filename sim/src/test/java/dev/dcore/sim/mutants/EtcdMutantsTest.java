@@ -12,8 +12,8 @@ class EtcdMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "resumes-a-watch-one-revision-late",
               STORE + "Watches.java",
-              "? pages.after(ranges.of(watcher), watcher.from() - 1)",
-              "? pages.after(ranges.of(watcher), watcher.from())",
+              "? pages.after(ranges.groupOf(watcher), watcher.from() - 1)",
+              "? pages.after(ranges.groupOf(watcher), watcher.from())",
               1),
           new Mutant(
               "reports-the-new-value-as-the-previous-one",

@@ -17,15 +17,15 @@ class TopicMutantsTest {
           new Mutant(
               "late-reader-goes-on-beside-the-next",
               STATE,
-              "boolean same = before.reader() != 0 && before.reader() == follow.reader();",
-              "boolean same = follow.reader() != 0;",
+              "boolean isSame = before.reader() != 0 && before.reader() == follow.reader();",
+              "boolean isSame = follow.reader() != 0;",
               1),
           new Mutant(
               "next-reader-begins-with-new-messages",
               STATE,
-              "long next = same ? Math.clamp(follow.next(), before.next(), topic.next()) :"
+              "long next = isSame ? Math.clamp(follow.next(), before.next(), topic.next()) :"
                   + " before.next();",
-              "long next = same ? Math.clamp(follow.next(), before.next(), topic.next()) :"
+              "long next = isSame ? Math.clamp(follow.next(), before.next(), topic.next()) :"
                   + " topic.next();",
               1));
 

@@ -31,14 +31,14 @@ public final class DeletedKeys implements Predicate<Entry> {
     found.add(data);
     keys++;
     bytes += data.key().length;
-    return fit();
+    return withinLimits();
   }
 
-  public boolean fit() {
+  public boolean withinLimits() {
     return keys <= keysMax && bytes <= bytesMax;
   }
 
-  /// Returns how many keys had been added before a limit was exceeded. Call it only after [#fit]
+  /// Returns how many keys were added before a limit was hit. Call it only after [#withinLimits]
   /// has returned false.
   public int limit() {
     return keys - 1;

@@ -75,7 +75,7 @@ public final class JournalRetention {
   private final long positionsMin;
   private final long shareMin;
 
-  /// Oldest first.
+  /// The marks that have not aged out yet, oldest first.
   private final Deque<Mark> marks = new ArrayDeque<>();
 
   /// The limits in force.
@@ -87,8 +87,10 @@ public final class JournalRetention {
   /// The position of the last [KvRetention] that this process has applied.
   private long limitsPosition;
 
+  /// Creates the retention policy for a store's journal.
+  ///
   /// @param positionsMin the number of positions to retain regardless of their age, as long as the
-  ///   history is within `shareMin`
+  ///   history is no larger than `shareMin`
   /// @param shareMin the lower bound of the history's default size limit, in bytes
   public JournalRetention(StateStore store, long positionsMin, long shareMin) {
     this.store = store;
@@ -181,8 +183,8 @@ public final class JournalRetention {
   /// Returns the command that the leader should propose now to change the limits or to continue the
   /// cleanup. Returns null if none is needed.
   ///
-  /// @param wanted the limits configured on the leader. Their capacity is the smallest that the
-  ///   leader knows of among the replicas
+  /// @param wanted the limits configured on the leader, with the smallest capacity that any replica
+  ///   has reported
   /// @param allKnown whether every replica has reported its capacity. If not, the capacity may be
   ///   lowered but not raised
   /// @param idleNanos the time since the last entry

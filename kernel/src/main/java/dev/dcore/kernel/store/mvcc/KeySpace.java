@@ -37,15 +37,15 @@ public record KeySpace(byte[] prefix) {
     return entry.withKey(in(entry.key()));
   }
 
-  public Entry out(Entry absolute) {
-    return absolute.withKey(
-        Arrays.copyOfRange(absolute.key(), prefix.length, absolute.key().length));
+  public Entry out(Entry prefixed) {
+    return prefixed.withKey(
+        Arrays.copyOfRange(prefixed.key(), prefix.length, prefixed.key().length));
   }
 
-  public List<Entry> out(List<Entry> absolutes) {
-    List<Entry> entries = new ArrayList<>(absolutes.size());
-    for (Entry absolute : absolutes) {
-      entries.add(out(absolute));
+  public List<Entry> out(List<Entry> prefixedEntries) {
+    List<Entry> entries = new ArrayList<>(prefixedEntries.size());
+    for (Entry prefixed : prefixedEntries) {
+      entries.add(out(prefixed));
     }
     return entries;
   }

@@ -7,21 +7,24 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /// The records in which the key-value store keeps its keys and leases. They are in checkpoints and
-/// snapshots, so their format must never change.
+/// snapshots, so their format must never change. Each record's key starts with a letter, and `:n`
+/// gives a field's size in bytes.
 ///
 /// ```text
-/// key                value
-/// d key              00, value; or LeaseKind:1, lease:8, value       a data record
-/// l lease:8          the Lease
-/// a lease:8 key      empty, or 01 if the key owns the lease          an attachment
-/// e lease:8          as l, for a lease of etcd's API
-/// b lease:8 key      as a, for a lease of etcd's API
-/// c                  revision:8 of the last compaction through etcd's API
-/// i                  id:8 of the cluster in etcd's API
+/// key             value                          record
+/// d key           00, value                      data record: a user key without a lease
+/// d key           LeaseKind:1, lease:8, value    data record: a user key with a lease
+/// l lease:8       the encoded Lease              lease of the native API
+/// e lease:8       the encoded Lease              lease of etcd's API
+/// a lease:8 key   01 if ownsLease, else empty    attachment to a native lease
+/// b lease:8 key   01 if ownsLease, else empty    attachment to an etcd lease
+/// c               revision:8                     last compaction through etcd's API
+/// i               id:8                           cluster id in etcd's API
 /// ```
 ///
 /// An *attachment* lists a key under its lease, so that revoking the lease finds the key. A data
-/// record names a lease if and only if that lease has an attachment for the key.
+/// record names a lease if and only if that lease has an attachment for the key. `ownsLease` means
+/// that the lease was granted specifically for that key.
 public final class KvLayout {
   public static final byte DATA = 'd';
 

@@ -21,13 +21,13 @@ public enum LeaseKind {
   /// If a user's key has a lease of this kind, its stored value starts with this byte.
   final byte mark;
 
-  private final byte lease;
-  private final byte attached;
+  private final byte leasePrefix;
+  private final byte attachmentPrefix;
 
-  LeaseKind(int mark, char lease, char attached) {
+  LeaseKind(int mark, char leasePrefix, char attachmentPrefix) {
     this.mark = (byte) mark;
-    this.lease = (byte) lease;
-    this.attached = (byte) attached;
+    this.leasePrefix = (byte) leasePrefix;
+    this.attachmentPrefix = (byte) attachmentPrefix;
   }
 
   /// Returns the kind of lease that a user's key is attached to.
@@ -38,20 +38,20 @@ public enum LeaseKind {
   }
 
   public boolean isLease(byte[] key) {
-    return key[0] == lease;
+    return key[0] == leasePrefix;
   }
 
   public KeyRange leases() {
-    return KeyRange.ofPrefix(new byte[] {lease});
+    return KeyRange.ofPrefix(new byte[] {leasePrefix});
   }
 
   public byte[] lease(long id) {
-    return ByteBuffer.allocate(KEY_BYTES).put(lease).putLong(id).array();
+    return ByteBuffer.allocate(KEY_BYTES).put(leasePrefix).putLong(id).array();
   }
 
   /// Returns the key of the record that attaches a user's key to a lease.
   public byte[] attached(long id, byte[] key) {
-    return ByteBuffer.allocate(KEY_BYTES + key.length).put(attached).putLong(id).put(key).array();
+    return ByteBuffer.allocate(KEY_BYTES + key.length).put(attachmentPrefix).putLong(id).put(key).array();
   }
 
   public KeyRange allAttached(long id) {

@@ -8,17 +8,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Decides when replaced versions of keys may be discarded. It covers all keys except the users'
-/// keys in the key-value store, which [JournalRetention] handles. Replaced versions are normally
-/// retained for a fixed number of log positions. After large commands they are dropped sooner, to
-/// bound their memory. The *horizon* is the position up to which they are discarded. It depends
-/// only on the log, so it is the same on all replicas.
+/// Decides when old versions of keys may be discarded. It covers all keys except the user keys of
+/// the key-value store, which [JournalRetention] handles. The *horizon* is the log position up to
+/// which old versions are discarded. It depends only on the log, so all replicas agree on it.
 ///
-/// Each command has an allowance of `bytesMax / positionsMax` bytes, so small commands need no
-/// bookkeeping. Only the bytes in excess of the allowance are summed. Each time the sum reaches
-/// `bytesMax / MARKS`, the current position is saved as a *mark*. When there are more than [#MARKS]
-/// marks, the oldest becomes the horizon. The allowances and the excess each account for about
-/// `bytesMax` at most, so at most about twice that is retained. The stored record is:
+/// Normally the last `positionsMax` positions are retained. Large commands advance the horizon
+/// sooner, to bound memory use:
+///
+/// - Each command has a free allowance of `bytesMax / positionsMax` bytes, so small commands need
+///   no bookkeeping. Bytes above the allowance are added to `bytesSinceMark`.
+/// - When that counter reaches `bytesMax / MARKS`, it is reset, and the current position is saved
+///   as a *mark*.
+/// - When there are more than [#MARKS] marks, the oldest is removed and becomes the horizon.
+///
+/// At most about `2 * bytesMax` bytes are therefore retained: `bytesMax` within the allowances, and
+/// `bytesMax` above them. The counter and the marks are stored in one record:
 ///
 /// ```text
 /// offset  0                8
@@ -68,19 +72,19 @@ public final class VersionRetention {
       while (in.hasRemaining()) {
         marks.add(in.getLong());
       }
-      Invariant.check(marks.size() <= MARKS, "marks are bounded");
+      Invariant.check(marks.size() <= MARKS, "the stored record has too many marks");
     }
   }
 
   /// Returns the position up to which versions may be discarded once this position is applied. It
   /// advances in steps, so that most batches need not look for such versions.
   public long horizon(long position) {
-    long behind = Math.max(0, position - positionsMax);
-    return Math.max(horizon, behind - behind % step);
+    long oldestRetained = Math.max(0, position - positionsMax);
+    return Math.max(horizon, oldestRetained - oldestRetained % step);
   }
 
   /// Returns whether a command exceeds its allowance, and so must be passed to `count`.
-  public boolean counts(int commandBytes) {
+  public boolean exceedsAllowance(int commandBytes) {
     return excess(commandBytes) > 0;
   }
 

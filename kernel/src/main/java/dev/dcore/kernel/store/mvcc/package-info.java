@@ -1,14 +1,15 @@
-/// The multi-version storage below the replicated state machines: how their data is laid out in one
-/// ordered store, and how much of its history is retained. It is not exported.
+/// The multi-version storage layer of the replicated state machines. It defines how their data is
+/// laid out in one ordered store, and how much history is retained. The package is not exported.
 ///
-/// | job | classes |
-/// |---|---|
-/// | layout | start with [KeySpace], which partitions the state. [KvLayout] and [LeaseKind] define the records of keys and leases, and [StateSize] counts them |
-/// | compaction | [JournalRetention] for the users' keys, with the limits of a [KvRetention]; [VersionRetention] for all other keys |
-/// | ranges within a command | [MergedWalk] reads the command's own writes, and [DeletedKeys] bounds its deletions |
+/// - Layout: start with [KeySpace], which partitions the state. [KvLayout] and [LeaseKind] define
+///   the records of keys and leases, and [StateSize] measures their size.
+/// - Compaction: [JournalRetention] compacts the history of user keys, using the limits that a
+///   [KvRetention] command sets. [VersionRetention] compacts all other keys.
+/// - Range operations: [MergedWalk] lets a command's scans see its own writes, and [DeletedKeys]
+///   limits how much one command deletes.
 ///
-/// Invariant: this package never uses a local clock or setting to decide what is stored, so
-/// replicas that have applied the same entries have the same records and the same horizon.
+/// Invariant: this package never uses a local clock or setting to decide what is stored. Replicas
+/// that have applied the same entries therefore have the same records and retain the same history.
 @NullMarked
 package dev.dcore.kernel.store.mvcc;
 
