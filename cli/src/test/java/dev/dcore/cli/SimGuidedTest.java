@@ -129,7 +129,7 @@ final class SimGuidedTest {
   @CsvSource({
     "run Safe.java --guided --shard 1/2, use --guided or --shard",
     "raft --guided --forks 1.000:1, leave out --guided",
-    "raft --forks 7, a fork looks like 3.211:41",
+    "raft --forks 7, expected a fork such as 3.211:41",
     "crash --guided, leave out --guided",
     "run Safe.java --guided --verify, use --guided or --verify"
   })

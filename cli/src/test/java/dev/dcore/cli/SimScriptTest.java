@@ -64,7 +64,7 @@ final class SimScriptTest {
 
     Files.writeString(Path.of(file), STORY + "pass 9999999999h\n");
     said = sim("script", file).err();
-    assertTrue(said.contains("story.txt:8: a time must be less than 10000 days"), said);
+    assertTrue(said.contains("story.txt:8: a duration must be less than 10000 days"), said);
   }
 
   @Test
@@ -92,7 +92,7 @@ final class SimScriptTest {
     Files.writeString(Path.of(file), STORY + "hael\n");
     Ended unknown = sim("script", file);
     assertEquals("", unknown.out());
-    String expected = "story.txt:8: there is no directive \"hael\", did you mean heal?";
+    String expected = "story.txt:8: unknown directive \"hael\", did you mean heal?";
     assertTrue(unknown.err().contains(expected), unknown.err());
 
     Files.writeString(Path.of(file), STORY + "heal\n");

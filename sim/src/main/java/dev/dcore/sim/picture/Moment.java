@@ -33,11 +33,12 @@ public record Moment(
     BROKEN;
 
     /// Whether entries of this kind are so frequent that some may be dropped.
-    boolean common() {
+    boolean isFrequent() {
       return compareTo(NOTABLE) < 0;
     }
   }
 
+  /// Returns a copy that ends at the given time.
   Moment until(long end) {
     return new Moment(kind, node, peer, fromNanos, end, protocol, text);
   }
@@ -59,9 +60,9 @@ public record Moment(
     return new Moment(Kind.LOST, node, peer, fromNanos, fromNanos, protocol, text);
   }
 
-  Moment withText(String words) {
-    return words.equals(text)
+  Moment withText(String newText) {
+    return newText.equals(text)
         ? this
-        : new Moment(kind, node, peer, fromNanos, toNanos, protocol, words);
+        : new Moment(kind, node, peer, fromNanos, toNanos, protocol, newText);
   }
 }

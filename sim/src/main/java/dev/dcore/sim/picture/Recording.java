@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class Recording implements Observer, NetworkTap {
   /// Maximum number of messages and detail events to keep, about 200 MB. The oldest are dropped
   /// first, which happens only in long runs of large clusters.
-  private static final int COMMON_MAX = 1_000_000;
+  private static final int FREQUENT_MAX = 1_000_000;
 
   /// The number of most recent thread preemptions that are shown as notable events. Earlier
   /// preemptions are shown as details.
@@ -61,14 +61,14 @@ public final class Recording implements Observer, NetworkTap {
   /// Matches the last line of a linearizability violation, which names the offending operation.
   private static final Pattern OPERATION = Pattern.compile("(\\d+\\.\\d+) client .*\\s*$");
 
-  /// Timeline entries are grouped by protocol. This name takes the place of a protocol for a
-  /// program's output, application failures and the log messages of services.
+  /// The timeline groups entries by protocol name, such as `Raft`. A program's output, application
+  /// failures and log messages belong to no protocol, so they are grouped under this name.
   private static final String OUTPUT = "Output";
 
   private static final String STOPPED = "is down";
 
-  /// A placeholder node index for a program's `main`. Its row (*lane*) in the timeline comes after
-  /// those of all nodes.
+  /// The temporary node index of a program's `main` method, which gets the timeline's last row.
+  /// [#moments] replaces it with the real index, once the number of nodes is known.
   private static final int MAIN = -2;
 
   private final Simulation simulation;
@@ -82,17 +82,17 @@ public final class Recording implements Observer, NetworkTap {
               RequestMessages.TABLE,
               RaftMessages.TABLE,
               ClientMessages.TABLE));
-  private final Set<String> ownProtocols = new TreeSet<>();
-  private final Map<Integer, Moment> down = new TreeMap<>();
-  private final Map<Integer, Moment> leading = new TreeMap<>();
+  private final Set<String> userProtocols = new TreeSet<>();
+  private final Map<Integer, Moment> openDowntimes = new TreeMap<>();
+  private final Map<Integer, Moment> openLeaderships = new TreeMap<>();
 
   /// Infrequent entries, such as faults, which are never dropped.
   private final List<Moment> rare = new ArrayList<>();
 
-  private final Deque<Moment> common = new ArrayDeque<>();
+  private final Deque<Moment> frequent = new ArrayDeque<>();
   private final Deque<Moment> preemptions = new ArrayDeque<>();
   private long dropped;
-  private boolean mainPrinted;
+  private boolean showMainRow;
 
   private Recording(Simulation simulation) {
     this.simulation = simulation;
@@ -112,10 +112,10 @@ public final class Recording implements Observer, NetworkTap {
   ///   that time in the timeline, and otherwise at the current time
   public void broken(String violation) {
     Matcher time = TIME.matcher(violation);
-    String what = time.replaceFirst("");
+    String text = time.replaceFirst("");
     Matcher operation = OPERATION.matcher(violation);
     long nanos = operation.find() ? nanos(operation) : time.reset().find() ? nanos(time) : now();
-    add(Kind.BROKEN, Moment.NO_NODE, Moment.NO_NODE, nanos, nanos, "", what);
+    add(Kind.BROKEN, Moment.NO_NODE, Moment.NO_NODE, nanos, nanos, "", text);
   }
 
   private static long nanos(Matcher time) {
@@ -124,50 +124,50 @@ public final class Recording implements Observer, NetworkTap {
 
   /// Returns everything recorded so far, sorted by start time.
   List<Moment> moments() {
-    List<Moment> all = new ArrayList<>(rare);
-    all.addAll(preemptions);
-    // Add the downtime of nodes that are still down. Skip those that stopped at this very instant,
-    // because a program closes all its nodes when it ends, even after a failure.
-    down.values().stream()
+    List<Moment> moments = new ArrayList<>(rare);
+    moments.addAll(preemptions);
+    // Add the downtime of nodes that are still down. A program closes all its nodes when it ends,
+    // which is not an outage, so skip the nodes that were closed at this very instant.
+    openDowntimes.values().stream()
         .filter(each -> each.fromNanos() < now() || !each.text().equals(STOPPED))
-        .forEach(each -> all.add(each.until(now())));
-    Map<Integer, List<Moment>> absences = new TreeMap<>();
-    all.stream()
+        .forEach(each -> moments.add(each.until(now())));
+    Map<Integer, List<Moment>> downtimes = new TreeMap<>();
+    moments.stream()
         .filter(each -> each.kind() == Kind.DOWN)
-        .forEach(each -> absences.computeIfAbsent(each.node(), _ -> new ArrayList<>()).add(each));
-    common.forEach(
+        .forEach(each -> downtimes.computeIfAbsent(each.node(), _ -> new ArrayList<>()).add(each));
+    frequent.forEach(
         each ->
-            all.add(
-                arrivesDuring(each, absences.getOrDefault(each.peer(), List.of()))
+            moments.add(
+                arrivesDuring(each, downtimes.getOrDefault(each.peer(), List.of()))
                     ? each.lost()
                     : each));
-    leading.values().forEach(each -> all.add(each.until(now())));
-    all.sort(Comparator.comparingLong(Moment::fromNanos).thenComparing(Moment::kind));
-    all.replaceAll(each -> each.withText(simulation.named(each.text())));
-    all.replaceAll(each -> each.renumbered(MAIN, simulation.processes().size()));
-    return all;
+    openLeaderships.values().forEach(each -> moments.add(each.until(now())));
+    moments.sort(Comparator.comparingLong(Moment::fromNanos).thenComparing(Moment::kind));
+    moments.replaceAll(each -> each.withText(simulation.named(each.text())));
+    moments.replaceAll(each -> each.renumbered(MAIN, simulation.processes().size()));
+    return moments;
   }
 
   /// Whether a message arrives while its receiver is down.
-  private static boolean arrivesDuring(Moment message, List<Moment> absences) {
+  private static boolean arrivesDuring(Moment message, List<Moment> downtimes) {
     long arrives = message.toNanos();
-    return absences.stream()
+    return downtimes.stream()
         .anyMatch(each -> each.fromNanos() <= arrives && arrives < each.toNanos());
   }
 
   /// Returns the protocol that the timeline page selects initially. This is the protocol of the
   /// user's own services, or the program's output if there are no such services. Returns an empty
   /// string if there are several candidates or none.
-  String ownProtocol() {
-    if (ownProtocols.isEmpty() && rare.stream().anyMatch(each -> each.protocol().equals(OUTPUT))) {
+  String initialProtocol() {
+    if (userProtocols.isEmpty() && rare.stream().anyMatch(each -> each.protocol().equals(OUTPUT))) {
       return OUTPUT;
     }
-    return ownProtocols.size() == 1 ? ownProtocols.iterator().next() : "";
+    return userProtocols.size() == 1 ? userProtocols.iterator().next() : "";
   }
 
   /// Whether a message belongs to one of the user's services.
-  boolean isOwn(Moment message) {
-    return ownProtocols.contains(message.protocol());
+  boolean isUserMessage(Moment message) {
+    return userProtocols.contains(message.protocol());
   }
 
   /// Returns the number of messages and details that were dropped to limit memory.
@@ -178,7 +178,7 @@ public final class Recording implements Observer, NetworkTap {
   /// Returns the labels of the timeline's rows, in index order.
   List<String> nodes() {
     Stream<String> nodes = simulation.processes().stream().map(SimProcess::name);
-    return (mainPrinted ? Stream.concat(nodes, Stream.of("main")) : nodes).toList();
+    return (showMainRow ? Stream.concat(nodes, Stream.of("main")) : nodes).toList();
   }
 
   long now() {
@@ -188,13 +188,13 @@ public final class Recording implements Observer, NetworkTap {
   private void add(
       Kind kind, int node, int peer, long from, long to, String protocol, String text) {
     Moment moment = new Moment(kind, node, peer, from, to, protocol, text);
-    if (!kind.common()) {
+    if (!kind.isFrequent()) {
       rare.add(moment);
       return;
     }
-    common.add(moment);
-    if (common.size() > COMMON_MAX) {
-      common.remove();
+    frequent.add(moment);
+    if (frequent.size() > FREQUENT_MAX) {
+      frequent.remove();
       dropped++;
     }
   }
@@ -205,7 +205,7 @@ public final class Recording implements Observer, NetworkTap {
 
   @Override
   public void started(SimProcess process) {
-    Moment downtime = down.remove(process.index());
+    Moment downtime = openDowntimes.remove(process.index());
     rare.add((downtime == null ? down(process, 0) : downtime).until(now()));
   }
 
@@ -213,15 +213,15 @@ public final class Recording implements Observer, NetworkTap {
   public void stopped(SimProcess process) {
     Moment last = rare.isEmpty() ? null : rare.getLast();
     Moment newDowntime = down(process, now());
-    boolean struck =
+    boolean stoppedByFault =
         last != null
             && last.kind() == Kind.FAULT
             && last.node() == newDowntime.node()
             && last.fromNanos() == newDowntime.fromNanos();
     // If a fault has just stopped the node, show the fault and the downtime as one entry.
-    down.put(
-        process.index(), struck ? newDowntime.withText(rare.removeLast().text()) : newDowntime);
-    endLeading(process);
+    openDowntimes.put(
+        process.index(), stoppedByFault ? newDowntime.withText(rare.removeLast().text()) : newDowntime);
+    endLeadership(process);
   }
 
   private static Moment down(SimProcess process, long since) {
@@ -235,8 +235,8 @@ public final class Recording implements Observer, NetworkTap {
         since == 0 ? "has not started" : STOPPED);
   }
 
-  private void endLeading(SimProcess process) {
-    Moment leadership = leading.remove(process.index());
+  private void endLeadership(SimProcess process) {
+    Moment leadership = openLeaderships.remove(process.index());
     if (leadership != null) {
       rare.add(leadership.until(now()));
     }
@@ -252,18 +252,18 @@ public final class Recording implements Observer, NetworkTap {
   public void struck(Fault fault) {
     int node = nodes().indexOf(fault.victim());
     String subject = fault.victim() + ' ';
-    String words =
+    String description =
         node >= 0 && fault.words().startsWith(subject)
             ? fault.words().substring(subject.length())
             : fault.words();
-    add(Kind.FAULT, node, Moment.NO_NODE, now(), now() + fault.nanos(), "", words);
+    add(Kind.FAULT, node, Moment.NO_NODE, now(), now() + fault.nanos(), "", description);
   }
 
   @Override
-  public void preempted(@Nullable SimProcess process, String words) {
-    mainPrinted |= process == null;
+  public void preempted(@Nullable SimProcess process, String description) {
+    showMainRow |= process == null;
     int node = process == null ? MAIN : process.index();
-    preemptions.add(new Moment(Kind.NOTABLE, node, Moment.NO_NODE, now(), now(), OUTPUT, words));
+    preemptions.add(new Moment(Kind.NOTABLE, node, Moment.NO_NODE, now(), now(), OUTPUT, description));
     if (preemptions.size() > PREEMPTIONS_NOTABLE) {
       Moment old = preemptions.remove();
       add(Kind.DETAIL, old.node(), old.peer(), old.fromNanos(), old.toNanos(), OUTPUT, old.text());
@@ -280,7 +280,7 @@ public final class Recording implements Observer, NetworkTap {
 
   @Override
   public void printed(String line) {
-    mainPrinted = true;
+    showMainRow = true;
     add(Kind.NOTABLE, MAIN, Moment.NO_NODE, now(), now(), OUTPUT, new Remark(line).name());
   }
 
@@ -296,16 +296,16 @@ public final class Recording implements Observer, NetworkTap {
           case NOTABLE -> Kind.NOTABLE;
           case WARNING -> Kind.WARNING;
         };
-    boolean ofProgram =
+    boolean isProgramOutput =
         event instanceof Remark
             || event instanceof ApplicationFailure
             || event instanceof DiskActivity;
-    note(kind, process, ofProgram ? OUTPUT : protocolOf(event), TraceText.of(event));
+    note(kind, process, isProgramOutput ? OUTPUT : protocolOf(event), TraceText.of(event));
     if (event instanceof RaftTrace.RoleChanged changed) {
-      endLeading(process);
+      endLeadership(process);
       if (changed.role() == Role.LEADER) {
         String text = "leads term " + changed.term();
-        leading.put(
+        openLeaderships.put(
             process.index(),
             new Moment(Kind.LEADER, process.index(), Moment.NO_NODE, now(), now(), "Raft", text));
       }
@@ -313,7 +313,7 @@ public final class Recording implements Observer, NetworkTap {
   }
 
   private void onPacket(Traffic packet) {
-    mainPrinted |= packet.from() < 0 || packet.to() < 0;
+    showMainRow |= packet.from() < 0 || packet.to() < 0;
     add(
         packet.lost() ? Kind.LOST : Kind.MESSAGE,
         packet.from() < 0 ? MAIN : packet.from(),
@@ -336,7 +336,7 @@ public final class Recording implements Observer, NetworkTap {
 
   private void message(int from, int to, @Nullable Object message, long sent, long arrives) {
     if (message != null && !message.getClass().getName().startsWith(KERNEL)) {
-      ownProtocols.add(protocolOf(message));
+      userProtocols.add(protocolOf(message));
     }
     boolean lost = arrives == LOST;
     add(
@@ -354,7 +354,7 @@ public final class Recording implements Observer, NetworkTap {
     try {
       Frame frame = datagram ? Frame.ofDatagram(bytes) : Frame.ofStreamFrame(bytes);
       return read(frame.type(), frame.body());
-    } catch (MalformedFrame sealed) {
+    } catch (MalformedFrame _) {
       return null;
     }
   }

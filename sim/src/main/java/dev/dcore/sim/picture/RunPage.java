@@ -36,21 +36,22 @@ import org.jspecify.annotations.Nullable;
 public final class RunPage {
   /// Maximum number of messages and detail events on one page, so that a browser stays responsive.
   /// The page keeps those closest to the first violation or, if the run passed, to its end.
-  private static final int COMMON_MAX = 200_000;
+  private static final int FREQUENT_MAX = 200_000;
 
   private static final int TEXT_MAX = 2_000;
   private static final long NANOS_PER_MICRO = 1_000;
 
   /// The data of a page.
   ///
-  /// @param own the protocol that is initially selected, or empty
+  /// @param dropped the number of moments that the recording discarded to save memory
+  /// @param initialProtocol the protocol that is initially selected, or empty
   /// @param unit the unit of the time axis: `s` or `step`
   private record Content(
       List<String> nodes,
       List<Moment> moments,
       long endNanos,
       long dropped,
-      String own,
+      String initialProtocol,
       String unit) {}
 
   private final Supplier<Content> content;
@@ -63,7 +64,7 @@ public final class RunPage {
                 recording.moments(),
                 recording.now(),
                 recording.dropped(),
-                recording.ownProtocol(),
+                recording.initialProtocol(),
                 "s");
   }
 
@@ -107,10 +108,10 @@ public final class RunPage {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (Writer lines =
         new OutputStreamWriter(new GZIPOutputStream(bytes), StandardCharsets.UTF_8)) {
-      long leftOut = run.dropped() + all.size() - shown.size();
+      long omitted = run.dropped() + all.size() - shown.size();
       lines.write(text(title) + '\t' + text(command) + '\t');
-      lines.write(run.endNanos() / NANOS_PER_MICRO + "\t" + leftOut + '\t');
-      lines.write(run.own() + '\t' + run.unit() + '\n');
+      lines.write(run.endNanos() / NANOS_PER_MICRO + "\t" + omitted + '\t');
+      lines.write(run.initialProtocol() + '\t' + run.unit() + '\n');
       for (String node : run.nodes()) {
         lines.write('\t' + text(node));
       }
@@ -130,8 +131,8 @@ public final class RunPage {
   }
 
   private static List<Moment> selectMomentsToShow(List<Moment> all) {
-    List<Moment> common = all.stream().filter(each -> each.kind().common()).toList();
-    if (common.size() <= COMMON_MAX) {
+    List<Moment> frequent = all.stream().filter(each -> each.kind().isFrequent()).toList();
+    if (frequent.size() <= FREQUENT_MAX) {
       return all;
     }
     long focus =
@@ -140,12 +141,12 @@ public final class RunPage {
             .mapToLong(Moment::fromNanos)
             .min()
             .orElse(Long.MAX_VALUE);
-    Comparator<Moment> near = Comparator.comparingLong(each -> Math.abs(focus - each.fromNanos()));
+    Comparator<Moment> byDistanceFromFocus = Comparator.comparingLong(each -> Math.abs(focus - each.fromNanos()));
     long farthestNanos =
-        common.stream().sorted(near).skip(COMMON_MAX - 1L).findFirst().orElseThrow().fromNanos();
+        frequent.stream().sorted(byDistanceFromFocus).skip(FREQUENT_MAX - 1L).findFirst().orElseThrow().fromNanos();
     long distance = Math.abs(focus - farthestNanos);
     return all.stream()
-        .filter(each -> !each.kind().common() || Math.abs(focus - each.fromNanos()) <= distance)
+        .filter(each -> !each.kind().isFrequent() || Math.abs(focus - each.fromNanos()) <= distance)
         .toList();
   }
 
@@ -158,7 +159,7 @@ public final class RunPage {
   private static String resource(String name) {
     try (InputStream file = RunPage.class.getResourceAsStream(name)) {
       return new String(
-          Invariant.present(file, name + " is in the jar").readAllBytes(), StandardCharsets.UTF_8);
+          Invariant.present(file, name + " must be present in the jar").readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + name, e);
     }

@@ -44,15 +44,15 @@ public final class RunText {
     return lines;
   }
 
-  /// Returns the last messages between the user's services, each with its send time.
-  public static List<String> messages(Recording recording, int last) {
+  /// Returns the last `limit` messages between the user's services, each with its send time.
+  public static List<String> messages(Recording recording, int limit) {
     List<Moment> all =
         recording.moments().stream()
             .filter(each -> each.kind() == Kind.MESSAGE || each.kind() == Kind.LOST)
-            .filter(recording::isOwn)
+            .filter(recording::isUserMessage)
             .toList();
     List<String> nodes = recording.nodes();
-    return all.subList(Math.max(0, all.size() - last), all.size()).stream()
+    return all.subList(Math.max(0, all.size() - limit), all.size()).stream()
         .map(
             each ->
                 String.format(

@@ -35,12 +35,12 @@ final class StepMoments {
 
   /// Converts a run to timeline entries, sorted by start time.
   static List<Moment> of(List<Step> run, String violation) {
-    StepMoments all = new StepMoments();
-    run.forEach(all::add);
-    all.down.values().forEach(each -> all.moments.add(each.until(all.now + STEP_NANOS)));
-    all.moments.add(all.moment(Kind.BROKEN, Moment.NO_NODE, "", violation));
-    all.moments.sort(Comparator.comparingLong(Moment::fromNanos));
-    return all.moments;
+    StepMoments converter = new StepMoments();
+    run.forEach(converter::add);
+    converter.down.values().forEach(each -> converter.moments.add(each.until(converter.now + STEP_NANOS)));
+    converter.moments.add(converter.moment(Kind.BROKEN, Moment.NO_NODE, "", violation));
+    converter.moments.sort(Comparator.comparingLong(Moment::fromNanos));
+    return converter.moments;
   }
 
   private void add(Step step) {

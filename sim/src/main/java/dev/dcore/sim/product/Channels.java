@@ -27,7 +27,7 @@ final class Channels implements FeatureWorkload {
 
   private record Letter(int index) {}
 
-  private static final class Sent {
+  private static final class SentLetter {
     final Write write;
     final String from;
     final String to;
@@ -42,7 +42,7 @@ final class Channels implements FeatureWorkload {
     long number;
     boolean reportedHandled;
 
-    Sent(Write write, String from, String to, int senderLosses) {
+    SentLetter(Write write, String from, String to, int senderLosses) {
       this.write = write;
       this.from = from;
       this.to = to;
@@ -51,14 +51,13 @@ final class Channels implements FeatureWorkload {
   }
 
   private final RunState runState;
-  private final List<Sent> sent = new ArrayList<>();
+  private final List<SentLetter> sent = new ArrayList<>();
 
   /// All message numbers assigned so far, each prefixed with its sender's id. The set detects a
   /// number that is reused.
   private final Set<String> numbers = new TreeSet<>();
 
-  /// The messages in [#sent] before this index have passed the final check, and are not checked
-  /// again.
+  /// The length of the prefix of [#sent] that has passed the final check, and is not checked again.
   private int verifiedCount;
 
   Channels(RunState runState) {
@@ -77,34 +76,34 @@ final class Channels implements FeatureWorkload {
       throws DcoreException, InterruptedException {
     var members = load.node().members();
     if (members.isEmpty()) {
-      check(load.node().phase() != Phase.UP, "%s is up without members", load.incarnation);
+      check(load.node().phase() != Phase.UP, "%s is up but has an empty member list", load.incarnation);
       return false;
     }
     String to = load.oneOf(members).name();
     int index = sent.size();
     Write write = new Write("letter " + index + " from " + load.incarnation + " to " + to);
-    Sent letter =
-        new Sent(write, load.incarnation.name, to, runState.fileLosses(load.incarnation.name));
+    SentLetter letter =
+        new SentLetter(write, load.incarnation.name, to, runState.fileLosses(load.incarnation.name));
     sent.add(letter);
-    long number = write.make(() -> Dcore.await(channel.send(to, new Letter(index))));
+    long number = write.perform(() -> Dcore.await(channel.send(to, new Letter(index))));
     letter.number = number;
     check(
         numbers.add(members.getFirst().id() + " " + number),
-        "%s gets the number %d, which its sender has used before",
+        "%s was assigned number %d, which its sender has already used",
         write,
         number);
     var _ = channel.handled(number).thenRun(() -> onHandled(letter));
     return true;
   }
 
-  private static void onHandled(Sent letter) {
+  private static void onHandled(SentLetter letter) {
     check(letter.write.isObserved(), "%s is reported as handled, but was not", letter.write);
     letter.reportedHandled = true;
   }
 
   private void receive(Load load, Letter letter, Received received)
       throws IOException, InterruptedException {
-    Sent handled = sent.get(letter.index);
+    SentLetter handled = sent.get(letter.index);
     Write write = handled.write;
     if (received.failures() == 0 && load.sometimes(0.05)) {
       throw new IOException("the handler fails on purpose");
@@ -115,7 +114,7 @@ final class Channels implements FeatureWorkload {
       save(write, letter, received);
     }
     Thread.sleep(load.millis(0, 100));
-    write.observe();
+    write.markObserved();
     handled.receiverLosses = runState.fileLosses(handled.to);
   }
 
@@ -125,7 +124,7 @@ final class Channels implements FeatureWorkload {
       check(received.get(key, Long.class) == null, "%s takes effect twice", write);
       String lastKey = "last/" + received.from().id();
       Long last = received.get(lastKey, Long.class);
-      check(last == null || last < received.number(), "%s comes after a later one", write);
+      check(last == null || last < received.number(), "%s was handled out of order", write);
       checkPrevious(letter.index, last == null ? 0 : last);
       received.put(key, received.number());
       received.put(lastKey, received.number());
@@ -138,8 +137,8 @@ final class Channels implements FeatureWorkload {
   ///
   /// @param lastSaved the number of the sender's last letter that the receiver has saved
   private void checkPrevious(int index, long lastSaved) {
-    Sent letter = sent.get(index);
-    for (Sent earlier : sent.subList(0, index).reversed()) {
+    SentLetter letter = sent.get(index);
+    for (SentLetter earlier : sent.subList(0, index).reversed()) {
       if (earlier.from.equals(letter.from)
           && earlier.to.equals(letter.to)
           && earlier.senderLosses == letter.senderLosses
@@ -155,15 +154,15 @@ final class Channels implements FeatureWorkload {
   }
 
   /// Whether the receiver has handled the letter, and then lost what it had saved.
-  private boolean hasReceiverLost(Sent letter) {
+  private boolean hasReceiverLost(SentLetter letter) {
     return letter.write.isObserved() && letter.receiverLosses != runState.fileLosses(letter.to);
   }
 
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations)
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
     for (int i = verifiedCount; i < sent.size(); i++) {
-      Sent each = sent.get(i);
+      SentLetter each = sent.get(i);
       Incarnation to =
           incarnations.stream()
               .filter(incarnation -> incarnation.name.equals(each.to))

@@ -27,13 +27,13 @@ final class Consumers {
 
   /// Keeps a consumer running, and replaces it periodically.
   ///
-  /// @param what the name of this recurring activity; see [Load#repeat]
-  /// @param open a function that starts a consumer. It receives a check, which the consumer's
-  ///   handler must run at the start of each call
-  static ApplicationRun keep(Load load, String what, Function<Runnable, Subscription> open) {
+  /// @param activity the name of this recurring activity; see [Load#repeat]
+  /// @param open a function that starts a consumer. Its argument is a `Runnable` that fails if the
+  ///   consumer has been closed, and that the consumer's handler must run at the start of each call
+  static ApplicationRun keep(Load load, String activity, Function<Runnable, Subscription> open) {
     Consumers consumers = new Consumers(load.incarnation, open);
     boolean _ = consumers.replace();
-    load.repeat(what, load.oneOf(LIFETIMES_MILLIS_MAX), consumers::replace);
+    load.repeat(activity, load.oneOf(LIFETIMES_MILLIS_MAX), consumers::replace);
     return consumers::close;
   }
 

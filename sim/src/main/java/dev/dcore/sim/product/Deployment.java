@@ -63,42 +63,42 @@ final class Deployment {
   private final Map<String, Incarnation> incarnations = new TreeMap<>();
   private final Map<String, String> addresses = new TreeMap<>();
   private List<NodeId> founders = List.of();
-  private List<NodeId> firstVoters = List.of();
-  private Consumer<NodeBuilder> embeddedStore = _ -> {};
+  private List<NodeId> initialVoters = List.of();
+  private Consumer<NodeBuilder> embeddedBootstrapSetting = _ -> {};
   private @Nullable Path authority;
-  private int expected;
+  private int expectedNodes;
   private int agentsCreated;
-  private int starts;
+  private int startCount;
 
   /// Creates a deployment without any nodes.
   ///
-  /// @param expected how many nodes the store waits for before it bootstraps
+  /// @param expectedNodes how many nodes the store waits for before it bootstraps
   ///   ([NodeBuilder#expect]), or 0 to configure the voters by id instead
-  Deployment(RunState runState, int expected, BiConsumer<Incarnation, NodeBuilder> applications)
+  Deployment(RunState runState, int expectedNodes, BiConsumer<Incarnation, NodeBuilder> applications)
       throws IOException {
     this.runState = runState;
-    this.expected = expected;
+    this.expectedNodes = expectedNodes;
     this.applications = applications;
   }
 
-  /// Issues a certificate to each node that is prepared from now on, so that datagrams are
-  /// encrypted.
-  void protect() throws IOException {
+  /// Enables encryption of datagrams. Creates a certificate authority, which issues a certificate
+  /// to every node that is added afterwards.
+  void enableEncryption() throws IOException {
     authority = file("authority");
     Credentials.makeAuthority(authority, CLUSTER);
   }
 
-  /// Starts a new cluster.
-  void found(int nodes, boolean program) throws IOException, InterruptedException {
+  /// Starts a new cluster of `nodes` agents, plus the [#PROGRAM] member if `withProgram` is set.
+  void bootstrap(int nodes, boolean withProgram) throws IOException, InterruptedException {
     for (int i = 0; i < nodes; i++) {
       var _ = add();
     }
     founders = ids();
-    firstVoters = founders;
+    initialVoters = founders;
     for (String name : replicas) {
       start(name);
     }
-    if (program) {
+    if (withProgram) {
       var _ = prepare(PROGRAM);
       start(PROGRAM);
     }
@@ -106,7 +106,7 @@ final class Deployment {
 
   /// Adds the [#EMBEDDED] members to a running cluster.
   void embed() throws IOException, InterruptedException {
-    embeddedStore = bootstrapSetting();
+    embeddedBootstrapSetting = bootstrapSetting();
     for (String name : EMBEDDED) {
       ids.put(name, prepare(name));
       start(name);
@@ -176,7 +176,8 @@ final class Deployment {
     Eventually.retry(name + " does not start", () -> launch(name).name());
   }
 
-  /// Creates the id of a node with an empty disk, and a certificate if [#protect] was called.
+  /// Creates the id of a node with an empty disk, and a certificate if [#enableEncryption] was
+  /// called.
   private NodeId prepare(String name) throws IOException {
     NodeId id = Node.identity(file(name));
     if (authority != null) {
@@ -187,13 +188,13 @@ final class Deployment {
   }
 
   private Node launch(String name) throws NodeFailed, InterruptedException {
-    Incarnation incarnation = new Incarnation(name, ++starts);
+    Incarnation incarnation = new Incarnation(name, ++startCount);
     NodeBuilder builder = Node.builder().cluster(CLUSTER).name(name).dataDirectory(file(name));
     builder.stopTimeout(STOP_TIMEOUT).seeds(addresses.values().toArray(String[]::new));
     if (name.equals(PROGRAM)) {
       builder.clientOf(voters());
     } else {
-      (incarnation.isEmbedded() ? embeddedStore : bootstrapSetting()).accept(builder);
+      (incarnation.isEmbedded() ? embeddedBootstrapSetting : bootstrapSetting()).accept(builder);
     }
     applications.accept(incarnation, builder);
     Node node = builder.start();
@@ -205,13 +206,13 @@ final class Deployment {
   }
 
   private String[] voters() {
-    return firstVoters.stream().map(NodeId::toString).toArray(String[]::new);
+    return initialVoters.stream().map(NodeId::toString).toArray(String[]::new);
   }
 
   /// Returns the current bootstrap setting for a replica: either the expected number of nodes, or
   /// the ids of the initial voters.
   private Consumer<NodeBuilder> bootstrapSetting() {
-    int nodes = expected;
+    int nodes = expectedNodes;
     String[] voters = voters();
     return nodes > 0 ? builder -> builder.expect(nodes) : builder -> builder.voters(voters);
   }
@@ -223,20 +224,20 @@ final class Deployment {
   /// Shuts a node down gracefully. It stays down.
   void close(String name) {
     Incarnation incarnation = incarnation(name);
-    Runnable overdue =
+    Runnable onStopTimeout =
         () -> {
           if (incarnation.isRunning()) {
-            runState.disturb(); // The shutdown has timed out, and may abort a handover.
+            runState.recordDisturbance(); // A timed-out shutdown may abort a handover.
           }
         };
-    World.current().simulation().queue().in(STOP_TIMEOUT.toNanos(), overdue);
+    World.current().simulation().queue().in(STOP_TIMEOUT.toNanos(), onStopTimeout);
     incarnation.node().close();
     platformOf(incarnation(name).node()).crash();
   }
 
   /// Kills a node. It stays down.
   void kill(String name) {
-    runState.disturb();
+    runState.recordDisturbance();
     platformOf(incarnation(name).node()).crash();
   }
 
@@ -244,12 +245,11 @@ final class Deployment {
   void wipe(String name) throws InterruptedException {
     delete(name, "");
     process(name).disk().wipe();
-    ids.put(name, Eventually.retry(name + " gets no id", () -> prepare(name)));
+    ids.put(name, Eventually.retry("cannot create an id for " + name, () -> prepare(name)));
   }
 
-  /// Deletes the node's files whose names start with `prefix`. This always tells the [RunState]
-  /// that the node has lost the files of its reliable message channels, so the prefix must match
-  /// those files.
+  /// Deletes the node's files whose names start with `prefix`. The prefix must match the files of
+  /// the node's reliable message channels, because this method always reports those files as lost.
   void delete(String name, String prefix) throws InterruptedException {
     Eventually.retry(
         "the files of " + name + " cannot be deleted",
@@ -277,12 +277,12 @@ final class Deployment {
           Group.restore(backup, directories, ids());
           return backup;
         });
-    firstVoters = ids();
-    expected = 0;
+    initialVoters = ids();
+    expectedNodes = 0;
   }
 
-  /// Like [#restore], but runs a separate restore command on each machine. It does not change how
-  /// the agents bootstrap: by an expected number of nodes, or by a list of voters.
+  /// Like [#restore], but runs a separate restore command on each machine. Unlike [#restore], it
+  /// does not switch the agents from an expected number of nodes to a list of voters.
   void restoreEach(Path backup) throws InterruptedException {
     RestoreOptions options = new RestoreOptions("", 0, replicas(), false);
     for (String name : replicas) {
@@ -293,7 +293,7 @@ final class Deployment {
             return backup;
           });
     }
-    firstVoters = ids();
+    initialVoters = ids();
   }
 
   /// Removes a wiped node's address from the seed list. Restored agents wait for every seed, so a
@@ -308,7 +308,7 @@ final class Deployment {
   }
 
   /// Describes the first node that is down, or that disagrees about the members or the leader.
-  Optional<String> disagreement() throws DcoreException, InterruptedException {
+  Optional<String> findDisagreement() throws DcoreException, InterruptedException {
     List<String> all = List.copyOf(incarnations.keySet());
     @Nullable NodeId leader = null;
     for (Incarnation incarnation : incarnations()) {

@@ -48,7 +48,7 @@ final class EtcdClients implements FeatureWorkload {
   private final RunState runState;
   private final EtcdWatchers watchers = new EtcdWatchers();
   private final Map<Integer, EtcdService> services = new TreeMap<>();
-  private final List<Written> writes = new ArrayList<>();
+  private final List<RecordedWrite> writes = new ArrayList<>();
   private final List<Read> reads = new ArrayList<>();
 
   /// The lease of each leased key.
@@ -63,23 +63,23 @@ final class EtcdClients implements FeatureWorkload {
   /// The revisions of all responses.
   private final SortedSet<Long> headerRevisions = new TreeSet<>();
 
-  private static final class Written {
-    final String words;
+  private static final class RecordedWrite {
+    final String description;
     final EtcdRequest.Txn txn;
 
     /// The highest revision in any response before the write was sent.
-    final long floor;
+    final long revisionBeforeCall;
 
     EtcdResponse.@Nullable Txn response;
 
     /// The error, if the write definitely failed and therefore must have no effect. Null if the
     /// write succeeded or its outcome is unknown.
-    @Nullable EtcdFailed refusal;
+    @Nullable EtcdFailed definiteFailure;
 
-    Written(String words, EtcdRequest.Txn txn, long floor) {
-      this.words = words;
+    RecordedWrite(String description, EtcdRequest.Txn txn, long revisionBeforeCall) {
+      this.description = description;
       this.txn = txn;
-      this.floor = floor;
+      this.revisionBeforeCall = revisionBeforeCall;
     }
   }
 
@@ -105,23 +105,23 @@ final class EtcdClients implements FeatureWorkload {
     repeat(load, "read keys", 900, () -> read(load, etcd));
     repeat(load, "use a lease", 6_000, () -> lease(load, etcd));
     repeat(load, "compact", 40_000, () -> compact(load, etcd));
-    for (String what : List.of("watch keys", "watch keys on a second stream")) {
+    for (String activity : List.of("watch keys", "watch keys on a second stream")) {
       Call write = () -> write(load, etcd, randomTxn(load));
-      load.repeat(what, 500, () -> watchers.round(load, etcd, highestResponseRevision, write));
+      load.repeat(activity, 500, () -> watchers.round(load, etcd, highestResponseRevision, write));
     }
     return etcd::close;
   }
 
-  private void repeat(Load load, String what, int pauseMillisMax, Call call) {
+  private void repeat(Load load, String activity, int pauseMillisMax, Call call) {
     load.repeat(
-        what,
+        activity,
         pauseMillisMax,
         () -> {
           try {
             call.run();
             return true;
           } catch (EtcdFailed e) {
-            runState.failed(load.incarnation, what, e);
+            runState.failed(load.incarnation, activity, e);
             return false;
           }
         });
@@ -129,20 +129,20 @@ final class EtcdClients implements FeatureWorkload {
 
   /// Returns a random transaction.
   private EtcdRequest.Txn randomTxn(Load load) {
-    int first = load.draw.below(KEY_COUNT);
+    int first = load.random.below(KEY_COUNT);
     String key = KEYS + first;
     String other = KEYS + (first + 1) % KEY_COUNT;
     List<Op> steps =
-        switch (load.draw.below(6)) {
+        switch (load.random.below(6)) {
           case 0 -> List.of(new EtcdRequest.DeleteRange(utf8(key), utf8(KEYS + (first + 2)), true));
           case 1 -> List.of(put(key, 0), new EtcdRequest.DeleteRange(utf8(other), NONE, true));
-          case 2, 3 -> List.of(put(other, 0), put(key, 0), all(KEYS, 0));
+          case 2, 3 -> List.of(put(other, 0), put(key, 0), prefixRange(KEYS, 0));
           default -> List.of(put(key, 0));
         };
     Compare unchanged =
         Compare.equal(utf8(key), Compare.Target.MOD, lastSeenModRevisions.getOrDefault(key, 0L));
     return new EtcdRequest.Txn(
-        load.draw.chance(0.3) ? List.of(unchanged) : List.of(), steps, List.of(all(KEYS, 0)));
+        load.random.chance(0.3) ? List.of(unchanged) : List.of(), steps, List.of(prefixRange(KEYS, 0)));
   }
 
   private void write(Load load, EtcdService etcd, EtcdRequest.Txn request)
@@ -150,38 +150,38 @@ final class EtcdClients implements FeatureWorkload {
     Op receipt = put(RECEIPTS + writes.size(), 0);
     EtcdRequest.Txn txn =
         new EtcdRequest.Txn(
-            request.compares(), with(request.success(), receipt), with(request.failure(), receipt));
-    Written write =
-        new Written(
+            request.compares(), append(request.success(), receipt), append(request.failure(), receipt));
+    RecordedWrite write =
+        new RecordedWrite(
             "write " + writes.size() + " of " + load.incarnation, txn, highestResponseRevision);
     writes.add(write);
     try {
       write.response = awaitAndRecordRevision(etcd.txn(txn));
     } catch (EtcdFailed e) {
-      write.refusal = e.error() == EtcdError.TIMEOUT ? null : e;
+      write.definiteFailure = e.error() == EtcdError.TIMEOUT ? null : e;
       throw e;
     }
   }
 
   private void read(Load load, EtcdService etcd) throws EtcdFailed, InterruptedException {
-    long floor = highestResponseRevision;
-    long past = load.sometimes(0.3) ? Math.max(0, floor - load.draw.below(50)) : 0;
-    EtcdResponse.Range found = awaitAndRecordRevision(etcd.range(all(KEYS, past)));
+    long revisionBeforeCall = highestResponseRevision;
+    long requestedRevision = load.sometimes(0.3) ? Math.max(0, revisionBeforeCall - load.random.below(50)) : 0;
+    EtcdResponse.Range found = awaitAndRecordRevision(etcd.range(prefixRange(KEYS, requestedRevision)));
     check(
-        found.revision() >= floor,
-        "%s reads at revision %d after a response with %d",
+        found.revision() >= revisionBeforeCall,
+        "%s read at revision %d, but an earlier response had revision %d",
         load.incarnation,
         found.revision(),
-        floor);
-    long revision = past == 0 ? found.revision() : past;
-    reads.add(new Read(load.incarnation, revision, EtcdHistory.show(found.kvs())));
+        revisionBeforeCall);
+    long revision = requestedRevision == 0 ? found.revision() : requestedRevision;
+    reads.add(new Read(load.incarnation, revision, EtcdHistory.format(found.kvs())));
     found
         .kvs()
         .forEach(kv -> lastSeenModRevisions.put(EtcdHistory.text(kv.key()), kv.modRevision()));
   }
 
   private void lease(Load load, EtcdService etcd) throws EtcdFailed, InterruptedException {
-    long lease = awaitAndRecordRevision(etcd.leaseGrant(0, load.draw.between(2, 4))).id();
+    long lease = awaitAndRecordRevision(etcd.leaseGrant(0, load.random.between(2, 4))).id();
     List<String> keys = List.of(LEASED + writes.size() + "a", LEASED + writes.size() + "b");
     keys.forEach(key -> leases.put(key, lease));
     List<Op> puts = keys.stream().map(key -> put(key, lease)).toList();
@@ -192,9 +192,9 @@ final class EtcdClients implements FeatureWorkload {
   }
 
   private void compact(Load load, EtcdService etcd) throws EtcdFailed, InterruptedException {
-    long revision = awaitAndRecordRevision(etcd.range(all(KEYS, 0))).revision();
+    long revision = awaitAndRecordRevision(etcd.range(prefixRange(KEYS, 0))).revision();
     try {
-      var _ = awaitAndRecordRevision(etcd.compact(Math.max(1, revision - load.draw.below(40))));
+      var _ = awaitAndRecordRevision(etcd.compact(Math.max(1, revision - load.random.below(40))));
     } catch (EtcdFailed e) {
       if (e.error() != EtcdError.COMPACTED) {
         throw e;
@@ -222,11 +222,11 @@ final class EtcdClients implements FeatureWorkload {
     return new EtcdRequest.Put(utf8(key), utf8("v" + writes.size()), lease, true, false, false);
   }
 
-  private static EtcdRequest.Range all(String prefix, long revision) {
+  private static EtcdRequest.Range prefixRange(String prefix, long revision) {
     return EtcdRequest.Range.of(utf8(prefix), utf8(prefix + "~"), 0, revision);
   }
 
-  private static List<Op> with(List<Op> steps, Op last) {
+  private static List<Op> append(List<Op> steps, Op last) {
     List<Op> all = new ArrayList<>(steps);
     all.add(last);
     return all;
@@ -235,20 +235,20 @@ final class EtcdClients implements FeatureWorkload {
   /// Verifies all recorded calls after the faults have ended. If that is not possible yet, returns
   /// the reason, and the caller tries again.
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations) throws InterruptedException {
+  public Optional<String> checkFinalState(List<Incarnation> incarnations) throws InterruptedException {
     EtcdService etcd = services.get(incarnations.getFirst().number);
     if (etcd == null) {
       return Optional.of(incarnations.getFirst() + " does not serve etcd's API");
     }
-    long floor = Math.max(highestResponseRevision, watchers.highestRevision());
+    long revisionBeforeCall = Math.max(highestResponseRevision, watchers.highestRevision());
     EtcdResponse.Range receipts;
     try {
-      receipts = await(etcd.range(all(RECEIPTS, 0)));
+      receipts = await(etcd.range(prefixRange(RECEIPTS, 0)));
     } catch (EtcdFailed e) {
       return Optional.of("the receipts cannot be read: " + e.text());
     }
     long last = receipts.revision();
-    check(last >= floor, "the store is at revision %d after a response with %d", last, floor);
+    check(last >= revisionBeforeCall, "the store is at revision %d, but an earlier response had revision %d", last, revisionBeforeCall);
     EtcdHistory history = replay(receipts);
     for (Read read : reads) {
       String expectedContents = history.read(utf8(KEYS), utf8(KEYS + "~"), read.revision);
@@ -265,10 +265,12 @@ final class EtcdClients implements FeatureWorkload {
     return Optional.empty();
   }
 
-  /// Checks that each revision in a response header corresponds to a change of some key. The
-  /// replayed history does not know all changes, so a few unexplained revisions are allowed. These
-  /// are the revision of the empty store, one for each lease that ended without any watch reporting
-  /// it, and one for each write by the simulated operator.
+  /// Checks that some key changed at each revision that appeared in a response header. The replayed
+  /// history is incomplete, so the following revisions may have no known change:
+  ///
+  /// - the revision of the empty store
+  /// - one revision for each lease whose end no watch reported
+  /// - one revision for each write by the simulated operator
   private void verifyHeaders(EtcdHistory history, long last) {
     long unreported =
         leases.entrySet().stream()
@@ -282,7 +284,7 @@ final class EtcdClients implements FeatureWorkload {
             .toList();
     check(
         unchanged.size() <= 1 + unreported + runState.fillerWrites(),
-        "responses have the revisions %s, at which no key changed",
+        "responses reported revisions %s, at which no key changed",
         unchanged);
   }
 
@@ -292,9 +294,9 @@ final class EtcdClients implements FeatureWorkload {
     Map<Integer, Long> revisions = new TreeMap<>();
     for (KeyValue receipt : receipts.kvs()) {
       int number = Integer.parseInt(EtcdHistory.text(receipt.key()).substring(RECEIPTS.length()));
-      Written write = writes.get(number);
+      RecordedWrite write = writes.get(number);
       long revision = receipt.modRevision();
-      check(receipt.version() == 1, "%s took effect twice", write.words);
+      check(receipt.version() == 1, "%s took effect twice", write.description);
       revisions.put(number, revision);
       Runnable other = steps.put(revision, () -> replay(history, write, revision));
       check(other == null, "two writes have revision %d", revision);
@@ -305,8 +307,8 @@ final class EtcdClients implements FeatureWorkload {
           response == null
               || response.revision() > receipts.revision()
               || response.revision() == revisions.getOrDefault(number, 0L),
-          "%s is not at the revision of its response",
-          writes.get(number).words);
+          "%s did not take effect at the revision that its response reported",
+          writes.get(number).description);
     }
     watchers
         .leasedKeysDeleted()
@@ -319,13 +321,13 @@ final class EtcdClients implements FeatureWorkload {
     return history;
   }
 
-  private static void replay(EtcdHistory history, Written write, long revision) {
-    if (write.refusal != null) {
-      check(false, "%s took effect, though it failed with %s", write.words, write.refusal.text());
+  private static void replay(EtcdHistory history, RecordedWrite write, long revision) {
+    if (write.definiteFailure != null) {
+      check(false, "%s took effect, though it failed with %s", write.description, write.definiteFailure.text());
     }
-    check(revision > write.floor, "%s took effect before it was called", write.words);
+    check(revision > write.revisionBeforeCall, "%s took effect before it was called", write.description);
     String expected = history.apply(revision, write.txn);
-    String actual = write.response == null ? expected : EtcdHistory.show(write.response);
-    check(actual.equals(expected), "%s got %s in place of %s", write.words, actual, expected);
+    String actual = write.response == null ? expected : EtcdHistory.format(write.response);
+    check(actual.equals(expected), "%s returned %s, expected %s", write.description, actual, expected);
   }
 }

@@ -34,7 +34,7 @@ final class EtcdHistory {
     }
     List<String> results = new ArrayList<>();
     for (EtcdRequest.Op op : succeeded ? txn.success() : txn.failure()) {
-      results.add(show(apply(revision, op)));
+      results.add(format(apply(revision, op)));
     }
     return succeeded + " " + results;
   }
@@ -47,7 +47,7 @@ final class EtcdHistory {
       case EtcdRequest.Put put -> put(revision, put);
       case EtcdRequest.DeleteRange delete ->
           delete(revision, within(keys, delete.key(), delete.rangeEnd()));
-      case EtcdRequest.Txn _ -> throw new IllegalArgumentException("clients nest no transactions");
+      case EtcdRequest.Txn _ -> throw new IllegalArgumentException("unsupported nested transaction");
     };
   }
 
@@ -90,10 +90,10 @@ final class EtcdHistory {
     for (WatchEvent event : events(key, rangeEnd, 0, revision)) {
       keysAtRevision.compute(text(event.kv().key()), (_, _) -> event.deleted() ? null : event.kv());
     }
-    return show(List.copyOf(keysAtRevision.values()));
+    return format(List.copyOf(keysAtRevision.values()));
   }
 
-  /// Returns the events of a range after one revision and up to another.
+  /// Returns the events of a key range whose revisions lie in `(after, through]`.
   List<WatchEvent> events(byte[] key, byte[] rangeEnd, long after, long through) {
     List<WatchEvent> found = new ArrayList<>();
     events
@@ -110,27 +110,27 @@ final class EtcdHistory {
   }
 
   /// Formats a response in the same way as [#apply].
-  static String show(EtcdResponse.Txn response) {
+  static String format(EtcdResponse.Txn response) {
     List<String> results = new ArrayList<>();
     for (EtcdResponse.Op op : response.responses()) {
       results.add(
           switch (op) {
-            case EtcdResponse.Range range -> show(range.kvs());
-            case EtcdResponse.Put put -> show(put.prevKv());
-            case EtcdResponse.DeleteRange delete -> show(delete.prevKvs());
-            case EtcdResponse.Txn nested -> show(nested);
+            case EtcdResponse.Range range -> format(range.kvs());
+            case EtcdResponse.Put put -> format(put.prevKv());
+            case EtcdResponse.DeleteRange delete -> format(delete.prevKvs());
+            case EtcdResponse.Txn nested -> format(nested);
           });
     }
     return response.succeeded() + " " + results;
   }
 
-  static String show(List<KeyValue> kvs) {
+  static String format(List<KeyValue> kvs) {
     return kvs.isEmpty()
         ? "nothing"
-        : kvs.stream().map(EtcdHistory::show).collect(Collectors.joining(" and "));
+        : kvs.stream().map(EtcdHistory::format).collect(Collectors.joining(" and "));
   }
 
-  static String show(@Nullable KeyValue kv) {
+  static String format(@Nullable KeyValue kv) {
     return kv == null
         ? "nothing"
         : text(kv.key())

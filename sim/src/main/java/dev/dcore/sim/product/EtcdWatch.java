@@ -10,63 +10,65 @@ import java.util.List;
 
 /// Checks the responses of one watch against etcd's guarantees.
 ///
-/// A response with events or progress implies that all events up to its revision have been
-/// delivered. It must contain exactly the events since the previous such response, correctly
-/// filtered and with the right previous values. This covers the guarantees that etcd calls ordered,
-/// unique, reliable, atomic and bookmarkable. Resumed watches get the same check, which covers the
-/// guarantee called resumable.
+/// Each response, other than a cancellation, claims that all events up to its revision have been
+/// delivered. It must therefore contain exactly the events since the previous response, correctly
+/// filtered and with the right previous values. This one check covers the guarantees that etcd
+/// calls "ordered", "unique", "reliable", "atomic" and "bookmarkable". Applied to a resumed watch,
+/// it also covers "resumable".
 final class EtcdWatch {
   final Create request;
   private final Incarnation incarnation;
   private final List<Span> spans = new ArrayList<>();
 
   /// The watch has received all events up to this revision.
-  private long through;
+  private long deliveredRevision;
 
   private boolean ended;
 
+  /// The events of one response, which covers the revisions in `(after, through]`.
   private record Span(long after, long through, List<WatchEvent> events) {}
 
   /// Starts checking a watch that has just been created.
   ///
-  /// @param floor the highest revision that the node had returned before the watch was requested
-  EtcdWatch(Incarnation incarnation, Create request, long floor, WatchResponse created) {
+  /// @param minRevision the highest revision that the node had returned before the watch was
+  ///   requested
+  EtcdWatch(Incarnation incarnation, Create request, long minRevision, WatchResponse created) {
     this.incarnation = incarnation;
     this.request = request;
-    through = request.startRevision() == 0 ? created.revision() : request.startRevision() - 1;
+    deliveredRevision = request.startRevision() == 0 ? created.revision() : request.startRevision() - 1;
     check(
-        created.revision() >= floor,
-        "%s is created at revision %d, after its node answered with %d",
+        created.revision() >= minRevision,
+        "%s was created at revision %d, but its node had already returned revision %d",
         this,
         created.revision(),
-        floor);
+        minRevision);
   }
 
-  long through() {
-    return through;
+  long deliveredRevision() {
+    return deliveredRevision;
   }
 
   boolean hasEnded() {
     return ended;
   }
 
-  void on(WatchResponse response) {
+  void onResponse(WatchResponse response) {
     if (response.canceled()) {
       long compacted = response.compactRevision();
       check(
-          compacted == 0 || compacted > through + 1,
+          compacted == 0 || compacted > deliveredRevision + 1,
           "%s at revision %d is canceled, though it could resume at %d",
           this,
-          through,
+          deliveredRevision,
           compacted);
       ended = true;
       return;
     }
     long revision = response.revision();
-    check(!ended, "%s gets a response after its end", this);
-    check(revision >= through, "%s gets revision %d after %d", this, revision, through);
-    spans.add(new Span(through, revision, response.events()));
-    through = revision;
+    check(!ended, "%s received a response after it was canceled", this);
+    check(revision >= deliveredRevision, "%s received revision %d after revision %d", this, revision, deliveredRevision);
+    spans.add(new Span(deliveredRevision, revision, response.events()));
+    deliveredRevision = revision;
   }
 
   /// Compares the events that the watch received with those in the history.
@@ -79,9 +81,9 @@ final class EtcdWatch {
       List<String> expected =
           history.events(request.key(), request.rangeEnd(), span.after, span.through).stream()
               .filter(event -> !(event.deleted() ? request.noDelete() : request.noPut()))
-              .map(event -> show(request.prevKv() ? event : new WatchEvent(event.kv(), null)))
+              .map(event -> format(request.prevKv() ? event : new WatchEvent(event.kv(), null)))
               .toList();
-      List<String> actual = span.events.stream().map(EtcdWatch::show).toList();
+      List<String> actual = span.events.stream().map(EtcdWatch::format).toList();
       int firstMismatch = 0;
       while (firstMismatch < Math.min(actual.size(), expected.size())
           && actual.get(firstMismatch).equals(expected.get(firstMismatch))) {
@@ -89,7 +91,7 @@ final class EtcdWatch {
       }
       check(
           actual.equals(expected),
-          "between revisions %d and %d, %s gets %s in place of %s",
+          "between revisions %d and %d, %s received %s, expected %s",
           span.after,
           span.through,
           this,
@@ -100,8 +102,8 @@ final class EtcdWatch {
     return events;
   }
 
-  private static String show(WatchEvent event) {
-    return EtcdHistory.show(event.kv()) + " after " + EtcdHistory.show(event.prevKv());
+  private static String format(WatchEvent event) {
+    return EtcdHistory.format(event.kv()) + " after " + EtcdHistory.format(event.prevKv());
   }
 
   @Override

@@ -36,7 +36,7 @@ final class EtcdWatchers {
 
   private static final Duration WAIT = Duration.ofMillis(250);
 
-  private final List<EtcdWatch> all = new ArrayList<>();
+  private final List<EtcdWatch> allWatches = new ArrayList<>();
   private final SortedMap<String, Long> leasedKeysDeleted = new TreeMap<>();
   private long highestRevision;
 
@@ -57,11 +57,11 @@ final class EtcdWatchers {
   /// Runs [EtcdWatch#verify] on all watches, and returns the number of events that were compared.
   /// `last` is the revision up to which the history is complete.
   int verify(EtcdHistory history, long last) {
-    throwIfBroken();
-    return all.stream().mapToInt(watch -> watch.verify(history, last)).sum();
+    throwFirstViolation();
+    return allWatches.stream().mapToInt(watch -> watch.verify(history, last)).sum();
   }
 
-  private void throwIfBroken() {
+  private void throwFirstViolation() {
     if (!violations.isEmpty()) {
       throw violations.getFirst();
     }
@@ -69,17 +69,17 @@ final class EtcdWatchers {
 
   /// Opens a stream, sends random requests on it, and closes it.
   ///
-  /// @param recentRevision a recent revision
-  /// @param write performs a write. It is called just before some of the requests, so that a
-  ///   request may reach a follower that has acknowledged the write but has not applied it yet
+  /// @param recentRevision a recent revision of the store; many watches start near it
+  /// @param write a call that performs a write. It runs just before some of the requests, to test a
+  ///   follower that has acknowledged a write but has not applied it yet
   /// @return whether all requests were answered
   boolean round(Load load, EtcdService etcd, long recentRevision, EtcdClients.Call write)
       throws InterruptedException {
     Client client = new Client(load, etcd);
     try (EtcdWatchStream stream = etcd.watch(client)) {
       client.request(stream, randomCreate(load, recentRevision));
-      for (int left = load.draw.below(STEPS_MAX); left > 0 && load.isBusy(); left--) {
-        if (load.draw.chance(0.3)) {
+      for (int left = load.random.below(STEPS_MAX); left > 0 && load.isFaultStage(); left--) {
+        if (load.random.chance(0.3)) {
           attempt(write);
         }
         step(load, client, stream, Math.max(recentRevision, etcd.revision()));
@@ -105,9 +105,9 @@ final class EtcdWatchers {
   }
 
   private void step(Load load, Client client, EtcdWatchStream stream, long recentRevision) {
-    switch (load.draw.below(8)) {
+    switch (load.random.below(8)) {
       case 0, 1, 2 -> client.request(stream, randomCreate(load, recentRevision));
-      case 3 -> client.request(stream, new WatchRequest.Cancel(load.draw.below(6)));
+      case 3 -> client.request(stream, new WatchRequest.Cancel(load.random.below(6)));
       case 4, 5 -> client.request(stream, new WatchRequest.Progress());
       default -> {
         client.ready = !client.ready;
@@ -118,34 +118,34 @@ final class EtcdWatchers {
 
   /// Returns a random request to create a watch.
   private Create randomCreate(Load load, long recentRevision) {
-    String randomKey = EtcdClients.KEYS + load.draw.below(EtcdClients.KEY_COUNT);
+    String randomKey = EtcdClients.KEYS + load.random.below(EtcdClients.KEY_COUNT);
     List<String> range =
         load.oneOf(
             List.of(
                 List.of(randomKey, ""),
                 List.of(randomKey, EtcdClients.KEYS + "~"),
                 List.of("e/", "e0"),
-                List.of("d", "f"))); // This one includes the product's keys.
+                List.of("d", "f"))); // This range includes dcore's internal keys.
     long from =
-        switch (load.draw.below(4)) {
-          case 0 -> Math.max(1, recentRevision - load.draw.below(80));
-          case 1 -> all.isEmpty() ? 1 : randomRecentWatch(load).through() + 1;
-          default -> load.sometimes(0.2) ? recentRevision + load.draw.between(1, 6) : 0;
+        switch (load.random.below(4)) {
+          case 0 -> Math.max(1, recentRevision - load.random.below(80));
+          case 1 -> allWatches.isEmpty() ? 1 : randomRecentWatch(load).deliveredRevision() + 1;
+          default -> load.sometimes(0.2) ? recentRevision + load.random.between(1, 6) : 0;
         };
     return new Create(
         utf8(range.getFirst()),
         utf8(range.getLast()),
-        load.isBusy() ? from : Math.min(from, recentRevision),
-        load.draw.chance(0.5),
-        load.draw.chance(0.15),
-        load.draw.chance(0.15),
-        load.draw.chance(0.6),
+        load.isFaultStage() ? from : Math.min(from, recentRevision),
+        load.random.chance(0.5),
+        load.random.chance(0.15),
+        load.random.chance(0.15),
+        load.random.chance(0.6),
         0,
-        load.draw.chance(0.5));
+        load.random.chance(0.5));
   }
 
   private EtcdWatch randomRecentWatch(Load load) {
-    return all.get(Math.max(0, all.size() - 1 - load.draw.below(20)));
+    return allWatches.get(Math.max(0, allWatches.size() - 1 - load.random.below(20)));
   }
 
   /// The client's end of a stream.
@@ -155,9 +155,9 @@ final class EtcdWatchers {
     private final Map<Long, EtcdWatch> watches = new TreeMap<>();
 
     // The unanswered create requests, each with the node's revision at the time it was sent.
-    // `progress` holds the same revision for each unanswered progress request.
-    private final Deque<Map.Entry<Create, Long>> creates = new ArrayDeque<>();
-    private final Deque<Long> progress = new ArrayDeque<>();
+    private final Deque<Map.Entry<Create, Long>> pendingCreates = new ArrayDeque<>();
+    /// The node's revision at the time that each unanswered progress request was sent.
+    private final Deque<Long> pendingProgress = new ArrayDeque<>();
 
     /// The watches that the server canceled because their history was compacted, and that [#verify]
     /// has not checked yet.
@@ -176,16 +176,16 @@ final class EtcdWatchers {
 
     void request(EtcdWatchStream stream, WatchRequest request) {
       switch (request) {
-        case Create create -> creates.add(Map.entry(create, etcd.revision()));
-        case WatchRequest.Progress _ -> progress.add(etcd.revision());
+        case Create create -> pendingCreates.add(Map.entry(create, etcd.revision()));
+        case WatchRequest.Progress _ -> pendingProgress.add(etcd.revision());
         case WatchRequest.Cancel(long id) -> canceled.add(id);
-        case WatchRequest.Denied _ -> throw new AssertionError("only the port denies a watch");
+        case WatchRequest.Denied _ -> throw new AssertionError("clients never send Denied");
       }
       var _ = stream.request(request);
     }
 
     boolean isAnswered() {
-      return creates.isEmpty() && progress.isEmpty();
+      return pendingCreates.isEmpty() && pendingProgress.isEmpty();
     }
 
     @Override
@@ -201,13 +201,13 @@ final class EtcdWatchers {
     @Override
     public void send(WatchResponse response) {
       try {
-        on(response);
+        onResponse(response);
       } catch (AssertionError e) {
         violations.add(e);
       }
     }
 
-    private void on(WatchResponse response) {
+    private void onResponse(WatchResponse response) {
       check(
           ready && !failed,
           "a stream of %s sends although its client is not reading",
@@ -228,7 +228,7 @@ final class EtcdWatchers {
         throw new AssertionError(
             "a stream of " + load.incarnation + " responds for an unknown watch");
       }
-      watch.on(response);
+      watch.onResponse(response);
       if (response.compactRevision() != 0) {
         compacted.add(watch);
       } else if (response.canceled()) {
@@ -244,48 +244,48 @@ final class EtcdWatchers {
 
     private void onCreated(WatchResponse response) {
       check(
-          !creates.isEmpty(), "a stream of %s creates a watch without a request", load.incarnation);
+          !pendingCreates.isEmpty(), "a stream of %s creates a watch without a request", load.incarnation);
       check(
           !response.canceled(),
           "%s refuses a watch: %s",
           load.incarnation,
           response.cancelReason());
-      Map.Entry<Create, Long> pendingCreate = creates.remove();
+      Map.Entry<Create, Long> pendingCreate = pendingCreates.remove();
       EtcdWatch watch =
           new EtcdWatch(
               load.incarnation, pendingCreate.getKey(), pendingCreate.getValue(), response);
-      all.add(watch);
-      check(watches.put(response.watchId(), watch) == null, "%s reuses an id", load.incarnation);
+      allWatches.add(watch);
+      check(watches.put(response.watchId(), watch) == null, "%s reuses a watch id", load.incarnation);
     }
 
     private void onProgress(WatchResponse response) {
       check(
-          !progress.isEmpty(),
+          !pendingProgress.isEmpty(),
           "a stream of %s reports progress without a request",
           load.incarnation);
-      long floor = progress.remove();
+      long minRevision = pendingProgress.remove();
       check(
-          response.revision() >= floor,
-          "%s reports progress up to %d after it answered with %d",
+          response.revision() >= minRevision,
+          "%s reports progress up to revision %d, but had already returned revision %d",
           load.incarnation,
           response.revision(),
-          floor);
-      watches.values().stream().filter(each -> !each.hasEnded()).forEach(each -> each.on(response));
+          minRevision);
+      watches.values().stream().filter(each -> !each.hasEnded()).forEach(each -> each.onResponse(response));
     }
 
     /// Checks each watch that was canceled because of compaction. The last revision that it reached
     /// must indeed no longer be readable.
     void verify() throws InterruptedException {
-      throwIfBroken();
+      throwFirstViolation();
       while (!compacted.isEmpty()) {
         EtcdWatch watch = compacted.remove();
         EtcdRequest.Range historicalRead =
-            EtcdRequest.Range.of(utf8("e"), new byte[0], 0, watch.through());
+            EtcdRequest.Range.of(utf8("e"), new byte[0], 0, watch.deliveredRevision());
         try {
           var _ = EtcdClients.await(etcd.range(historicalRead));
-          check(watch.through() == 0, "%s is canceled, although its history is available", watch);
+          check(watch.deliveredRevision() == 0, "%s is canceled, although its history is available", watch);
         } catch (EtcdFailed e) {
-          check(e.error() != EtcdError.FUTURE_REVISION, "%s is canceled ahead of time", watch);
+          check(e.error() != EtcdError.FUTURE_REVISION, "%s was canceled as compacted, but its revision is in the future", watch);
         }
       }
     }

@@ -10,9 +10,9 @@ import java.util.Optional;
 /// Checks liveness by retrying an operation until it succeeds. The run fails if the operation still
 /// fails two minutes after fault injection is scheduled to end.
 final class Eventually {
-  /// How long recovery may take after the faults. It is twice the longest documented delay, which
-  /// is a wait of 30 seconds plus 30 seconds of backoff. Such a wait occurs until the lease of a
-  /// dead topic reader expires, and before a failed resource is retried.
+  /// How long recovery may take after the faults. This is twice the longest documented recovery
+  /// time of one minute: a 30-second wait (for a dead topic reader's lease to expire, or before a
+  /// failed resource is retried), plus 30 seconds of backoff.
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -50,11 +50,11 @@ final class Eventually {
         retry(
             violation,
             () -> {
-              Optional<String> what = pending.run();
-              if (what.isPresent()) {
-                throw new IllegalStateException(what.get());
+              Optional<String> remaining = pending.run();
+              if (remaining.isPresent()) {
+                throw new IllegalStateException(remaining.get());
               }
-              return what;
+              return remaining;
             });
   }
 }

@@ -29,10 +29,10 @@ final class ExclusionChecker {
     /// The holder's thread is interrupted. The interrupt can be late in the same cases as for
     /// [#POLLS], and also after a process pause.
     INTERRUPTED,
-    /// Like [#INTERRUPTED], except that a restore is no excuse, because the restored store waits
-    /// for the holder's lease to expire. A split brain is still an excuse, because the old store
-    /// then keeps renewing the lease.
-    AWAITED
+    /// Like [#INTERRUPTED], but a restored store waits for the holder's lease to expire, so a
+    /// restore does not excuse a stale holder. A split brain, in which the old store runs alongside
+    /// the restored store, still does, because the old store keeps renewing the lease.
+    INTERRUPTED_RESTORE_SAFE
   }
 
   /// The period in which one holder believes that it has the grant.
@@ -43,14 +43,14 @@ final class ExclusionChecker {
     /// otherwise a counter that increases whenever a tenure begins.
     private final long rank;
 
-    private final boolean fenced;
-    private final boolean resumes;
+    private final boolean hasFencingToken;
+    private final boolean mayReuseToken;
 
-    private Tenure(Incarnation holder, long rank, boolean fenced, boolean resumes) {
+    private Tenure(Incarnation holder, long rank, boolean hasFencingToken, boolean mayReuseToken) {
       this.holder = holder;
       this.rank = rank;
-      this.fenced = fenced;
-      this.resumes = resumes;
+      this.hasFencingToken = hasFencingToken;
+      this.mayReuseToken = mayReuseToken;
     }
 
     /// Records an action that only the holder may take.
@@ -58,14 +58,15 @@ final class ExclusionChecker {
       Tenure other = latest;
       boolean excused = isExcused(holder);
       if (other == null || rank > other.rank) {
-        // Without fencing tokens, tenures are ranked by when they began. An excused holder may have
-        // begun late with a stale grant, so it does not become the latest.
-        latest = fenced || !excused ? this : other;
+        // Without fencing tokens, tenures are ranked by start time. An excused holder may start
+        // late with a grant that is already stale. Recording it as the latest would make the
+        // rightful holder look stale.
+        latest = hasFencingToken || !excused ? this : other;
       } else if (rank == other.rank) {
-        boolean same = other == this || (resumes && holder == other.holder);
-        check(same, "%s and %s have the same token for %s", this, other, what);
+        boolean same = other == this || (mayReuseToken && holder == other.holder);
+        check(same, "%s and %s have the same token for %s", this, other, grantName);
       } else {
-        check(excused, "%s acts as the holder of %s after %s has", this, what, other);
+        check(excused, "%s acts as the holder of %s after %s took over", this, grantName, other);
       }
     }
 
@@ -82,12 +83,12 @@ final class ExclusionChecker {
 
     @Override
     public String toString() {
-      return fenced ? holder + " with token " + rank : holder.toString();
+      return hasFencingToken ? holder + " with token " + rank : holder.toString();
     }
   }
 
   private final RunState runState;
-  private final String what;
+  private final String grantName;
   private final Guard guard;
   private final Duration lease;
 
@@ -98,11 +99,11 @@ final class ExclusionChecker {
 
   /// Creates a checker for one grant.
   ///
-  /// @param what the grant's name, for error messages
+  /// @param grantName the grant's name, for error messages
   /// @param lease the time within which a stale holder learns that it has lost the grant
-  ExclusionChecker(RunState runState, String what, Guard guard, Duration lease) {
+  ExclusionChecker(RunState runState, String grantName, Guard guard, Duration lease) {
     this.runState = runState;
-    this.what = what;
+    this.grantName = grantName;
     this.guard = guard;
     this.lease = lease;
   }
@@ -127,7 +128,7 @@ final class ExclusionChecker {
     long since = now - lease.toNanos();
     return runState.wasSuspendedSince(holder, since)
         || (guard != Guard.POLLS && runState.wasPausedSince(holder, now - RESUME_GRACE.toNanos()))
-        || (guard != Guard.AWAITED && runState.sawEarlyRestoreSince(holder, since))
+        || (guard != Guard.INTERRUPTED_RESTORE_SAFE && runState.sawEarlyRestoreSince(holder, since))
         || runState.sawSplitBrainSince(holder, since);
   }
 }

@@ -24,19 +24,19 @@ interface FeatureWorkload {
   /// start.
   ///
   /// @param incarnations the running nodes
-  default Optional<String> pending(List<Incarnation> incarnations)
+  default Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
     return Optional.empty();
   }
 
   /// @throws AssertionError with this message, unless the condition holds
   @SuppressWarnings("AnnotateFormatMethod") // @FormatMethod would add a dependency for users.
-  static void check(boolean holds, String format, Object... arguments) {
-    if (!holds) {
-      AssertionError broken = new AssertionError(String.format(Locale.ROOT, format, arguments));
-      StackTraceElement[] stack = broken.getStackTrace();
-      broken.setStackTrace(Arrays.copyOfRange(stack, 1, stack.length)); // Start at the checker.
-      throw broken;
+  static void check(boolean condition, String format, Object... arguments) {
+    if (!condition) {
+      AssertionError violation = new AssertionError(String.format(Locale.ROOT, format, arguments));
+      StackTraceElement[] stack = violation.getStackTrace();
+      violation.setStackTrace(Arrays.copyOfRange(stack, 1, stack.length)); // Start at the checker.
+      throw violation;
     }
   }
 }

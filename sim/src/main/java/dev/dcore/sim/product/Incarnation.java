@@ -17,8 +17,8 @@ final class Incarnation {
 
   final long begunNanos = Simulated.nanos();
 
-  /// What this node must still do for the run to pass: the applications that have yet to start, and
-  /// the workload operations that have yet to succeed after the faults.
+  /// The names of the tasks that this node must still complete for the run to pass. Each
+  /// application must start, and each workload operation must succeed once after the faults end.
   final SortedSet<String> unfinished = new TreeSet<>();
 
   private @Nullable Node node;

@@ -35,10 +35,10 @@ final class Jobs implements FeatureWorkload {
   /// The fraction by which a job's delay may end early, because the leader's clock may run fast.
   private static final double DRIFT = 0.05;
 
-  private record Put(Write write, ExclusionChecker attempts, Duration delay) {}
+  private record EnqueuedJob(Write write, ExclusionChecker attempts, Duration delay) {}
 
   private final RunState runState;
-  private final List<Put> puts = new ArrayList<>();
+  private final List<EnqueuedJob> puts = new ArrayList<>();
 
   Jobs(RunState runState) {
     this.runState = runState;
@@ -62,25 +62,25 @@ final class Jobs implements FeatureWorkload {
     ExclusionChecker attempts =
         new ExclusionChecker(
             runState, write.toString(), ExclusionChecker.Guard.INTERRUPTED, VISIBILITY);
-    puts.add(new Put(write, attempts, delay));
-    long _ = write.make(() -> Dcore.await(queue.put(number, OPTIONS.withDelay(delay))));
+    puts.add(new EnqueuedJob(write, attempts, delay));
+    long _ = write.perform(() -> Dcore.await(queue.put(number, OPTIONS.withDelay(delay))));
     return true;
   }
 
   private void work(Load load, Runnable checkOpen, int number, Job<Integer> job)
       throws DcoreException, IOException, InterruptedException {
     checkOpen.run();
-    Put put = puts.get(number);
-    put.write.observe();
+    EnqueuedJob put = puts.get(number);
+    put.write.markObserved();
     long waited = Simulated.nanos() - put.write.calledNanos;
     check(waited >= put.delay.toNanos() * (1 - DRIFT), "%s begins before its delay", put.write);
     ExclusionChecker.Tenure attempt = put.attempts.begin(load.incarnation, job.fencingToken());
     attempt.step();
-    Duration time = load.takesLong() ? load.millis(3_000, 8_000) : load.millis(0, 400);
+    Duration time = load.chooseSlowWork() ? load.millis(3_000, 8_000) : load.millis(0, 400);
     if (load.sometimes(0.5)) {
-      loseARace(load.node().keyValues(), job);
+      failAcknowledgement(load.node().keyValues(), job);
     }
-    attempt.work(time, load::isBusy);
+    attempt.work(time, load::isFaultStage);
     if (job.attempt() == 1 && load.sometimes(0.05)) {
       throw new IOException("the job fails on purpose");
     }
@@ -100,7 +100,7 @@ final class Jobs implements FeatureWorkload {
 
   /// Simulates a failed acknowledgement. The transaction's first attempt acknowledges the job but
   /// is made to conflict, and the retry does nothing.
-  private static void loseARace(TextKeyValues store, Job<Integer> job)
+  private static void failAcknowledgement(TextKeyValues store, Job<Integer> job)
       throws DcoreException, InterruptedException {
     String key = RACED + job.number();
     AtomicBoolean first = new AtomicBoolean(true);
@@ -117,7 +117,7 @@ final class Jobs implements FeatureWorkload {
 
   /// Describes a job that has yet to complete, or returns empty if all jobs are done.
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations)
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
     SortedMap<String, String> done = incarnations.getFirst().node().keyValues().list(DONE);
     for (int i = 0; i < puts.size(); i++) {

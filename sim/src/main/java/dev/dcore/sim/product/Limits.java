@@ -31,7 +31,7 @@ final class Limits implements FeatureWorkload {
   /// The successful changes, keyed by the number that the store assigned to them.
   private final Map<Long, Write> changesByNumber = new TreeMap<>();
 
-  private final Map<Integer, Long> numberOfValue = new TreeMap<>();
+  private final Map<Integer, Long> changeNumbersByValue = new TreeMap<>();
 
   /// Each node's handle to the setting, keyed by incarnation number. An incarnation is one lifetime
   /// of a node's process.
@@ -56,7 +56,7 @@ final class Limits implements FeatureWorkload {
   private void observe(Incarnation incarnation, int value) {
     check(value >= 0, "%s uses the value %d, which its validator refuses", incarnation, value);
     if (value > 0) {
-      changes.get(value - 1).observe();
+      changes.get(value - 1).markObserved();
     }
   }
 
@@ -68,28 +68,28 @@ final class Limits implements FeatureWorkload {
     // The era increases whenever the store is restored from a backup.
     int era = runState.era();
     byte[] text = String.valueOf(value).getBytes(UTF_8);
-    long number = write.make(() -> load.node().configuration().set(KEY, text)).number();
+    long number = write.perform(() -> load.node().configuration().set(KEY, text)).number();
     Write first = changesByNumber.computeIfAbsent(number, _ -> write);
     check(first == write, "%s and %s both have the number %d", first, write, number);
-    numberOfValue.put(value, number);
-    // This node's validator should have rejected an invalid value. But a validator is consulted
-    // only while its node has a session, so tolerate the value if a recent fault could have ended
-    // that session.
+    changeNumbersByValue.put(value, number);
+    // This node's validator should have rejected an invalid value. However, the store consults a
+    // validator only while its node has a session. An invalid value is therefore tolerated if a
+    // recent fault could have ended the session.
     long since = write.calledNanos - LinearizableStore.LEASE.toNanos();
-    check(value > 0 || runState.isDisturbedSince(since), "%s passes its own validator", write);
+    check(value > 0 || runState.isDisturbedSince(since), "%s is invalid, but passed the node's validator", write);
     int used = setting.get();
-    boolean isStale = used == 0 || numberOfValue.getOrDefault(used, number) < number;
+    boolean isStale = used == 0 || changeNumbersByValue.getOrDefault(used, number) < number;
     boolean restored = era != runState.era() || runState.isSplitBrain();
-    check(!isStale || value < 0 || restored, "after %s it still uses %d", write, used);
+    check(!isStale || value < 0 || restored, "after %s, the node still uses the old value %d", write, used);
     return true;
   }
 
   /// Called after the faults have ended. Describes a node that has not converged yet, if there is
   /// one.
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations)
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
-    long durable =
+    long lastDurableChange =
         changesByNumber.entrySet().stream()
             .filter(each -> each.getValue().isDurable(runState))
             .mapToLong(Map.Entry::getKey)
@@ -98,12 +98,12 @@ final class Limits implements FeatureWorkload {
     Configuration.Version stored =
         incarnations.getFirst().node().configuration().get(KEY).orElse(null);
     long number = stored == null ? 0 : stored.change().number();
-    check(number >= durable, "change %d of the setting is lost", durable);
+    check(number >= lastDurableChange, "change %d of the setting is lost", lastDurableChange);
     int value = stored == null ? 0 : Integer.parseInt(new String(stored.value(), UTF_8));
     for (Incarnation incarnation : incarnations) {
       Setting<Integer> setting = settings.get(incarnation.number);
-      // The stored value can be invalid if it was written while no validating node had a session.
-      // Each node must then report a problem.
+      // An invalid value may have been stored while no validator was reachable. In that case, each
+      // node must report a problem instead of using the value.
       if (setting == null || (value < 0 ? setting.problem().isEmpty() : setting.get() != value)) {
         return Optional.of(incarnation + " does not follow the setting's stored value " + value);
       }

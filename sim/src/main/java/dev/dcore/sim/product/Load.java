@@ -11,18 +11,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/// Runs the *activities* of one [FeatureWorkload] on one node, from the node's start until it stops
-/// (an *incarnation*). An activity is a call that is made repeatedly. This class supplies the
-/// activities' randomness, and checks that their calls fail only in documented ways. Once the
-/// faults have ended, there is a *last round*, in which each activity must succeed once more.
+/// Generates the load of one [FeatureWorkload] on one node, until that node stops.
+///
+/// The load consists of *activities*, which are calls that are made repeatedly. This class supplies
+/// their randomness, and checks that they fail only in documented ways. Once the faults have ended,
+/// there is a *last round*, in which each activity must succeed once more.
 final class Load {
   /// How often an idle activity checks whether the last round has begun.
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /// For this long after a fault, a call may still time out waiting for the node's event loop.
-  private static final Duration STALL = Duration.ofSeconds(10);
+  private static final Duration STALL_GRACE = Duration.ofSeconds(10);
 
-  /// One round of an activity.
+  /// A single execution of an activity.
   @FunctionalInterface
   interface Round {
     /// Runs the activity once, and returns whether it succeeded.
@@ -33,44 +34,44 @@ final class Load {
   final ApplicationContext context;
 
   /// The source of this workload's random choices.
-  final Choice draw;
+  final Choice random;
 
   private final RunState runState;
 
-  Load(RunState runState, Incarnation incarnation, ApplicationContext context, Choice draw) {
+  Load(RunState runState, Incarnation incarnation, ApplicationContext context, Choice random) {
     this.runState = runState;
     this.incarnation = incarnation;
     this.context = context;
-    this.draw = draw;
+    this.random = random;
   }
 
   Node node() {
     return context.node();
   }
 
-  <T> T oneOf(List<T> all) {
-    return all.get(draw.below(all.size()));
+  <T> T oneOf(List<T> options) {
+    return options.get(random.below(options.size()));
   }
 
-  Duration millis(int least, int most) {
-    return Duration.ofMillis(draw.between(least, most));
+  Duration millis(int min, int max) {
+    return Duration.ofMillis(random.between(min, max));
   }
 
   /// Returns whether the run is in its main stage, in which faults are injected. Afterwards,
   /// workloads no longer stall or fail on purpose.
-  boolean isBusy() {
-    return runState.stage() == RunState.Stage.BUSY;
+  boolean isFaultStage() {
+    return runState.stage() == RunState.Stage.FAULTS;
   }
 
-  /// Returns true with this probability while the run [is busy][#isBusy], and false afterwards.
+  /// Returns true with this probability during the fault stage, and false afterwards.
   boolean sometimes(double probability) {
-    return isBusy() && draw.chance(probability);
+    return isFaultStage() && random.chance(probability);
   }
 
   /// Decides at random whether the caller should simulate very slow work. If so, records that in
   /// the run's state.
-  boolean takesLong() {
-    boolean slow = sometimes(runState.slowShare());
+  boolean chooseSlowWork() {
+    boolean slow = sometimes(runState.slowWorkFraction());
     if (slow) {
       runState.onSlowWork(incarnation);
     }
@@ -80,17 +81,18 @@ final class Load {
   /// Repeats an activity on a thread of the application. The activity may fail while faults last,
   /// and must succeed once more in the last round.
   ///
-  /// @param what the activity's name for error messages, as a verb phrase such as `get the lock`
-  void repeat(String what, int pauseMillisMax, Round round) {
-    incarnation.unfinished.add(what);
+  /// @param activity the activity's name for error messages, as a verb phrase such as `get the
+  ///   lock`
+  void repeat(String activity, int pauseMillisMax, Round round) {
+    incarnation.unfinished.add(activity);
     context.thread(
         () -> {
           while (true) {
             RunState.Stage stage = runState.stage();
             if (stage == RunState.Stage.QUIESCING) {
               Thread.sleep(POLL_INTERVAL);
-            } else if (attempt(what, round) && stage == RunState.Stage.LAST_ROUND) {
-              incarnation.unfinished.remove(what);
+            } else if (attempt(activity, round) && stage == RunState.Stage.LAST_ROUND) {
+              incarnation.unfinished.remove(activity);
               return;
             } else {
               pause(pauseMillisMax);
@@ -99,23 +101,23 @@ final class Load {
         });
   }
 
-  /// Sleeps for a random time, but wakes early when the busy stage ends.
+  /// Sleeps for a random time, but wakes early when the fault stage ends.
   private void pause(int millisMax) throws InterruptedException {
     Duration left = millis(millisMax / 10, millisMax);
-    for (; left.compareTo(POLL_INTERVAL) > 0 && isBusy(); left = left.minus(POLL_INTERVAL)) {
+    for (; left.compareTo(POLL_INTERVAL) > 0 && isFaultStage(); left = left.minus(POLL_INTERVAL)) {
       Thread.sleep(POLL_INTERVAL);
     }
     Thread.sleep(left.compareTo(POLL_INTERVAL) > 0 ? POLL_INTERVAL : left);
   }
 
-  private boolean attempt(String what, Round round) throws InterruptedException {
+  private boolean attempt(String activity, Round round) throws InterruptedException {
     try {
       boolean done = round.run();
-      runState.count(what, done ? 1 : 0);
+      runState.count(activity, done ? 1 : 0);
       return done;
     } catch (DcoreException | RuntimeException e) {
-      checkFailure(what, e);
-      runState.failed(incarnation, what, e);
+      checkFailure(activity, e);
+      runState.failed(incarnation, activity, e);
       return false;
     }
   }
@@ -125,17 +127,17 @@ final class Load {
   /// a timeout during or shortly after a fault, because [Node#members] throws it if the event loop
   /// does not answer in time.
   ///
-  /// @param what the activity's name; see [#repeat]
-  void checkFailure(String what, Exception failure) {
-    boolean stops = node().phase() == Phase.LEAVING || node().phase() == Phase.DOWN;
+  /// @param activity the activity's name; see [#repeat]
+  void checkFailure(String activity, Exception failure) {
+    boolean stopping = node().phase() == Phase.LEAVING || node().phase() == Phase.DOWN;
     boolean stalled =
         failure.getCause() instanceof TimeoutException
-            && runState.isDisturbedSince(Simulated.nanos() - STALL.toNanos());
+            && runState.isDisturbedSince(Simulated.nanos() - STALL_GRACE.toNanos());
     boolean illegal =
         failure instanceof IllegalStateException && !(failure instanceof Invariant.Violation);
-    if (!(failure instanceof DcoreException) && !(illegal && (stops || stalled))) {
+    if (!(failure instanceof DcoreException) && !(illegal && (stopping || stalled))) {
       throw new AssertionError(
-          incarnation + " tries to " + what + ", and gets " + failure, failure);
+          incarnation + " tried to " + activity + ", and got an unexpected " + failure, failure);
     }
   }
 }

@@ -20,8 +20,9 @@ final class Locks implements FeatureWorkload {
   private static final Duration WAIT = Duration.ofSeconds(5);
   private static final Duration SHORT_LEASE = Duration.ofSeconds(3);
 
-  /// The duration of the lease that [#loseLease] revokes. Without a renewal, `held()` turns false
-  /// by itself after 4.8 seconds, so [#REVOCATION_NOTICE_TIME] must be shorter than that.
+  /// The duration of the lease that [#loseLease] revokes. `held()` turns false after 4.8 seconds
+  /// without a renewal, even if the holder has not noticed the revocation. The check is therefore
+  /// meaningful only if [#REVOCATION_NOTICE_TIME] is shorter than that.
   private static final Duration REVOKED_LEASE = Duration.ofSeconds(6);
 
   /// The time within which the holder must notice the revocation: one renewal interval, plus ample
@@ -53,7 +54,7 @@ final class Locks implements FeatureWorkload {
         "win the election",
         2_000,
         () -> hold(load, election, load.node().locks().election("leader").lead(WAIT)));
-    load.repeat("get the leased key", 3_000, () -> lease(load));
+    load.repeat("get the leased key", 3_000, () -> holdLeasedKey(load));
     load.repeat("lose a lease", 10_000, () -> loseLease(load));
     return () -> {};
   }
@@ -62,18 +63,18 @@ final class Locks implements FeatureWorkload {
       throws InterruptedException {
     try (grant) {
       boolean held = grant.held();
-      exclusion.begin(load.incarnation, grant.fencingToken()).work(time(load), grant::held);
+      exclusion.begin(load.incarnation, grant.fencingToken()).work(randomHoldTime(load), grant::held);
       return held;
     }
   }
 
-  private boolean lease(Load load) throws DcoreException, InterruptedException {
+  private boolean holdLeasedKey(Load load) throws DcoreException, InterruptedException {
     TextKeyValues store = load.node().keyValues();
     KeptLease lease = store.lease(SHORT_LEASE);
     try {
       boolean acquired = store.putIfAbsent("leased", load.incarnation.name, lease).set();
       if (acquired) {
-        key.begin(load.incarnation).work(time(load), lease::held);
+        key.begin(load.incarnation).work(randomHoldTime(load), lease::held);
       }
       return acquired;
     } finally {
@@ -90,15 +91,15 @@ final class Locks implements FeatureWorkload {
   /// instead writes with the lease until the store rejects it.
   private static boolean loseLease(Load load) throws DcoreException, InterruptedException {
     TextKeyValues store = load.node().keyValues();
-    boolean faults = load.isBusy();
+    boolean faultsActive = load.isFaultStage();
     try (KeptLease lease = store.lease(REVOKED_LEASE)) {
       var _ = Dcore.await(store.bytes().revokeLease(lease.id()));
-      if (faults) {
+      if (faultsActive) {
         writeUntilRefused(store, lease);
       } else {
         Thread.sleep(REVOCATION_NOTICE_TIME);
       }
-      check(!lease.held(), "%s holds a lease that the store has declared gone", load.incarnation);
+      check(!lease.held(), "%s still reports a revoked lease as held", load.incarnation);
       return true;
     }
   }
@@ -120,9 +121,9 @@ final class Locks implements FeatureWorkload {
   }
 
   /// Returns a random time for which a holder keeps its lock or lease.
-  static Duration time(Load load) {
-    return load.takesLong()
+  static Duration randomHoldTime(Load load) {
+    return load.chooseSlowWork()
         ? load.millis(8_000, 14_000)
-        : load.millis(0, load.isBusy() ? 1_500 : 0);
+        : load.millis(0, load.isFaultStage() ? 1_500 : 0);
   }
 }

@@ -29,8 +29,8 @@ final class Permits implements FeatureWorkload {
   /// holder takes is its *weight*.
   private static final int READERS_MAX = 100;
 
-  /// The interval in which a holder is known to have held its grant. Times are logical: `steps`
-  /// increases whenever any holder acts.
+  /// The interval in which a holder is known to have held its grant. Its bounds are values of
+  /// `logicalTime`, which increases whenever any holder acts.
   private static final class Span {
     final Incarnation holder;
     final int weight;
@@ -48,24 +48,24 @@ final class Permits implements FeatureWorkload {
   ///
   /// @param capacity the largest allowed sum of the holders' weights
   /// @param tokens the fencing tokens of all grants so far, with their holders
-  private record Shared(
-      String what, int capacity, List<Span> spans, NavigableMap<Long, Incarnation> tokens) {
-    Shared(String what, int capacity) {
-      this(what, capacity, new ArrayList<>(), new TreeMap<>());
+  private record LockHistory(
+      String name, int capacity, List<Span> spans, NavigableMap<Long, Incarnation> tokens) {
+    LockHistory(String name, int capacity) {
+      this(name, capacity, new ArrayList<>(), new TreeMap<>());
     }
   }
 
-  private final Shared semaphore = new Shared("the semaphore", PERMITS);
-  private final Shared table = new Shared("the read-write lock", READERS_MAX);
+  private final LockHistory semaphore = new LockHistory("the semaphore", PERMITS);
+  private final LockHistory readWriteLock = new LockHistory("the read-write lock", READERS_MAX);
 
   /// Used only to decide whether a node may legitimately still act on a grant that it has lost, for
   /// example because its machine was suspended.
-  private final ExclusionChecker excuses;
+  private final ExclusionChecker staleHolderPolicy;
 
-  private long steps;
+  private long logicalTime;
 
   Permits(RunState runState) {
-    excuses =
+    staleHolderPolicy =
         new ExclusionChecker(
             runState, "a permit", ExclusionChecker.Guard.POLLS, LinearizableStore.LEASE);
   }
@@ -80,25 +80,25 @@ final class Permits implements FeatureWorkload {
         "get the read-write lock",
         2_000,
         () ->
-            load.draw.chance(0.3)
-                ? hold(load, load.node().locks().lock("table"), table, READERS_MAX)
-                : hold(load, load.node().locks().readLock("table"), table, 1));
+            load.random.chance(0.3)
+                ? hold(load, load.node().locks().lock("table"), readWriteLock, READERS_MAX)
+                : hold(load, load.node().locks().readLock("table"), readWriteLock, 1));
     return () -> {};
   }
 
-  private boolean hold(Load load, Lock lock, Shared shared, int weight)
+  private boolean hold(Load load, Lock lock, LockHistory history, int weight)
       throws DcoreException, InterruptedException {
-    Map.Entry<Long, Incarnation> highestEarlier = shared.tokens.lastEntry();
+    Map.Entry<Long, Incarnation> highestEarlier = history.tokens.lastEntry();
     try (Grant grant = lock.acquire(WAIT)) {
-      checkToken(shared, load.incarnation, grant.fencingToken(), highestEarlier);
-      Span span = new Span(load.incarnation, weight, ++steps);
-      shared.spans.add(span);
-      for (Duration left = Locks.time(load); grant.held(); left = left.minus(STEP)) {
-        if (excuses.isExcused(load.incarnation)) {
+      checkToken(history, load.incarnation, grant.fencingToken(), highestEarlier);
+      Span span = new Span(load.incarnation, weight, ++logicalTime);
+      history.spans.add(span);
+      for (Duration left = Locks.randomHoldTime(load); grant.held(); left = left.minus(STEP)) {
+        if (staleHolderPolicy.isExcused(load.incarnation)) {
           break;
         }
-        span.last = ++steps;
-        checkOverlaps(shared, span);
+        span.last = ++logicalTime;
+        checkOverlaps(history, span);
         if (!left.isPositive()) {
           return true;
         }
@@ -113,7 +113,7 @@ final class Permits implements FeatureWorkload {
   /// @param highestEarlier the highest token that had been granted when this request was made, with
   ///   its holder; null if there was none
   private static void checkToken(
-      Shared shared,
+      LockHistory history,
       Incarnation holder,
       long token,
       Map.@Nullable Entry<Long, Incarnation> highestEarlier) {
@@ -122,30 +122,33 @@ final class Permits implements FeatureWorkload {
           token > highestEarlier.getKey(),
           "%s gets %s with token %d after %s had it with token %d",
           holder,
-          shared.what,
+          history.name,
           token,
           highestEarlier.getValue(),
           highestEarlier.getKey());
     }
-    Incarnation other = shared.tokens.put(token, holder);
+    Incarnation other = history.tokens.put(token, holder);
     if (other != null) {
-      check(false, "%s and %s have the same token for %s", holder, other, shared.what);
+      check(false, "%s and %s have the same token for %s", holder, other, history.name);
     }
   }
 
-  private static void checkOverlaps(Shared shared, Span extendedSpan) {
+  /// Checks that the total weight of concurrent holders never exceeded the capacity during a span
+  /// that has just been extended. The total can only rise when some span starts, so it is enough to
+  /// check those times.
+  private static void checkOverlaps(LockHistory history, Span extendedSpan) {
     List<Span> overlapping =
-        shared.spans.stream().filter(each -> each.last > extendedSpan.first).toList();
+        history.spans.stream().filter(each -> each.last > extendedSpan.first).toList();
     for (Span candidate : overlapping) {
       List<Span> concurrent =
           overlapping.stream()
               .filter(each -> each.first <= candidate.first && candidate.first < each.last)
               .toList();
       check(
-          concurrent.stream().mapToInt(each -> each.weight).sum() <= shared.capacity,
+          concurrent.stream().mapToInt(each -> each.weight).sum() <= history.capacity,
           "%s hold %s at the same time",
           concurrent.stream().map(each -> each.holder).toList(),
-          shared.what);
+          history.name);
     }
   }
 }

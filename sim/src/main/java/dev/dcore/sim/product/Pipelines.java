@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 /// their results. The acknowledged writes must take effect in the order of the calls, so the
 /// revisions, job numbers and message numbers that they return must increase.
 final class Pipelines implements FeatureWorkload {
-  /// Maximum number of calls in one round. Including the pauses between them, that many calls take
-  /// about as long as an election.
+  /// The maximum number of calls in one round. It is chosen so that a round, including its pauses,
+  /// can last about as long as a leader election.
   private static final int CALLS_MAX = 16;
 
   /// An oversized key. The leader rejects it, which leaves a gap among the writes in flight.
@@ -32,9 +32,9 @@ final class Pipelines implements FeatureWorkload {
 
   /// A write in flight.
   ///
-  /// @param scale the kind of number that the write returns, such as a revision. Only numbers of
-  ///   the same kind are compared
-  private record Call(String scale, CompletableFuture<Long> number) {}
+  /// @param numberKind the kind of number that the write returns, such as a revision. Only numbers
+  ///   of the same kind are compared
+  private record Call(String numberKind, CompletableFuture<Long> number) {}
 
   private record Handles(KeyValues keys, JobQueue<Integer> queue, KeptTopic<Integer> topic) {}
 
@@ -53,12 +53,12 @@ final class Pipelines implements FeatureWorkload {
   private static boolean round(Load load, Handles handles)
       throws DcoreException, InterruptedException {
     List<Call> calls = new ArrayList<>();
-    for (long left = load.draw.between(2, CALLS_MAX); left > 0; left--) {
+    for (long left = load.random.between(2, CALLS_MAX); left > 0; left--) {
       if (load.sometimes(0.05)) {
         var _ = handles.keys.put(LONG_KEY, new byte[0]);
       }
       calls.add(call(load, handles, calls.size()));
-      if (load.draw.chance(0.5)) {
+      if (load.random.chance(0.5)) {
         Thread.sleep(load.millis(0, 400));
       }
     }
@@ -71,7 +71,7 @@ final class Pipelines implements FeatureWorkload {
     byte[] key = Bytes.utf8("pipeline/" + load.incarnation.name);
     byte[] value = Bytes.ofLong(index);
     var transaction = new KvMutation.Txn(List.of(), List.of(new KvOp.Put(key, value)), List.of());
-    return switch (load.draw.below(5)) {
+    return switch (load.random.below(5)) {
       case 0 -> new Call("job number", handles.queue.put(index));
       case 1 -> new Call("message number", handles.topic.publish(index));
       case 2 ->
@@ -94,15 +94,15 @@ final class Pipelines implements FeatureWorkload {
     for (Call call : calls) {
       try {
         long number = Dcore.await(call.number);
-        long previousNumber = latest.getOrDefault(call.scale, Long.MIN_VALUE);
+        long previousNumber = latest.getOrDefault(call.numberKind, Long.MIN_VALUE);
         check(
             number > previousNumber,
-            "a write of %s with the %s %d overtakes an earlier one, which got %d",
+            "a write of %s got %s %d, so it overtakes an earlier write, which got %d",
             incarnation,
-            call.scale,
+            call.numberKind,
             number,
             previousNumber);
-        latest.put(call.scale, number);
+        latest.put(call.numberKind, number);
       } catch (DcoreException e) {
         failure = e;
       }

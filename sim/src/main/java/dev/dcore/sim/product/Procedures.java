@@ -50,7 +50,7 @@ final class Procedures {
 
   /// The maximum number of ticks by which an outage is delayed, so that it can hit a node that is
   /// in the middle of slow work.
-  private static final int AIM_TICKS = 20;
+  private static final int OUTAGE_DELAY_TICKS_MAX = 20;
 
   private static final int FILLER_BYTES_MAX = 64 << 10;
 
@@ -73,7 +73,7 @@ final class Procedures {
   private final Deployment deployment;
   private final Faults faults;
   private final Operator<Procedure> operator;
-  private final int nodes;
+  private final int initialNodeCount;
   private @Nullable Path backup;
 
   Procedures(
@@ -87,7 +87,7 @@ final class Procedures {
     this.deployment = deployment;
     this.faults = faults;
     this.operator = new Operator<>(faults, PACE, procedures);
-    this.nodes = deployment.replicas().size();
+    this.initialNodeCount = deployment.replicas().size();
   }
 
   /// Performs random procedures for this long, and finishes the last one.
@@ -97,13 +97,13 @@ final class Procedures {
       Operator.Step<Procedure> step = operator.step(slot).orElse(null);
       if (step != null) {
         faults.count(Faults.label(step.action()), 1);
-        follow(step.action(), step.choices().choice("how"));
+        perform(step.action(), step.choices().choice("how"));
       }
       Thread.sleep(PACE.slot());
     }
   }
 
-  private void follow(Procedure procedure, Choice random) throws IOException, InterruptedException {
+  private void perform(Procedure procedure, Choice random) throws IOException, InterruptedException {
     String anyNode =
         deployment.incarnations().get(random.below(deployment.incarnations().size())).name;
     String replica = deployment.replicas().get(random.below(deployment.replicas().size()));
@@ -114,7 +114,7 @@ final class Procedures {
       case RESTART_IN_TURN -> {
         for (String each : deployment.replicas()) {
           restart(each, Duration.ZERO);
-          Eventually.await(each + " does not come back", deployment::disagreement);
+          Eventually.await(each + " does not rejoin after its restart", deployment::findDisagreement);
         }
       }
       case REPLACE_DISK -> {
@@ -122,7 +122,7 @@ final class Procedures {
         deployment.kill(replica);
         deployment.wipe(replica);
         deployment.start(replica);
-        giveVotes();
+        makeAgentsVoters();
       }
       case DELETE_MESSAGES -> {
         report(anyNode, "is closed, and loses the files of its reliable channels");
@@ -138,8 +138,8 @@ final class Procedures {
     }
   }
 
-  private void report(String node, String what) {
-    faults.report(node, Operator.KIND, what, 0);
+  private void report(String node, String description) {
+    faults.report(node, Operator.KIND, description, 0);
   }
 
   private Node node(String name) {
@@ -161,22 +161,21 @@ final class Procedures {
   }
 
   private void resize(String replica) throws IOException, InterruptedException {
-    if (deployment.replicas().size() == nodes) {
+    if (deployment.replicas().size() == initialNodeCount) {
       String added = deployment.add();
       deployment.start(added);
       report(added, "joins, and gets a vote");
-      giveVotes();
+      makeAgentsVoters();
     } else {
-      report(replica, "loses its vote, and is closed for good");
+      report(replica, "loses its vote, and is shut down permanently");
       deployment.retire(replica);
-      giveVotes();
+      makeAgentsVoters();
       deployment.close(replica);
       deployment.remove(replica);
     }
   }
 
-  /// Makes the agents the voters.
-  private void giveVotes() throws InterruptedException {
+  private void makeAgentsVoters() throws InterruptedException {
     reconfigure(deployment.ids());
   }
 
@@ -190,25 +189,26 @@ final class Procedures {
         });
   }
 
-  private void restore(Choice random, Duration after) throws InterruptedException {
+  private void restore(Choice random, Duration delay) throws InterruptedException {
     String first = deployment.replicas().getFirst();
     Path file = backup;
     if (file == null) {
       report(first, "writes a backup");
-      file = Eventually.retry("there is no backup", () -> backUp(first));
+      file = Eventually.retry("the backup fails", () -> backUp(first));
       backup = file;
     }
-    Thread.sleep(after);
+    Thread.sleep(delay);
     boolean newDisks = random.chance(0.3);
     boolean beforeSessionsExpire = random.chance(0.5);
     boolean separately = random.chance(0.5);
-    // Sometimes give the embedded members a majority of the votes first, so that the old store
-    // stays alive during the restore (a split brain). Do this only if the restored agents are the
-    // ones that bootstrapped the store. Other agents would wait until the old majority is gone.
-    boolean mayBeOutvoted = !newDisks && (!separately || deployment.hasFounders());
-    boolean outvoted = !deployment.embedded().isEmpty() && mayBeOutvoted && random.chance(0.5);
-    if (outvoted) {
-      outvote(first);
+    // Sometimes cause a split brain: give the embedded members a majority of the votes, so that the
+    // old store keeps running during the restore. This requires that the restored agents are the
+    // ones that bootstrapped the store. Any other agents would not start the restored store until
+    // the old majority was gone.
+    boolean splitBrainPossible = !newDisks && (!separately || deployment.hasFounders());
+    boolean splitBrain = !deployment.embedded().isEmpty() && splitBrainPossible && random.chance(0.5);
+    if (splitBrain) {
+      giveEmbeddedMembersMajority(first);
     }
     String how = (separately ? " one by one" : "") + (newDisks ? " onto empty disks" : "");
     report(first, "and the other agents are restored" + how);
@@ -228,7 +228,7 @@ final class Procedures {
     } else {
       deployment.restore(file);
     }
-    if (outvoted) {
+    if (splitBrain) {
       runState.beginSplitBrain();
     } else {
       runState.restore(beforeSessionsExpire);
@@ -236,19 +236,20 @@ final class Procedures {
     for (String name : stopped) {
       deployment.start(name);
     }
-    if (outvoted) {
-      Eventually.await("after the restore", this::votingPrograms);
+    if (splitBrain) {
+      Eventually.await("after the restore", this::findOldStoreVoter);
       runState.endSplitBrain();
     }
     if (separately) {
-      Eventually.await("the restored store does not start", deployment::disagreement);
+      Eventually.await("the restored store does not start", deployment::findDisagreement);
     }
-    // Record that nodes may legitimately lose their sessions now.
-    runState.disturb();
+    // A restore may make sessions expire. Tell the checkers, so that they allow for it.
+    runState.recordDisturbance();
   }
 
-  /// Returns the nodes that a restore stops. New disks give the voters new ids. The application
-  /// process that has no replica learns those ids only at startup, so it must be restarted too.
+  /// Returns the nodes that must be stopped for a restore. Normally these are the agents. If the
+  /// agents get new disks, they also get new ids. The member that has no replica must then be
+  /// restarted too, because it reads the voters' ids only at startup.
   private List<String> nodesToStop(boolean newDisks) {
     return newDisks
         ? deployment.incarnations().stream()
@@ -260,7 +261,7 @@ final class Procedures {
 
   /// Gives the embedded members a majority of the votes. This can happen in a cluster that selects
   /// its voters automatically.
-  private void outvote(String agent) throws InterruptedException {
+  private void giveEmbeddedMembersMajority(String agent) throws InterruptedException {
     report(agent, "and the embedded members become the only voters");
     List<NodeId> voters =
         Stream.concat(Stream.of(agent), deployment.embedded().stream())
@@ -270,12 +271,12 @@ final class Procedures {
   }
 
   /// Returns an error message if some embedded member still votes in the old store.
-  private Optional<String> votingPrograms() throws DcoreException, InterruptedException {
+  private Optional<String> findOldStoreVoter() throws DcoreException, InterruptedException {
     for (String name : deployment.embedded()) {
       GroupAnswer.Status status = Dcore.await(node(name).group().orElseThrow().status());
-      boolean open = !status.raft().configuration().voters().isEmpty();
+      boolean hasConfiguration = !status.raft().configuration().voters().isEmpty();
       if (status.stopped().isEmpty()
-          && (!open || status.raft().configuration().votes(deployment.id(name)))) {
+          && (!hasConfiguration || status.raft().configuration().votes(deployment.id(name)))) {
         return Optional.of(name + " still votes in the old store");
       }
     }
@@ -310,7 +311,7 @@ final class Procedures {
     for (int i = 0; i < keys; i++) {
       String key = "filler/" + i;
       runState.onFillerWrite();
-      Eventually.retry("a full store deletes nothing", () -> node(name).keyValues().delete(key));
+      Eventually.retry("cannot delete from a full store", () -> node(name).keyValues().delete(key));
     }
   }
 
@@ -353,8 +354,8 @@ final class Procedures {
   /// waits briefly for one.
   private void outage(String anyNode, Choice random) throws InterruptedException {
     Duration time = OUTAGES.get(random.below(OUTAGES.size()));
-    boolean targetsSlowNode = runState.slowShare() > 0 && random.chance(0.7);
-    for (int i = 0; targetsSlowNode && i < AIM_TICKS && runState.slowNode().isEmpty(); i++) {
+    boolean targetsSlowNode = runState.slowWorkFraction() > 0 && random.chance(0.7);
+    for (int i = 0; targetsSlowNode && i < OUTAGE_DELAY_TICKS_MAX && runState.slowNode().isEmpty(); i++) {
       Thread.sleep(TICK);
     }
     cutOff(targetsSlowNode ? runState.slowNode().orElse(anyNode) : anyNode, time);

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// starts the cluster and runs the scenario. After the faults, all pending work must complete, and
 /// every workload operation must succeed once more on every node.
 final class ProductRun {
-  private static final List<Double> SLOW_SHARES = List.of(0.0, 0.03, 0.15);
+  /// Each run picks one of these as the fraction of handlers and lock holders that are very slow.
+  private static final List<Double> SLOW_WORK_FRACTIONS = List.of(0.0, 0.03, 0.15);
 
   /// No call to a node should block this long.
   private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
@@ -59,9 +60,9 @@ final class ProductRun {
 
   private final ProductScenario.Settings settings;
   private final Simulation simulation = World.current().simulation();
-  private final Choice draw = simulation.choices("product").choice("setup");
+  private final Choice random = simulation.choices("product").choice("setup");
   private final RunState runState =
-      new RunState(simulation.queue(), SLOW_SHARES.get(draw.below(SLOW_SHARES.size())));
+      new RunState(simulation.queue(), SLOW_WORK_FRACTIONS.get(random.below(SLOW_WORK_FRACTIONS.size())));
   private final Map<String, FeatureWorkload> workloads = new LinkedHashMap<>();
   private @Nullable Faults faults;
   private List<Procedure> allowedProcedures = List.of(Procedure.values());
@@ -69,7 +70,7 @@ final class ProductRun {
   ProductRun(ProductScenario.Settings settings) {
     this.settings = settings;
     simulation.observe(Observer.both(simulation.observer(), runState));
-    for (Feature feature : some(List.of(Feature.values()))) {
+    for (Feature feature : select(List.of(Feature.values()))) {
       workloads.put(feature.name().toLowerCase(Locale.ROOT), feature.workload.apply(runState));
     }
     // Use a separate random stream. Taking one more number from the main stream would change every
@@ -79,13 +80,13 @@ final class ProductRun {
     }
   }
 
-  /// Normally returns all elements. In swarm testing, where each run exercises only some features,
-  /// it returns a non-empty random subset with about a third of them.
-  private <T> List<T> some(List<T> all) {
-    T alwaysIncluded = all.get(draw.below(all.size()));
+  /// Selects the features or procedures of this run. Normally it selects all of them. In swarm
+  /// testing, it selects a non-empty random subset of about a third.
+  private <T> List<T> select(List<T> all) {
+    T alwaysIncluded = all.get(random.below(all.size()));
     List<T> chosen = new ArrayList<>();
     for (T each : all) {
-      if (draw.chance(0.25) || each.equals(alwaysIncluded) || !settings.swarm()) {
+      if (random.chance(0.25) || each.equals(alwaysIncluded) || !settings.swarm()) {
         chosen.add(each);
       }
     }
@@ -114,10 +115,12 @@ final class ProductRun {
         allowedProcedures.stream().filter(each -> each != Procedure.RESTORE).toList();
   }
 
+  /// Returns how often each workload operation succeeded.
   Map<String, Integer> work() {
     return runState.counts();
   }
 
+  /// Returns how often each maintenance procedure was performed.
   Map<String, Integer> procedures() {
     return faults == null ? new LinkedHashMap<>() : faults.counts();
   }
@@ -126,27 +129,27 @@ final class ProductRun {
     World.current().memory(Procedures.HEAP_BYTES);
     World.current().waitLimit(WAIT_LIMIT);
     Deployment deployment =
-        new Deployment(runState, draw.chance(0.3) ? settings.nodes() : 0, this::install);
+        new Deployment(runState, random.chance(0.3) ? settings.nodes() : 0, this::install);
     List<Procedure> chosen =
-        allowedProcedures.isEmpty() ? allowedProcedures : some(allowedProcedures);
+        allowedProcedures.isEmpty() ? allowedProcedures : select(allowedProcedures);
     if (chosen.contains(Procedure.ROTATE_KEYS)) {
-      deployment.protect();
+      deployment.enableEncryption();
     }
     // Start a new cluster, and wait until all nodes agree on the members and the leader.
-    deployment.found(settings.nodes(), draw.chance(0.5));
-    Eventually.await("the cluster does not start", deployment::disagreement);
+    deployment.bootstrap(settings.nodes(), random.chance(0.5));
+    Eventually.await("the cluster does not start", deployment::findDisagreement);
     if (chosen.contains(Procedure.RESTORE)
         && simulation.choices("product").choice("embedded").chance(0.6)) {
       deployment.embed();
-      Eventually.await("the embedded members do not join", deployment::disagreement);
+      Eventually.await("the embedded members do not join", deployment::findDisagreement);
     }
 
     // This plan contains no faults, and only defines when the fault period begins and ends. The
     // random faults come from beginRandomFaults.
     long now = simulation.queue().nowNanos();
-    FaultPlan none =
+    FaultPlan emptyPlan =
         new FaultPlan(now, now + settings.faultNanos(), 1, 0, 0, 0, List.of(), List.of());
-    Faults period = Faults.of(simulation, none, false);
+    Faults period = Faults.of(simulation, emptyPlan, false);
     faults = period;
     Procedures operator = new Procedures(simulation, period, runState, deployment, chosen);
     var _ =
@@ -161,9 +164,9 @@ final class ProductRun {
   }
 
   private void beginRandomFaults() {
-    // Some runs inject no faults. Without faults, maintenance such as a graceful stop gives
-    // stronger guarantees, and those need checking too.
-    if (settings.faultNanos() > 0 && (!settings.swarm() || draw.chance(0.7))) {
+    // Some runs inject no faults, in order to check the stronger guarantees that maintenance, such
+    // as a graceful stop, gives in a fault-free cluster.
+    if (settings.faultNanos() > 0 && (!settings.swarm() || random.chance(0.7))) {
       World.current().programFaults().begin(Duration.ofNanos(settings.faultNanos()));
     }
   }
@@ -180,10 +183,10 @@ final class ProductRun {
   /// @throws AssertionError if the cluster does not recover
   private void checkRecovery(Deployment deployment) throws InterruptedException {
     runState.enter(RunState.Stage.QUIESCING);
-    Eventually.await("after the faults", () -> pending(deployment));
+    Eventually.await("after the faults", () -> checkFinalState(deployment));
     runState.enter(RunState.Stage.LAST_ROUND);
     Eventually.await("after the faults", () -> unfinished(deployment));
-    Eventually.await("in the end", () -> pending(deployment));
+    Eventually.await("in the final check", () -> checkFinalState(deployment));
   }
 
   @FunctionalInterface
@@ -232,11 +235,11 @@ final class ProductRun {
         });
   }
 
-  private Optional<String> pending(Deployment deployment)
+  private Optional<String> checkFinalState(Deployment deployment)
       throws DcoreException, InterruptedException {
-    Optional<String> pending = deployment.disagreement();
+    Optional<String> pending = deployment.findDisagreement();
     for (FeatureWorkload workload : workloads.values()) {
-      pending = pending.isEmpty() ? workload.pending(deployment.incarnations()) : pending;
+      pending = pending.isEmpty() ? workload.checkFinalState(deployment.incarnations()) : pending;
     }
     return pending;
   }
@@ -244,10 +247,10 @@ final class ProductRun {
   private Optional<String> unfinished(Deployment deployment) {
     for (Incarnation incarnation : deployment.incarnations()) {
       if (!incarnation.unfinished.isEmpty()) {
-        String what = incarnation.unfinished.first();
-        String why =
-            runState.lastFailure(incarnation, what).map(e -> ": " + e.getMessage()).orElse("");
-        return Optional.of(incarnation + " cannot " + what + why);
+        String task = incarnation.unfinished.first();
+        String reason =
+            runState.lastFailure(incarnation, task).map(e -> ": " + e.getMessage()).orElse("");
+        return Optional.of(incarnation + " cannot " + task + reason);
       }
     }
     return Optional.empty();

@@ -29,22 +29,21 @@ public final class ProductScenario {
   /// Minimum cluster size. A smaller cluster cannot survive the loss of a node.
   public static final int NODES_MIN = 3;
 
-  /// The parameters of one run. A *procedure* is a maintenance task of the simulated operator.
+  /// The parameters of one run.
   ///
   /// @param nodes the number of nodes with a replica, at least 3. Some runs add a member without a
   ///   replica
-  /// @param faultNanos how long faults are injected and the operator acts, or 0 for a run with
-  ///   neither
+  /// @param faultNanos the length of the period with faults and maintenance, or 0 to disable both
   /// @param runNanos the minimum time for which the applications run
   /// @param swarm whether to use swarm testing, in which each seed selects a random subset of the
-  ///   workloads, procedures and faults
+  ///   workloads, maintenance procedures and faults
   public record Settings(long seed, int nodes, long faultNanos, long runNanos, boolean swarm) {
     /// Returns settings with all workloads, procedures and faults.
     public static Settings of(long seed, int nodes) {
       return new Settings(seed, nodes, Duration.ofSeconds(25).toNanos(), 0, false);
     }
 
-    /// Returns settings whose workloads, procedures and faults the seed selects.
+    /// Returns settings for swarm testing: the seed selects the workloads, procedures and faults.
     public static Settings swarm(long seed, int nodes) {
       return new Settings(seed, nodes, of(seed, nodes).faultNanos, 0, true);
     }
@@ -52,24 +51,24 @@ public final class ProductScenario {
 
   private final String name;
   private final Settings settings;
-  private final RunChoices log;
+  private final RunChoices choices;
   private boolean preempts;
   private @Nullable ProductRun run;
 
-  public ProductScenario(Settings settings, RunChoices log) {
-    this(NAME, settings, log);
+  public ProductScenario(Settings settings, RunChoices choices) {
+    this(NAME, settings, choices);
   }
 
-  private ProductScenario(String name, Settings settings, RunChoices log) {
+  private ProductScenario(String name, Settings settings, RunChoices choices) {
     this.name = name;
     this.settings = settings;
-    this.log = log;
+    this.choices = choices;
   }
 
   /// Returns a scenario with the same nodes and faults, but with clients of etcd's API instead of
   /// the applications.
-  public static ProductScenario ofEtcd(Settings settings, RunChoices log) {
-    return new ProductScenario(ETCD, settings, log);
+  public static ProductScenario ofEtcd(Settings settings, RunChoices choices) {
+    return new ProductScenario(ETCD, settings, choices);
   }
 
   /// Enables random preemption of the nodes' threads, as `dcore sim` does.
@@ -87,17 +86,17 @@ public final class ProductScenario {
 
   /// Like [#run()], but lets the caller observe the simulation.
   ///
-  /// @param watch receives the simulation before it starts
-  public ScenarioResult run(Consumer<Simulation> watch) {
-    return run(watch, name.equals(ETCD) ? ProductRun::etcd : _ -> {});
+  /// @param beforeStart receives the simulation before it starts
+  public ScenarioResult run(Consumer<Simulation> beforeStart) {
+    return run(beforeStart, name.equals(ETCD) ? ProductRun::etcd : _ -> {});
   }
 
-  /// Runs the scenario, after letting `change` adjust the run.
-  ScenarioResult run(Consumer<Simulation> watch, Consumer<ProductRun> change) {
+  /// Runs the scenario, after letting `customize` adjust the run.
+  ScenarioResult run(Consumer<Simulation> beforeStart, Consumer<ProductRun> customize) {
     if (preempts) {
       ProductPoints.install(World.HOOKS);
     }
-    Trial trial = new Trial(settings.seed, settings.nodes, FaultChoice.DRAWN, log, watch);
+    Trial trial = new Trial(settings.seed, settings.nodes, FaultChoice.DRAWN, choices, beforeStart);
     Simulated.Outcome outcome =
         Simulated.attempt(
             trial,
@@ -106,7 +105,7 @@ public final class ProductScenario {
                 World.current().preemptNodes();
               }
               run = new ProductRun(settings);
-              change.accept(run);
+              customize.accept(run);
               run.run();
             });
     Map<String, Integer> faults = new LinkedHashMap<>();

@@ -40,14 +40,15 @@ final class Registers implements FeatureWorkload {
       throws DcoreException, InterruptedException {
     int number = ++calls;
     int era = runState.era();
-    String key = "register/" + era + "/" + load.draw.below(KEYS);
+    String key = "register/" + era + "/" + load.random.below(KEYS);
     Input input =
-        switch (load.draw.below(4)) {
+        switch (load.random.below(4)) {
           case 0 -> new Input.Put(key, "v" + number);
           case 1 -> new Input.CompareAndSet(key, lastRead.get(key), "v" + number);
           default -> new Input.Get(key);
         };
     long calledNanos = Simulated.nanos();
+    // Record a write with an unknown outcome first, in case the caller crashes during the call.
     if (!(input instanceof Input.Get)) {
       history.put(number, Operation.unknown(load.incarnation.number, input, calledNanos));
     }
@@ -95,7 +96,7 @@ final class Registers implements FeatureWorkload {
   /// Checks the history once the faults have ended. The result is always empty, because this
   /// workload has nothing to wait for.
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations) {
+  public Optional<String> checkFinalState(List<Incarnation> incarnations) {
     Verdict verdict = Linearizability.check(new KeyValueModel(), List.copyOf(history.values()));
     if (verdict instanceof Verdict.Violation violation) {
       throw new AssertionError(
@@ -105,7 +106,7 @@ final class Registers implements FeatureWorkload {
               + violation.operations().get(violation.stuck()));
     }
     FeatureWorkload.check(
-        verdict instanceof Verdict.Linearizable, "the history is too hard to check");
+        verdict instanceof Verdict.Linearizable, "the linearizability check exceeded its search limit");
     return Optional.empty();
   }
 }

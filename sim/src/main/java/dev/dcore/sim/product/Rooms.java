@@ -61,7 +61,7 @@ final class Rooms implements FeatureWorkload {
     /// When the owner last knew that it held the room.
     long heldNanos = Simulated.nanos();
 
-    int requests;
+    int runningRequests;
 
     Ownership(ExclusionChecker.Tenure tenure, BitSet state, long token, int era) {
       this.tenure = tenure;
@@ -70,7 +70,7 @@ final class Rooms implements FeatureWorkload {
       this.era = era;
     }
 
-    int[] lacks(BitSet visits) {
+    int[] missingVisits(BitSet visits) {
       return visits.stream().filter(index -> !state.get(index)).toArray();
     }
 
@@ -83,12 +83,12 @@ final class Rooms implements FeatureWorkload {
 
   private final RunState runState;
   private final List<Write> visits = new ArrayList<>();
-  private final Map<String, ExclusionChecker> owners = new TreeMap<>();
-  private final Map<String, Ownership> latest = new TreeMap<>();
+  private final Map<String, ExclusionChecker> exclusionCheckers = new TreeMap<>();
+  private final Map<String, Ownership> latestOwnerships = new TreeMap<>();
 
-  /// The visits that were lost in a fault-free handover, each mapped to the new owner that lacks
-  /// it. Such a loss is a violation if the visit has been acknowledged or is acknowledged later.
-  private final Map<Integer, ExclusionChecker.Tenure> forgotten = new TreeMap<>();
+  /// Maps each visit that was lost in a fault-free handover to the owner that started without it.
+  /// Such a loss is a violation if the visit has been acknowledged, or is acknowledged later.
+  private final Map<Integer, ExclusionChecker.Tenure> lostVisits = new TreeMap<>();
 
   Rooms(RunState runState) {
     this.runState = runState;
@@ -114,9 +114,9 @@ final class Rooms implements FeatureWorkload {
     visits.add(write);
     Visit visit = new Visit(index);
     int answer =
-        write.make(() -> Dcore.await(resources.request(room, visit, Integer.class, TIMEOUT)));
+        write.perform(() -> Dcore.await(resources.request(room, visit, Integer.class, TIMEOUT)));
     check(answer == index && write.isObserved(), "%s gets the answer to visit %d", write, answer);
-    checkRemembered(index);
+    checkNotLost(index);
     return true;
   }
 
@@ -130,9 +130,9 @@ final class Rooms implements FeatureWorkload {
     }
   }
 
-  private void checkRemembered(int index) {
+  private void checkNotLost(int index) {
     Write visit = visits.get(index);
-    ExclusionChecker.Tenure next = forgotten.get(index);
+    ExclusionChecker.Tenure next = lostVisits.get(index);
     check(
         next == null || !visit.isAcknowledged(),
         "%s was acknowledged, and the next owner, %s, starts without it",
@@ -151,7 +151,7 @@ final class Rooms implements FeatureWorkload {
     @Override
     public void start(OwnedResource room, byte[] state) {
       ExclusionChecker exclusion =
-          owners.computeIfAbsent(
+          exclusionCheckers.computeIfAbsent(
               room.name(),
               name ->
                   new ExclusionChecker(
@@ -162,7 +162,7 @@ final class Rooms implements FeatureWorkload {
       ownerships.put(room.name(), ownership);
       if (room.held()) {
         tenure.step();
-        Ownership previousOwner = latest.put(room.name(), ownership);
+        Ownership previousOwner = latestOwnerships.put(room.name(), ownership);
         if (previousOwner != null) {
           checkHandOver(previousOwner, ownership);
           if (previousOwner.era == ownership.era && !exclusion.isExcused(load.incarnation)) {
@@ -178,18 +178,19 @@ final class Rooms implements FeatureWorkload {
       if (runState.isDisturbedSince(previousOwner.heldNanos - LinearizableStore.LEASE.toNanos())) {
         return;
       }
-      for (int index : next.lacks(previousOwner.handled)) {
-        forgotten.put(index, next.tenure);
-        checkRemembered(index);
+      for (int index : next.missingVisits(previousOwner.handled)) {
+        lostVisits.put(index, next.tenure);
+        checkNotLost(index);
       }
     }
 
     private void checkStored(Ownership previousOwner, Ownership next) {
-      for (int index : next.lacks(previousOwner.stored)) {
+      for (int index : next.missingVisits(previousOwner.stored)) {
         check(false, "%s starts without %s, which was stored", next.tenure, visits.get(index));
       }
-      // A new owner loaded its state from the store, so all of that state is persisted. An owner
-      // that resumes with the same token got its state from memory, which proves nothing new.
+      // A new owner loaded its state from the store, so all of that state is known to be persisted.
+      // An owner that resumes with the same token reuses its in-memory state, so the set of visits
+      // known to be persisted does not grow.
       next.stored =
           next.token == previousOwner.token ? previousOwner.stored : (BitSet) next.state.clone();
     }
@@ -204,15 +205,15 @@ final class Rooms implements FeatureWorkload {
             load.incarnation + " handles " + visit + " after it has stopped the room");
       }
       check(!visit.isObserved(), "%s is handled twice", visit);
-      visit.observe();
-      ownership.requests++;
+      visit.markObserved();
+      ownership.runningRequests++;
       try {
-        Duration time = load.takesLong() ? load.millis(2_000, 9_000) : load.millis(0, 100);
+        Duration time = load.chooseSlowWork() ? load.millis(2_000, 9_000) : load.millis(0, 100);
         ownership.tenure.work(time, () -> ownership.holds(room));
         ownership.state.set(index);
         ownership.handled.set(index);
       } finally {
-        ownership.requests--;
+        ownership.runningRequests--;
       }
       if (load.sometimes(0.05)) {
         throw new IOException("the handler fails on purpose, after its effect");
@@ -227,10 +228,10 @@ final class Rooms implements FeatureWorkload {
         throw new AssertionError(
             load.incarnation + " stops " + room.name() + ", which it does not run");
       }
-      // Requests may still be running only if the node has lost the room. They are then
-      // interrupted, but a paused process can delay their end.
+      // A planned stop waits for running requests. If the node has lost the room, its requests are
+      // interrupted instead, and may still be running here after a process pause.
       check(
-          ownership.requests == 0 || !room.held(),
+          ownership.runningRequests == 0 || !room.held(),
           "%s stops %s while it handles a request",
           load.incarnation,
           room.name());

@@ -23,9 +23,9 @@ final class RunState implements Observer {
   private static final long NEVER = Long.MIN_VALUE;
 
   enum Stage {
-    /// Workloads run, while faults strike and the operator acts.
-    BUSY,
-    /// Workloads start nothing, so that new requests cannot hide unfinished work.
+    /// Workloads run while faults are injected and the operator performs maintenance.
+    FAULTS,
+    /// Workloads start no new requests, which could otherwise hide work that is stuck.
     QUIESCING,
     /// Each activity of each node has to succeed once more.
     LAST_ROUND
@@ -34,22 +34,25 @@ final class RunState implements Observer {
   private record Freeze(long beginNanos, long endNanos) {
     static final Freeze NONE = new Freeze(NEVER, NEVER);
 
-    /// Returns whether this incarnation was frozen at or after the given time. An incarnation that
-    /// started after the freeze began is unaffected, because it holds no older lease.
+    /// Returns whether this freeze affected the incarnation at or after the given time. It does not
+    /// affect an incarnation that started after the freeze began, because that incarnation cannot
+    /// hold a lease from before the freeze.
     boolean affected(Incarnation incarnation, long sinceNanos) {
       return beginNanos >= incarnation.begunNanos && endNanos >= sinceNanos;
     }
   }
 
-  private final EventQueue time;
-  private final double slowShare;
+  private final EventQueue queue;
+  private final double slowWorkFraction;
   private final SortedMap<String, Integer> counts = new TreeMap<>();
   private final Map<String, Exception> failures = new TreeMap<>();
-  private Stage stage = Stage.BUSY;
+  private Stage stage = Stage.FAULTS;
 
-  // Maps each node's name to its latest pause, during which its clock keeps running. `suspended`
-  // does the same for suspensions, which also stop the clock.
+  // Each node's latest pause, by node name. A paused process is frozen, but its clock keeps
+  // running.
   private final Map<String, Freeze> paused = new TreeMap<>();
+  /// Each node's latest suspension, by node name. A suspension freezes both the process and its
+  /// clock.
   private final Map<String, Freeze> suspended = new TreeMap<>();
 
   private final Map<String, Integer> fileLosses = new TreeMap<>();
@@ -77,14 +80,14 @@ final class RunState implements Observer {
 
   /// Creates the state for a new run.
   ///
-  /// @param slowShare the fraction of handlers and lock holders that take very long
-  RunState(EventQueue time, double slowShare) {
-    this.time = time;
-    this.slowShare = slowShare;
+  /// @param slowWorkFraction the fraction of handlers and lock holders that take very long
+  RunState(EventQueue queue, double slowWorkFraction) {
+    this.queue = queue;
+    this.slowWorkFraction = slowWorkFraction;
   }
 
-  double slowShare() {
-    return slowShare;
+  double slowWorkFraction() {
+    return slowWorkFraction;
   }
 
   void onSlowWork(Incarnation incarnation) {
@@ -105,8 +108,8 @@ final class RunState implements Observer {
     stage = next;
   }
 
-  void count(String what, int times) {
-    counts.merge(what, times, Integer::sum);
+  void count(String activity, int times) {
+    counts.merge(activity, times, Integer::sum);
   }
 
   /// How often each activity succeeded.
@@ -114,33 +117,33 @@ final class RunState implements Observer {
     return counts;
   }
 
-  void failed(Incarnation incarnation, String what, Exception why) {
-    failures.put(incarnation + " " + what, why);
+  void failed(Incarnation incarnation, String activity, Exception failure) {
+    failures.put(incarnation + " " + activity, failure);
   }
 
-  Optional<Exception> lastFailure(Incarnation incarnation, String what) {
-    return Optional.ofNullable(failures.get(incarnation + " " + what));
+  Optional<Exception> lastFailure(Incarnation incarnation, String activity) {
+    return Optional.ofNullable(failures.get(incarnation + " " + activity));
   }
 
   // ---------------------------------------------------------------------------------------- faults
 
   @Override
   public void struck(Fault fault) {
-    long end = time.nowNanos() + fault.nanos();
+    long end = queue.nowNanos() + fault.nanos();
     switch (fault.kind()) {
       case Operator.KIND, "duplication", "reordering", "slow network", "clock drift" -> {
-        return; // None of these costs a node its session.
+        return; // None of these can make a session expire.
       }
-      case "pause" -> paused.put(fault.victim(), new Freeze(time.nowNanos(), end));
-      case "suspend" -> suspended.put(fault.victim(), new Freeze(time.nowNanos(), end));
+      case "pause" -> paused.put(fault.victim(), new Freeze(queue.nowNanos(), end));
+      case "suspend" -> suspended.put(fault.victim(), new Freeze(queue.nowNanos(), end));
       default -> {}
     }
     disturbedUntilNanos = Math.max(disturbedUntilNanos, end);
   }
 
   /// Records that something has just happened that could make a node's session expire.
-  void disturb() {
-    disturbedUntilNanos = Math.max(disturbedUntilNanos, time.nowNanos());
+  void recordDisturbance() {
+    disturbedUntilNanos = Math.max(disturbedUntilNanos, queue.nowNanos());
   }
 
   boolean isDisturbedSince(long nanos) {
@@ -171,16 +174,16 @@ final class RunState implements Observer {
 
   /// Records an attempt to write the backup that all restores of this run use.
   void beginBackup() {
-    backupNanos = time.nowNanos();
+    backupNanos = queue.nowNanos();
   }
 
-  /// Starts a new era, at a time when no majority of the old voters is running.
+  /// Records a restore, which starts a new era. The old store must no longer have a majority.
   ///
   /// @param early whether leases of the old era may still be valid
   void restore(boolean early) {
     era++;
     restores += isSplitBrain() ? 0 : 1;
-    restoredNanos = time.nowNanos();
+    restoredNanos = queue.nowNanos();
     earlyRestoreNanos = early ? restoredNanos : earlyRestoreNanos;
   }
 
@@ -223,8 +226,8 @@ final class RunState implements Observer {
     return answeredNanos >= backupNanos && calledNanos <= restoredNanos;
   }
 
-  /// Returns whether the store was restored without waiting for leases to expire, both during this
-  /// incarnation and at or after the given time.
+  /// Returns whether this incarnation was running during an early restore, at or after the given
+  /// time. An early restore is one that does not wait for the old leases to expire.
   boolean sawEarlyRestoreSince(Incarnation incarnation, long nanos) {
     return earlyRestoreNanos >= Math.max(nanos, incarnation.begunNanos);
   }

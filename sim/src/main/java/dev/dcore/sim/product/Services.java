@@ -26,7 +26,7 @@ final class Services implements FeatureWorkload {
     final int port;
     final Write registration;
     @Nullable Write removal;
-    boolean passes = true;
+    boolean healthCheckPasses = true;
 
     Entry(Incarnation owner, int port) {
       this.owner = owner;
@@ -59,16 +59,15 @@ final class Services implements FeatureWorkload {
       Entry entry = new Entry(load.incarnation, FIRST_PORT + entries.size());
       entries.add(entry);
       var _ =
-          entry.registration.make(
-              () -> catalogue.register(SERVICE, entry.port, () -> entry.passes));
+          entry.registration.perform(() -> catalogue.register(SERVICE, entry.port, () -> entry.healthCheckPasses));
       return true;
     }
     Entry entry = load.oneOf(localEntries);
-    if (load.draw.chance(0.5)) {
-      entry.passes = !entry.passes;
+    if (load.random.chance(0.5)) {
+      entry.healthCheckPasses = !entry.healthCheckPasses;
     } else {
       entry.removal = new Write("the removal of " + entry.registration);
-      var _ = entry.removal.make(() -> catalogue.remove(SERVICE, catalogue.at(entry.port)));
+      var _ = entry.removal.perform(() -> catalogue.remove(SERVICE, catalogue.at(entry.port)));
     }
     return true;
   }
@@ -76,7 +75,7 @@ final class Services implements FeatureWorkload {
   /// Describes the first difference between a running node's listing and the expected state, or
   /// returns empty if there is none.
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations)
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
     for (Incarnation incarnation : incarnations) {
       Map<Integer, Instance> listed = new TreeMap<>();
@@ -98,22 +97,22 @@ final class Services implements FeatureWorkload {
       Entry entry, @Nullable Instance listed, List<Incarnation> incarnations) {
     Write removal = entry.removal;
     boolean mustBeListed =
-        entry.registration.isDurable(runState) && (removal == null || removal.isRefused());
+        entry.registration.isDurable(runState) && (removal == null || removal.hasDefinitelyFailed());
     if (listed == null) {
       return mustBeListed ? Optional.of("missing") : Optional.empty();
     }
-    entry.registration.observe();
+    entry.registration.markObserved();
     if (removal != null && removal.isDurable(runState)) {
       return Optional.of("registered, though it was removed");
     }
-    boolean healthy = entry.passes && incarnations.contains(entry.owner);
+    boolean shouldBeHealthy = entry.healthCheckPasses && incarnations.contains(entry.owner);
     if (listed.healthy()) {
-      return healthy ? Optional.empty() : Optional.of("healthy");
+      return shouldBeHealthy ? Optional.empty() : Optional.of("healthy");
     }
     // Expect the instance to be healthy only if its registration was acknowledged, because a node
     // does not run the health check until then.
-    boolean checked = mustBeListed && entry.registration.isAcknowledged();
-    return healthy && checked
+    boolean healthCheckRuns = mustBeListed && entry.registration.isAcknowledged();
+    return shouldBeHealthy && healthCheckRuns
         ? Optional.of("not healthy: " + listed.health().detail())
         : Optional.empty();
   }

@@ -25,20 +25,20 @@ final class Singleton implements FeatureWorkload {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final RunState runState;
-  private final ExclusionChecker runs;
+  private final ExclusionChecker exclusion;
 
   /// All attempted saves. The saved state is an index into this list.
   private final List<Write> saves = new ArrayList<>();
 
   /// The node processes in which the application's thread is running. Each is identified by its
   /// incarnation number, which changes when the node restarts.
-  private final Set<Integer> working = new TreeSet<>();
+  private final Set<Integer> activeIncarnations = new TreeSet<>();
 
   private long savedNanos;
 
   Singleton(RunState runState) {
     this.runState = runState;
-    this.runs =
+    this.exclusion =
         new ExclusionChecker(
             runState, "the application", ExclusionChecker.Guard.POLLS, LinearizableStore.LEASE);
   }
@@ -52,16 +52,16 @@ final class Singleton implements FeatureWorkload {
   public ApplicationRun start(Load load) {
     ApplicationContext context = load.context;
     check(
-        !working.contains(load.incarnation.number),
+        !activeIncarnations.contains(load.incarnation.number),
         "%s starts a run while its previous run is active",
         load.incarnation);
-    ExclusionChecker.Tenure tenure = runs.beginOrResume(load.incarnation, context.fencingToken());
-    if (context.held() && !runs.isExcused(load.incarnation)) {
+    ExclusionChecker.Tenure tenure = exclusion.beginOrResume(load.incarnation, context.fencingToken());
+    if (context.held() && !exclusion.isExcused(load.incarnation)) {
       checkState(load.incarnation, context.state());
     }
     context.thread(
         () -> {
-          working.add(load.incarnation.number);
+          activeIncarnations.add(load.incarnation.number);
           try {
             while (!load.sometimes(0.03)) {
               tenure.work(PERIOD, context::held);
@@ -69,7 +69,7 @@ final class Singleton implements FeatureWorkload {
               Thread.sleep(load.millis(100, 500));
             }
           } finally {
-            working.remove(load.incarnation.number);
+            activeIncarnations.remove(load.incarnation.number);
           }
           throw new IOException("the run fails on purpose");
         });
@@ -81,7 +81,7 @@ final class Singleton implements FeatureWorkload {
   private void checkState(Incarnation incarnation, byte[] state) {
     int index = state.length == 0 ? -1 : ByteBuffer.wrap(state).getInt();
     if (index >= 0) {
-      saves.get(index).observe();
+      saves.get(index).markObserved();
     }
     for (Write newerSave : saves.subList(index + 1, saves.size())) {
       check(
@@ -98,22 +98,21 @@ final class Singleton implements FeatureWorkload {
     saves.add(write);
     try {
       var _ =
-          write.make(
-              () -> {
+          write.perform(() -> {
                 load.context.save(state);
                 return state;
               });
       savedNanos = Simulated.nanos();
       runState.count("save an application's state", 1);
     } catch (DcoreException | IllegalStateException _) {
-      // The store does not answer, or this run is over.
+      // Expected: the store is unavailable, or this run of the application has ended.
     }
   }
 
   /// Called after the faults have ended. Returns a message as long as the application has not
   /// resumed saving.
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations) {
+  public Optional<String> checkFinalState(List<Incarnation> incarnations) {
     boolean saving = Simulated.nanos() - savedNanos < 2 * PERIOD.toNanos();
     return saving
         ? Optional.empty()

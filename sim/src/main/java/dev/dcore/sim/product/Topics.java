@@ -44,7 +44,7 @@ final class Topics implements FeatureWorkload {
   Topics(RunState runState) {
     this.runState = runState;
     this.readers =
-        new ExclusionChecker(runState, "the subscriber", ExclusionChecker.Guard.AWAITED, LEASE);
+        new ExclusionChecker(runState, "the subscriber", ExclusionChecker.Guard.INTERRUPTED_RESTORE_SAFE, LEASE);
   }
 
   @Override
@@ -62,12 +62,12 @@ final class Topics implements FeatureWorkload {
     int index = published.size();
     Write write = new Write("publication " + index + " of " + load.incarnation);
     published.add(write);
-    number(index, write.make(() -> Dcore.await(topic.publish(index))));
+    recordNumber(index, write.perform(() -> Dcore.await(topic.publish(index))));
     return true;
   }
 
   /// Records the number that the topic assigned to a message, and checks that it is unique.
-  private void number(int index, long number) {
+  private void recordNumber(int index, long number) {
     int first = indexByNumber.computeIfAbsent(number, _ -> index);
     check(
         first == index,
@@ -85,7 +85,7 @@ final class Topics implements FeatureWorkload {
     // overlapping readers.
     ExclusionChecker.Tenure tenure = readers.begin(load.incarnation);
     tenure.step();
-    tenure.work(load.takesLong() ? load.oneOf(SLOW) : load.millis(0, 200), load::isBusy);
+    tenure.work(load.chooseSlowWork() ? load.oneOf(SLOW) : load.millis(0, 200), load::isFaultStage);
     handled.set(index);
   }
 
@@ -94,8 +94,8 @@ final class Topics implements FeatureWorkload {
   /// @param handled the indexes of the messages that the subscriber has handled
   void checkOrder(BitSet handled, int index, KeptMessage message) {
     Write write = published.get(index);
-    write.observe();
-    number(index, message.number());
+    write.markObserved();
+    recordNumber(index, message.number());
     check(message.lost() == 0, "%d messages before %s are lost", message.lost(), write);
     for (Map.Entry<Long, Integer> earlier : indexByNumber.headMap(message.number()).entrySet()) {
       Write other = published.get(earlier.getValue());
@@ -108,7 +108,7 @@ final class Topics implements FeatureWorkload {
   }
 
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations) {
+  public Optional<String> checkFinalState(List<Incarnation> incarnations) {
     return missing(handled);
   }
 

@@ -68,10 +68,9 @@ final class Transfers implements FeatureWorkload {
     transfers.add(write);
     String from = load.oneOf(ACCOUNTS);
     String to = load.oneOf(ACCOUNTS);
-    long amount = load.draw.between(1, 100);
+    long amount = load.random.between(1, 100);
     long sum =
-        write.make(
-            () ->
+        write.perform(() ->
                 load.node()
                     .keyValues()
                     .transact(
@@ -99,7 +98,7 @@ final class Transfers implements FeatureWorkload {
     return sum;
   }
 
-  private static long number(Map<String, String> keys, String key) {
+  private static long longValue(Map<String, String> keys, String key) {
     return Long.parseLong(keys.getOrDefault(key, "0"));
   }
 
@@ -113,7 +112,7 @@ final class Transfers implements FeatureWorkload {
         case KeyChange.Snapshot(SortedMap<String, String> keys) -> {
           checkAtomicity("the snapshot of " + incarnation, keys);
           check(
-              number(keys, COUNT) >= number(view, COUNT) || tryExcuseRollback(incarnation),
+              longValue(keys, COUNT) >= longValue(view, COUNT) || tryExcuseRollback(incarnation),
               "the watcher of %s gets a snapshot that is older than what it has seen",
               incarnation);
           view.clear();
@@ -126,7 +125,7 @@ final class Transfers implements FeatureWorkload {
               incarnation,
               revision,
               lastRevision);
-          long count = number(view, COUNT);
+          long count = longValue(view, COUNT);
           check(
               !key.equals(COUNT) || Long.parseLong(value) == count + 1,
               "the watcher of %s sees the count go from %d to %s",
@@ -143,30 +142,30 @@ final class Transfers implements FeatureWorkload {
     }
   }
 
-  /// Counts a rollback of a watcher, and returns whether a restore from a backup explains it. Only
-  /// a replica that is embedded in an application keeps running during a restore, so no other
-  /// watcher may see a rollback.
+  /// Counts a rollback of a watcher, and returns whether it is allowed. Each restore from a backup
+  /// may cause one rollback, but only on a replica that is embedded in an application. All other
+  /// replicas are stopped during a restore.
   private boolean tryExcuseRollback(Incarnation incarnation) {
     return incarnation.isEmbedded()
         && rollbacks.merge(incarnation.name, 1, Integer::sum) <= runState.restores();
   }
 
   /// Checks that a state contains each transaction either exactly once or not at all.
-  private void checkAtomicity(String what, SortedMap<String, String> keys) {
-    long sum = ACCOUNTS.stream().mapToLong(account -> number(keys, account)).sum();
-    check(sum == 0, "the balances in %s add up to %d", what, sum);
+  private void checkAtomicity(String source, SortedMap<String, String> keys) {
+    long sum = ACCOUNTS.stream().mapToLong(account -> longValue(keys, account)).sum();
+    check(sum == 0, "the balances in %s add up to %d", source, sum);
     SortedMap<String, String> receipts = keys.tailMap(RECEIPT);
-    long count = number(keys, COUNT);
-    check(count == receipts.size(), "%s counts %d of %d transfers", what, count, receipts.size());
+    long count = longValue(keys, COUNT);
+    check(count == receipts.size(), "%s has a transfer count of %d, but %d receipts", source, count, receipts.size());
     for (String receipt : receipts.keySet()) {
-      transfers.get(Integer.parseInt(receipt.substring(RECEIPT.length()))).observe();
+      transfers.get(Integer.parseInt(receipt.substring(RECEIPT.length()))).markObserved();
     }
   }
 
   /// Checks the store's final state, and names a watcher that has not caught up yet, if there is
   /// one.
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations)
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
     List<Boolean> durable = transfers.stream().map(each -> each.isDurable(runState)).toList();
     SortedMap<String, String> stored = incarnations.getFirst().node().keyValues().list(PREFIX);

@@ -21,7 +21,7 @@ final class Write {
 
   /// The error if the write definitely failed, and otherwise null. Such a write must never take
   /// effect.
-  private @Nullable DcoreException refusal;
+  private @Nullable DcoreException definiteFailure;
 
   /// Starts tracking a write.
   ///
@@ -31,29 +31,29 @@ final class Write {
   }
 
   /// Performs the write, and records its outcome.
-  <T> T make(Call<T> call) throws DcoreException, InterruptedException {
+  <T> T perform(Call<T> call) throws DcoreException, InterruptedException {
     try {
       T answer = call.run();
       acknowledgedNanos = Simulated.nanos();
       return answer;
     } catch (DcoreException e) {
       if (!e.indeterminate()) {
-        refusal = e;
-        checkRefusal();
+        definiteFailure = e;
+        checkFailedWriteHasNoEffect();
       }
       throw e;
     }
   }
 
   /// Records that a read or a handler has observed the write's effect.
-  void observe() {
+  void markObserved() {
     observedNanos = Math.min(observedNanos, Simulated.nanos());
-    checkRefusal();
+    checkFailedWriteHasNoEffect();
   }
 
-  private void checkRefusal() {
-    if (isObserved() && refusal != null) {
-      String failure = refusal.code() + " (" + refusal.getMessage() + ")";
+  private void checkFailedWriteHasNoEffect() {
+    if (isObserved() && definiteFailure != null) {
+      String failure = definiteFailure.code() + " (" + definiteFailure.getMessage() + ")";
       check(false, "%s took effect, though it failed with %s", description, failure);
     }
   }
@@ -62,8 +62,8 @@ final class Write {
     return observedNanos != Long.MAX_VALUE;
   }
 
-  boolean isRefused() {
-    return refusal != null;
+  boolean hasDefinitelyFailed() {
+    return definiteFailure != null;
   }
 
   boolean isAcknowledged() {

@@ -24,20 +24,20 @@ import org.jspecify.annotations.Nullable;
 final class ProgramRun {
   /// The warnings that have been printed. Each is printed only once per JVM, because every seed of
   /// a test would otherwise repeat it.
-  private static final Set<String> PRINTED = new ConcurrentSkipListSet<>();
+  private static final Set<String> PRINTED_WARNINGS = new ConcurrentSkipListSet<>();
 
   private static final String CAUGHT_ASSERTION_HINT =
       "An AssertionError fails the run even if it is caught. To allow that, call Simulated.allowCaughtAssertions().";
 
   private final Trial trial;
   private final Simulated.Program main;
-  private final Function<Simulation, World.Diary> diaries;
+  private final Function<Simulation, World.Diary> recorderFactory;
 
   /// The real thread on which the simulation and all its simulated threads run.
   private final Carrier carrier = new Carrier(this::simulate, World.HOOKS);
 
   private volatile @Nullable World startedWorld;
-  private volatile @Nullable String evidence;
+  private volatile @Nullable String failureDetails;
   private volatile List<String> warnings = List.of();
   private volatile Simulated.@Nullable Outcome outcome;
 
@@ -45,10 +45,10 @@ final class ProgramRun {
     this(trial, main, _ -> World.Diary.NONE);
   }
 
-  ProgramRun(Trial trial, Simulated.Program main, Function<Simulation, World.Diary> diaries) {
+  ProgramRun(Trial trial, Simulated.Program main, Function<Simulation, World.Diary> recorderFactory) {
     this.trial = trial;
     this.main = main;
-    this.diaries = diaries;
+    this.recorderFactory = recorderFactory;
   }
 
   ProgramRun run() {
@@ -62,27 +62,27 @@ final class ProgramRun {
     Story story = new Story(simulation);
     simulation.observe(story);
     trial.watch().accept(simulation);
-    World world = new World(simulation, trial.faults(), diaries.apply(simulation));
+    World world = new World(simulation, trial.faults(), recorderFactory.apply(simulation));
     startedWorld = world;
     world.run(this::runMain);
     warn(world);
     warnings = world.warnings();
-    String found = evidence(world);
-    evidence = found.isEmpty() ? null : found;
-    String why = simulation.named(why());
-    if (!why.isEmpty()) {
-      simulation.observer().violated(why);
+    String details = collectFailureDetails(world);
+    failureDetails = details.isEmpty() ? null : details;
+    String message = simulation.named(failureMessage());
+    if (!message.isEmpty()) {
+      simulation.observer().violated(message);
     }
     Throwable thrown = thrown();
     outcome =
         new Simulated.Outcome(
-            why,
-            thrown == null ? found : withEvidence(Stacks.of(thrown)),
+            message,
+            thrown == null ? details : withFailureDetails(Stacks.of(thrown)),
             simulation.traceHash(),
             simulation.queue().nowNanos(),
             simulation.queue().executed(),
             world.programFaults().counts(),
-            story.excerpt(why));
+            story.excerpt(message));
   }
 
   private void warn(World world) {
@@ -105,7 +105,7 @@ final class ProgramRun {
   }
 
   /// Returns the failure message, or an empty string if the run passed or was skipped.
-  private String why() {
+  private String failureMessage() {
     Carrier.Failure failure = carrier.failure();
     if (failure == null || Assumption.hasFailed(failure.thrown())) {
       return "";
@@ -115,16 +115,16 @@ final class ProgramRun {
     }
     return switch (failure.thrown()) {
       case null -> "";
-      case AssertionError broken
-          when broken.getMessage() != null && !broken.getMessage().isBlank() ->
-          broken.getMessage().strip() + " (" + Stacks.line(broken.getStackTrace()) + ")";
+      case AssertionError assertion
+          when assertion.getMessage() != null && !assertion.getMessage().isBlank() ->
+          assertion.getMessage().strip() + " (" + Stacks.line(assertion.getStackTrace()) + ")";
       case Throwable other -> Stacks.line(other.getStackTrace()) + " throws " + other;
     };
   }
 
   /// Returns details that explain the failure, such as a thread dump, without the exception's
   /// stack.
-  private String evidence(World world) {
+  private String collectFailureDetails(World world) {
     Carrier.Failure failure = carrier.failure();
     if (failure == null) {
       return "";
@@ -136,8 +136,8 @@ final class ProgramRun {
     return hangs && failure.stacks().isEmpty() ? world.stacks() : failure.stacks();
   }
 
-  private String withEvidence(String text) {
-    return evidence == null ? text : text + "\n" + evidence;
+  private String withFailureDetails(String text) {
+    return failureDetails == null ? text : text + "\n" + failureDetails;
   }
 
   private @Nullable Throwable thrown() {
@@ -148,20 +148,19 @@ final class ProgramRun {
   /// Returns the run's outcome. If the run was aborted by an interrupt or by the watchdog for
   /// hangs, the outcome has no trace, because the simulation thread may still be running.
   Simulated.Outcome outcome() {
-    Simulated.Outcome known = outcome;
-    if (known != null) {
-      return known;
+    Simulated.Outcome completed = outcome;
+    if (completed != null) {
+      return completed;
     }
     Carrier.Failure failure = carrier.failure();
     String stacks = failure == null ? "" : failure.stacks();
-    evidence = stacks.isEmpty() ? null : stacks;
+    failureDetails = stacks.isEmpty() ? null : stacks;
     World world = startedWorld;
     if (world == null) {
-      return new Simulated.Outcome(why(), stacks, "", 0, 0, Collections.emptyMap(), List.of());
+      return new Simulated.Outcome(failureMessage(), stacks, "", 0, 0, Collections.emptyMap(), List.of());
     }
     var queue = world.simulation().queue();
-    return new Simulated.Outcome(
-        why(),
+    return new Simulated.Outcome(failureMessage(),
         stacks,
         "",
         queue.nowNanos(),
@@ -170,17 +169,19 @@ final class ProgramRun {
         List.of());
   }
 
+  /// Prints the run's warnings, and throws if the run failed or was skipped. A failure report
+  /// includes the run's last events.
   void requirePassed() {
     warnings.stream()
-        .filter(PRINTED::add)
+        .filter(PRINTED_WARNINGS::add)
         .forEach(each -> System.err.println("dcore: warning: " + ShownText.of(each)));
-    Simulated.Outcome end = outcome();
-    if (end.skipped() && thrown() instanceof RuntimeException assumption) {
+    Simulated.Outcome result = outcome();
+    if (result.skipped() && thrown() instanceof RuntimeException assumption) {
       throw assumption;
     }
-    if (!end.why().isEmpty()) {
-      String report = Story.report(trial.seed(), end.nanos(), end.why(), end.lately());
-      throw new AssertionError(withEvidence(report), thrown());
+    if (!result.why().isEmpty()) {
+      String report = Story.report(trial.seed(), result.nanos(), result.why(), result.lately());
+      throw new AssertionError(withFailureDetails(report), thrown());
     }
   }
 }

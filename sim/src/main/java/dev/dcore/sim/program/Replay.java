@@ -25,27 +25,27 @@ import org.jspecify.annotations.Nullable;
 final class Replay implements World.Diary, Observer {
   /// One recorded event.
   ///
-  /// @param what a description of the event. It has no source location, because finding one for
-  ///   every event would be too slow
-  private record Entry(long nanos, String what) {
+  /// @param description a description of the event. It has no source location, because finding one
+  ///   for every event would be too slow
+  private record Entry(long nanos, String description) {
     @Override
     public String toString() {
-      return String.format(Locale.ROOT, "%s at %.6f s", what, nanos / 1e9);
+      return String.format(Locale.ROOT, "%s at %.6f s", description, nanos / 1e9);
     }
   }
 
   private static final int QUOTED_MAX = 200;
 
   private final Simulation simulation;
-  private final List<Entry> first;
+  private final List<Entry> firstRunEvents;
   private final boolean isSecondRun;
   private final StringBuilder difference;
   private int next;
 
   private Replay(
-      Simulation simulation, List<Entry> first, boolean isSecondRun, StringBuilder difference) {
+      Simulation simulation, List<Entry> firstRunEvents, boolean isSecondRun, StringBuilder difference) {
     this.simulation = simulation;
-    this.first = first;
+    this.firstRunEvents = firstRunEvents;
     this.isSecondRun = isSecondRun;
     this.difference = difference;
     simulation.observe(Observer.both(simulation.observer(), this));
@@ -54,41 +54,42 @@ final class Replay implements World.Diary, Observer {
   /// Runs the program twice, and describes the first difference. Returns an empty string if the
   /// runs are identical.
   static String difference(Supplier<Trial> trials, Supplier<Simulated.Program> mains) {
-    List<Entry> first = new ArrayList<>();
+    List<Entry> firstRunEvents = new ArrayList<>();
     StringBuilder difference = new StringBuilder();
     List<Simulated.Outcome> outcomes = new ArrayList<>();
     for (boolean isSecondRun : List.of(false, true)) {
       outcomes.add(
           new ProgramRun(
-                  trials.get(), mains.get(), of -> new Replay(of, first, isSecondRun, difference))
+                  trials.get(), mains.get(), simulation -> new Replay(simulation, firstRunEvents, isSecondRun, difference))
               .run()
               .outcome());
     }
-    if (difference.isEmpty() && !verdict(outcomes.getFirst()).equals(verdict(outcomes.getLast()))) {
+    if (difference.isEmpty() && !describe(outcomes.getFirst()).equals(describe(outcomes.getLast()))) {
       return "the first run "
-          + verdict(outcomes.getFirst())
+          + describe(outcomes.getFirst())
           + ", the second "
-          + verdict(outcomes.getLast())
+          + describe(outcomes.getLast())
           + ".";
     }
     return difference.toString();
   }
 
-  private static String verdict(Simulated.Outcome end) {
-    String how = end.why().isEmpty() ? "passes" : "fails with \"" + end.why() + "\"";
-    return how + " after " + end.events() + " events";
+  private static String describe(Simulated.Outcome outcome) {
+    String how = outcome.why().isEmpty() ? "passes" : "fails with \"" + outcome.why() + "\"";
+    return how + " after " + outcome.events() + " events";
   }
 
+  /// Records that a thread is scheduled to run.
   @Override
   public void turn(SimThread thread) {
-    note(
+    recordOrCompare(
         "thread " + thread.number() + " continues",
         () -> " (\"" + thread.name() + "\", in " + Stacks.line(thread.stack()) + ")");
   }
 
   @Override
   public void output(String line) {
-    note("\"" + line + "\" is printed", Replay::caller);
+    recordOrCompare("\"" + line + "\" is printed", Replay::caller);
   }
 
   @Override
@@ -96,14 +97,14 @@ final class Replay implements World.Diary, Observer {
     if (!(event instanceof Remark
         || event instanceof NodeLog
         || event instanceof ApplicationFailure)) {
-      note(process + " says \"" + TraceText.of(event) + "\"", () -> "");
+      recordOrCompare(process + " says \"" + TraceText.of(event) + "\"", () -> "");
     }
   }
 
   @Override
   public void preempted(@Nullable SimProcess process, String description) {
     // Omit the thread's name, which may contain a number that the JVM assigned.
-    note(
+    recordOrCompare(
         "a thread is preempted" + description.substring(description.lastIndexOf('"') + 1),
         () -> "");
   }
@@ -113,10 +114,11 @@ final class Replay implements World.Diary, Observer {
     return false; // No trace events are needed, at any level.
   }
 
+  /// Records the data of an I/O operation.
   @Override
   public void noted(TraceEvent event) {
     if (event instanceof Content content && !content.text().get().isEmpty()) {
-      note(
+      recordOrCompare(
           content.machine() + " " + content.name() + " " + quote(content.text().get()),
           Replay::caller);
     }
@@ -135,17 +137,17 @@ final class Replay implements World.Diary, Observer {
     return " (in " + Stacks.line(Thread.currentThread().getStackTrace()) + ")";
   }
 
-  private void note(String what, Supplier<String> where) {
-    Entry entry = new Entry(simulation.queue().nowNanos(), what);
+  private void recordOrCompare(String description, Supplier<String> location) {
+    Entry entry = new Entry(simulation.queue().nowNanos(), description);
     if (!isSecondRun) {
-      first.add(entry);
+      firstRunEvents.add(entry);
     } else if (difference.isEmpty()) {
-      Entry expected = next < first.size() ? first.get(next++) : null;
+      Entry expected = next < firstRunEvents.size() ? firstRunEvents.get(next++) : null;
       if (!entry.equals(expected)) {
         difference.append(
             "in the first run %s, in the second %s%s."
                 .formatted(
-                    expected == null ? "nothing more happens" : expected, entry, where.get()));
+                    expected == null ? "nothing more happens" : expected, entry, location.get()));
       }
     }
   }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// hide bugs, because all nodes of a `LocalCluster` share them and a simulated crash does not reset
 /// them.
 final class SharedStatics {
-  private static final int NAMED_MAX = 3;
+  private static final int LISTED_FIELDS_MAX = 3;
 
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
@@ -53,8 +53,8 @@ final class SharedStatics {
     return "all nodes share the static %s %s, and no crash resets %s, which can hide a bug: keep a node's state in its application, or start it as a process with Simulated.machine"
         .formatted(
             fields.size() == 1 ? "field" : "fields",
-            String.join(", ", fields.subList(0, Math.min(NAMED_MAX, fields.size())))
-                + (fields.size() > NAMED_MAX ? ", …" : ""),
+            String.join(", ", fields.subList(0, Math.min(LISTED_FIELDS_MAX, fields.size())))
+                + (fields.size() > LISTED_FIELDS_MAX ? ", …" : ""),
             fields.size() == 1 ? "it" : "them");
   }
 

@@ -115,17 +115,18 @@ public final class Simulated {
 
   /// Starts a [LocalCluster], and runs the body while injecting faults into the cluster.
   ///
-  /// @param more a callback that configures each node, as in [LocalCluster#start(int, Consumer)]
+  /// @param configure a callback that configures each node, as in [LocalCluster#start(int,
+  ///   Consumer)]
   /// @throws AssertionError if the run fails; it includes the seed and the last events
-  public static void run(long seed, int nodes, Consumer<NodeBuilder> more, Body body) {
-    run(seed, new OnCluster(nodes, more, body));
+  public static void run(long seed, int nodes, Consumer<NodeBuilder> configure, Body body) {
+    run(seed, new OnCluster(nodes, configure, body));
   }
 
-  private record OnCluster(int nodes, Consumer<NodeBuilder> more, Body body)
+  private record OnCluster(int nodes, Consumer<NodeBuilder> configure, Body body)
       implements Program, Delegating {
     @Override
     public void run() throws Exception {
-      body.run(LocalCluster.start(nodes, more));
+      body.run(LocalCluster.start(nodes, configure));
     }
 
     @Override
@@ -182,13 +183,13 @@ public final class Simulated {
   }
 
   /// Ends the current random faults, and injects new ones for the given time. Returns immediately.
-  /// A fault can last up to half a minute longer, unless [#heal] ends it.
+  /// The last faults can outlast that time by up to 30 seconds, unless [#heal] ends them.
   ///
   /// @throws IllegalStateException outside a run
   public static void faults(Duration time) {
     if (!time.isPositive() || time.toDays() > 0) {
       throw new IllegalArgumentException(
-          "the time for faults must be positive and less than a day, not " + time);
+          "the fault duration must be positive and less than a day, not " + time);
     }
     World.current().programFaults().beginFor(time);
   }
@@ -252,18 +253,19 @@ public final class Simulated {
         Carrier.outside(() -> path.has(className))
             ? MainMethod.orSeeded(loader.loadClass(className)).orElse(null)
             : null;
-    String obstacle = main == null ? "there is no such class with a main" : main.obstacle();
-    if (main == null || !obstacle.isEmpty()) {
-      throw new IllegalArgumentException(className + " cannot be launched: " + obstacle);
+    String problem = main == null ? "there is no such class with a main method" : main.obstacle();
+    if (main == null || !problem.isEmpty()) {
+      throw new IllegalArgumentException(className + " cannot be launched: " + problem);
     }
     Thread.currentThread().setContextClassLoader(loader);
     main.launch(world.simulation().seed());
   }
 
-  /// Makes an object of the test, such as a checker, available to the run's processes through
+  /// Makes one of the test's objects, such as a checker, available to the run's processes through
   /// [#shared]. Faults do not affect the object.
   ///
-  /// All processes share the object's public class and interfaces, and their nested classes. Method
+  /// Each process normally loads its own copy of every class. The object's public class and
+  /// interfaces, and their nested classes, are instead shared by all processes. The object's method
   /// signatures should use only these shared types and JDK types.
   ///
   /// @throws IllegalStateException outside a run

@@ -160,9 +160,9 @@ public final class SimulatedMachine {
     long deadline = Simulated.nanos() + PORT_WAIT.toNanos();
     await(() -> machine.listensAt(port) || machine.hasEnded() || Simulated.nanos() > deadline);
     if (!machine.listensAt(port)) {
-      String why = machine.hasEnded() ? "no process runs there" : machine.lastFailure();
+      String reason = machine.hasEnded() ? "no process runs there" : machine.lastFailure();
       throw new IllegalStateException(
-          name + " is not listening on port " + port + (why.isEmpty() ? "" : ": " + why),
+          name + " is not listening on port " + port + (reason.isEmpty() ? "" : ": " + reason),
           machine.hasEnded() ? null : expired(PORT_WAIT));
     }
     return this;
@@ -212,9 +212,9 @@ public final class SimulatedMachine {
     stopIfKilled(STACK.getCallerClass());
   }
 
-  /// Stops the calling thread if it has just killed its own process. There is one exception: the
-  /// call may come from an object that the test shares with the process. The thread then keeps
-  /// running, so that it can release that object's locks.
+  /// Stops the calling thread if it has just killed its own process. If the caller is an object
+  /// that the test has shared with the process, the thread keeps running instead, so that it can
+  /// release that object's locks.
   private static void stopIfKilled(Class<?> caller) {
     Carrier carrier = Carrier.current();
     Jvm jvm = carrier != null && carrier.hasHome() ? carrier.home().jvm() : null;

@@ -8,20 +8,18 @@ import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The times at which a simulated run gets a new random seed. Each is called a *fork*. Forks let a
-/// guided search replay a run up to an interesting state, and then try different continuations.
-/// After a fork, its *number* acts as the seed for all random choices. A fork during the fault
-/// injection phase may also start one extra fault.
+/// An immutable list of *forks*: points in virtual time at which a simulated run is reseeded. Forks
+/// let a guided search replay a run up to an interesting state, and then try different
+/// continuations. A fork during the fault injection phase may also start one extra fault.
 ///
-/// The text `3.211:41,5.049:77` has two forks: number 41 at 3.211 s of virtual time, and number 77
-/// at 5.049 s. When a guided search finds a failure, it prints this text along with the seed.
-/// Immutable.
+/// In text form, `3.211:41,5.049:77` means "reseed with 41 at 3.211 s, and with 77 at 5.049 s".
+/// When a guided search finds a failure, it prints this text along with the run's original seed.
 @Internal
 public final class Forks {
   /// No forks: the seed alone determines the run.
   public static final Forks NONE = new Forks(new long[0], new long[0]);
 
-  /// Forks lie on whole milliseconds, which keeps their text short.
+  /// The time of a fork is a whole number of milliseconds, which keeps the text form short.
   public static final long STEP_NANOS = 1_000_000;
 
   private static final long MILLIS_PER_SECOND = 1_000;
@@ -30,11 +28,11 @@ public final class Forks {
   /// The time of each fork, in ascending order.
   private final long[] nanos;
 
-  private final long[] numbers;
+  private final long[] seeds;
 
-  private Forks(long[] nanos, long[] numbers) {
+  private Forks(long[] nanos, long[] seeds) {
     this.nanos = nanos;
-    this.numbers = numbers;
+    this.seeds = seeds;
   }
 
   /// Reads the text of [#toString].
@@ -42,14 +40,14 @@ public final class Forks {
   /// @throws IllegalArgumentException if it is malformed, or its times do not increase
   public static Forks parse(String text) {
     Forks forks = NONE;
-    for (String word : text.isEmpty() ? new String[0] : text.split(",", -1)) {
-      Matcher fork = FORK.matcher(word);
+    for (String entry : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+      Matcher fork = FORK.matcher(entry);
       if (!fork.matches()) {
-        throw new IllegalArgumentException("a fork looks like 3.211:41, not \"" + word + '"');
+        throw new IllegalArgumentException("expected a fork such as 3.211:41, but got \"" + entry + '"');
       }
       long atNanos = Long.parseLong(fork.group(1) + fork.group(2)) * STEP_NANOS;
       if (!forks.isEmpty() && atNanos <= forks.lastNanos()) {
-        throw new IllegalArgumentException("fork " + word + " is not later than the one before it");
+        throw new IllegalArgumentException("fork " + entry + " is not later than the one before it");
       }
       forks = forks.then(atNanos, Long.parseLong(fork.group(3)));
     }
@@ -58,12 +56,12 @@ public final class Forks {
 
   /// Returns a copy with a new last fork at `atNanos`, rounded up to a whole millisecond. Existing
   /// forks at or after that time are dropped.
-  public Forks then(long atNanos, long number) {
+  public Forks then(long atNanos, long seed) {
     long roundedNanos = Math.ceilDiv(atNanos, STEP_NANOS) * STEP_NANOS;
-    int kept = forksUpTo(roundedNanos - 1);
-    Forks next = new Forks(Arrays.copyOf(nanos, kept + 1), Arrays.copyOf(numbers, kept + 1));
+    int kept = countUpTo(roundedNanos - 1);
+    Forks next = new Forks(Arrays.copyOf(nanos, kept + 1), Arrays.copyOf(seeds, kept + 1));
     next.nanos[kept] = roundedNanos;
-    next.numbers[kept] = number;
+    next.seeds[kept] = seed;
     return next;
   }
 
@@ -88,28 +86,28 @@ public final class Forks {
   /// Returns the value to mix into all random choices at this time. It is derived from the most
   /// recent fork, and is 0 before the first fork.
   long salt(long nowNanos) {
-    int forksUpTo = forksUpTo(nowNanos);
-    return forksUpTo == 0 ? 0 : Mix.combine(nanos[forksUpTo - 1], numbers[forksUpTo - 1]);
+    int count = countUpTo(nowNanos);
+    return count == 0 ? 0 : Mix.combine(nanos[count - 1], seeds[count - 1]);
   }
 
-  private int forksUpTo(long nowNanos) {
-    int forksUpTo = nanos.length;
-    while (forksUpTo > 0 && nanos[forksUpTo - 1] > nowNanos) {
-      forksUpTo--;
+  private int countUpTo(long nowNanos) {
+    int count = nanos.length;
+    while (count > 0 && nanos[count - 1] > nowNanos) {
+      count--;
     }
-    return forksUpTo;
+    return count;
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof Forks forks
         && Arrays.equals(nanos, forks.nanos)
-        && Arrays.equals(numbers, forks.numbers);
+        && Arrays.equals(seeds, forks.seeds);
   }
 
   @Override
   public int hashCode() {
-    return 31 * Arrays.hashCode(nanos) + Arrays.hashCode(numbers);
+    return 31 * Arrays.hashCode(nanos) + Arrays.hashCode(seeds);
   }
 
   @Override
@@ -120,7 +118,7 @@ public final class Forks {
       long seconds = millis / MILLIS_PER_SECOND;
       text.add(
           String.format(
-              Locale.ROOT, "%d.%03d:%d", seconds, millis % MILLIS_PER_SECOND, numbers[i]));
+              Locale.ROOT, "%d.%03d:%d", seconds, millis % MILLIS_PER_SECOND, seeds[i]));
     }
     return text.toString();
   }

@@ -16,40 +16,40 @@ final class KeyedHash implements Crypto {
 
   private static long hash(long seed, byte[] bytes, int from, int to) {
     long hash = seed;
-    int at = from;
-    for (; at + Long.BYTES <= to; at += Long.BYTES) {
-      hash = Mix.combine(hash, Bytes.getLong(bytes, at));
+    int offset = from;
+    for (; offset + Long.BYTES <= to; offset += Long.BYTES) {
+      hash = Mix.combine(hash, Bytes.getLong(bytes, offset));
     }
-    for (; at < to; at++) {
-      hash = Mix.combine(hash, bytes[at]);
+    for (; offset < to; offset++) {
+      hash = Mix.combine(hash, bytes[offset]);
     }
     return hash;
   }
 
   private record Key(long secret) implements SenderKey {
     @Override
-    public void seal(byte[] bytes, int nonce, int header) {
+    public void seal(byte[] bytes, int nonceOffset, int headerBytes) {
       int end = bytes.length - TAG_BYTES;
-      xorMask(bytes, nonce, header, end);
+      xorMask(bytes, nonceOffset, headerBytes, end);
       long hash = hash(secret, bytes, 0, end);
       Bytes.putLong(bytes, end, hash);
       Bytes.putLong(bytes, end + Long.BYTES, ~hash);
     }
 
     @Override
-    public boolean open(byte[] bytes, int nonce, int header) {
+    public boolean open(byte[] bytes, int nonceOffset, int headerBytes) {
       int end = bytes.length - TAG_BYTES;
       long hash = hash(secret, bytes, 0, end);
       boolean unchanged =
           Bytes.getLong(bytes, end) == hash && Bytes.getLong(bytes, end + Long.BYTES) == ~hash;
-      xorMask(bytes, nonce, header, end);
+      xorMask(bytes, nonceOffset, headerBytes, end);
       return unchanged;
     }
 
-    private void xorMask(byte[] bytes, int nonce, int from, int to) {
-      byte mask = (byte) hash(secret, bytes, nonce, nonce + NONCE_BYTES);
-      for (int at = from; at < to; at++) {
-        bytes[at] ^= mask;
+    private void xorMask(byte[] bytes, int nonceOffset, int from, int to) {
+      byte mask = (byte) hash(secret, bytes, nonceOffset, nonceOffset + NONCE_BYTES);
+      for (int offset = from; offset < to; offset++) {
+        bytes[offset] ^= mask;
       }
     }
   }

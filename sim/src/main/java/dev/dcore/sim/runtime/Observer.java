@@ -14,7 +14,7 @@ public interface Observer {
 
   default void started(SimProcess process) {}
 
-  /// The process crashed, was killed, or exited.
+  /// Called when the process has crashed, been killed, or exited.
   default void stopped(SimProcess process) {}
 
   /// Called when a node passes an event or a result to its application.
@@ -26,43 +26,43 @@ public interface Observer {
   /// [#traced] instead.
   default void printed(String line) {}
 
-  /// Receives an event that is excluded from the run's trace. The event need not belong to a
-  /// process.
+  /// Receives a diagnostic event. Unlike an event passed to [#traced], it does not affect the run's
+  /// trace hash, and need not belong to a process.
   default void noted(TraceEvent event) {}
 
   /// Called when an injected fault begins.
   default void struck(Fault fault) {}
 
-  /// A fault that [#struck] has already reported hits its victim again. Timelines show this, but it
-  /// does not count as another fault.
+  /// Called when a fault that [#struck] has already reported hits the same victim again. The
+  /// repetition appears in timelines, but does not count as another fault.
   default void struckAgain(Fault fault) {}
 
   /// Called when a thread of a simulated program is preempted.
   ///
   /// @param process the thread's process, or null for `main`
-  /// @param words a description to print after the process's name, such as `preempts "a" at
+  /// @param description a description to print after the process's name, such as `preempts "a" at
   ///   Stock.java:41 for …`
-  default void preempted(@Nullable SimProcess process, String words) {}
+  default void preempted(@Nullable SimProcess process, String description) {}
 
   /// Called when a thread in a long loop yields to other threads. By default, this is reported like
   /// a preemption.
-  default void interruptedLoop(@Nullable SimProcess process, String words) {
-    preempted(process, words);
+  default void interruptedLoop(@Nullable SimProcess process, String description) {
+    preempted(process, description);
   }
 
-  /// A thread's wait ends spuriously. By default, it is reported like a preemption.
-  default void wokeSpuriously(@Nullable SimProcess process, String words) {
-    preempted(process, words);
+  /// Called when a waiting thread wakes up spuriously. By default, this is reported like a
+  /// preemption.
+  default void wokeSpuriously(@Nullable SimProcess process, String description) {
+    preempted(process, description);
   }
 
-  /// An invariant or a property is violated.
-  ///
-  /// @param what a description of the violation
-  default void violated(String what) {}
+  /// Called when an invariant or a property is violated.
+  default void violated(String description) {}
 
-  /// Announces the message types that a custom service sends.
+  /// Called with the message types of a custom service, so that the observer can decode its frames.
   default void speaks(MessageTable<?> messages) {}
 
+  /// Returns whether this observer needs trace events of the given level.
   default boolean wants(TraceEvent.Level level) {
     return level != TraceEvent.Level.STEP;
   }
@@ -119,27 +119,27 @@ public interface Observer {
       }
 
       @Override
-      public void preempted(@Nullable SimProcess process, String words) {
-        first.preempted(process, words);
-        second.preempted(process, words);
+      public void preempted(@Nullable SimProcess process, String description) {
+        first.preempted(process, description);
+        second.preempted(process, description);
       }
 
       @Override
-      public void interruptedLoop(@Nullable SimProcess process, String words) {
-        first.interruptedLoop(process, words);
-        second.interruptedLoop(process, words);
+      public void interruptedLoop(@Nullable SimProcess process, String description) {
+        first.interruptedLoop(process, description);
+        second.interruptedLoop(process, description);
       }
 
       @Override
-      public void wokeSpuriously(@Nullable SimProcess process, String words) {
-        first.wokeSpuriously(process, words);
-        second.wokeSpuriously(process, words);
+      public void wokeSpuriously(@Nullable SimProcess process, String description) {
+        first.wokeSpuriously(process, description);
+        second.wokeSpuriously(process, description);
       }
 
       @Override
-      public void violated(String what) {
-        first.violated(what);
-        second.violated(what);
+      public void violated(String description) {
+        first.violated(description);
+        second.violated(description);
       }
 
       @Override

@@ -26,13 +26,14 @@ public final class ParallelSeeds {
   /// The system property that multiplies the number of seeds.
   public static final String TIMES_PROPERTY = "dcore.seeds.times";
 
-  /// The system property that replaces half of the seeds with fresh ones, derived from its value.
+  /// The system property that varies the seeds between builds. Half of the fixed seeds are replaced
+  /// with *fresh* seeds, which are derived from the property's value.
   public static final String FRESH_PROPERTY = "dcore.seeds.fresh";
 
   private static final String SHARD_PROPERTY = "dcore.seeds.shard";
 
-  /// The report lists every failing seed, but attaches only a few exceptions: that of the first
-  /// failure, and at most this many with different reasons.
+  /// The report lists every failing seed, and attaches the exception of the first. It also attaches
+  /// at most this many exceptions of seeds that failed for other reasons.
   private static final int OTHER_REASONS_SHOWN = 2;
 
   /// The range from which the first fresh seed is chosen. These numbers are far from the fixed
@@ -108,11 +109,10 @@ public final class ParallelSeeds {
   }
 
   private static void onSkipped(List<Failure> skipped, int seeds) {
-    if (skipped.size() == seeds && skipped.getFirst().cause instanceof RuntimeException all) {
-      throw all;
+    if (skipped.size() == seeds && skipped.getFirst().cause instanceof RuntimeException assumption) { throw assumption;
     }
-    String why = ShownText.of(skipped.getFirst().headline());
-    System.err.println("dcore: " + skipped.size() + " of " + seeds + " seeds are skipped: " + why);
+    String reason = ShownText.of(skipped.getFirst().headline());
+    System.err.println("dcore: " + skipped.size() + " of " + seeds + " seeds are skipped: " + reason);
   }
 
   private static AssertionError report(
@@ -126,9 +126,8 @@ public final class ParallelSeeds {
       text.append(failure.seed == first.seed ? failure.cause.toString() : failure.headline());
       text.append("\n    again with: ").append(replay.apply(failure.seed));
     }
-    AssertionError all = new AssertionError(ShownText.lines(text.toString()), first.abridged());
-    reasons.values().stream().skip(1).limit(OTHER_REASONS_SHOWN).forEach(all::addSuppressed);
-    return all;
+    AssertionError report = new AssertionError(ShownText.lines(text.toString()), first.abridged());
+    reasons.values().stream().skip(1).limit(OTHER_REASONS_SHOWN).forEach(report::addSuppressed); return report;
   }
 
   /// Returns `count` consecutive seeds, as modified by these system properties:
@@ -138,24 +137,24 @@ public final class ParallelSeeds {
   /// - `-Ddcore.seeds.fresh=N` replaces the second half with consecutive seeds derived from N.
   /// - `-Ddcore.seeds.shard=I/N` keeps only one shard, which may be empty.
   public static List<Long> chosen(long first, int count) {
-    Long only = Long.getLong(SEED_PROPERTY);
-    if (only != null) {
-      return List.of(only);
+    Long singleSeed = Long.getLong(SEED_PROPERTY);
+    if (singleSeed != null) {
+      return List.of(singleSeed);
     }
     Shard shard = Shard.parse(System.getProperty(SHARD_PROPERTY, Shard.ALL.toString()));
-    List<Long> seeds = ofAllShards(first, count * Integer.getInteger(TIMES_PROPERTY, 1));
+    List<Long> seeds = seedsBeforeSharding(first, count * Integer.getInteger(TIMES_PROPERTY, 1));
     seeds.removeIf(seed -> !shard.contains(seed));
     return seeds;
   }
 
-  private static List<Long> ofAllShards(long first, int all) {
+  private static List<Long> seedsBeforeSharding(long first, int count) {
     Long fresh = Long.getLong(FRESH_PROPERTY);
     if (fresh == null) {
-      return range(first, all);
+      return range(first, count);
     }
     long firstFresh = Choices.seeded(fresh, "seeds").choice("first").between(FRESH_MIN, FRESH_MAX);
-    List<Long> seeds = range(first, all - all / 2);
-    seeds.addAll(range(firstFresh, all / 2));
+    List<Long> seeds = range(first, count - count / 2);
+    seeds.addAll(range(firstFresh, count / 2));
     return seeds;
   }
 

@@ -14,16 +14,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Intercepts every random choice (*draw*) of a simulated run. It can record draws, and it can
-/// override selected draws without changing the others. Shrinking uses this to remove faults from a
-/// failing run.
+/// A log through which every random choice (*draw*) of a simulated run passes. It can record draws,
+/// and it can override selected draws without changing the others. Shrinking uses this to remove
+/// faults from a failing run.
 ///
-/// Each draw has a *quiet* value, the outcome in which nothing unusual happens. An overridden draw
-/// gets that value. When the simulated environment draws any other value, causing a fault or a
-/// delay for example, the draw is called a *surprise*.
+/// This class uses the following terms:
 ///
-/// A *buggify point*, as in FoundationDB, is a place where the code under test can take a rare path
-/// on purpose. A *fork* is a point in virtual time at which the random choices are reseeded.
+/// - The *quiet value* of a draw is the outcome in which nothing unusual happens, such as "the
+///   message is not lost". An overridden draw gets this value.
+/// - A *surprise* is a draw of the simulated environment with any other outcome, such as a fault or
+///   a delay.
+/// - A *buggify point*, as in FoundationDB, is a place where the code under test can take a rare
+///   path on purpose.
+/// - A *fork* is a point in virtual time at which the random choices are reseeded.
 @Internal
 public final class RunChoices implements ChoiceLog {
   private static final String BUGGIFY = "buggify:";
@@ -34,7 +37,7 @@ public final class RunChoices implements ChoiceLog {
   /// The label prefixes of the draws that the simulated environment makes. Only these draws and
   /// buggify points can be surprises. A protocol's own draws are never forced to be quiet, because
   /// the protocol relies on them. For example, no election would end without random timeouts.
-  private static final List<String> SURPRISES =
+  private static final List<String> ENVIRONMENT_PREFIXES =
       List.of(
           "chaos/", "ambush/", "leader-ambush/", "tail-ambush/", "operator/", "network/", "world/");
 
@@ -53,7 +56,7 @@ public final class RunChoices implements ChoiceLog {
   }
 
   private final Predicate<String> quietLabels;
-  private final Predicate<String> kept;
+  private final Predicate<String> recordedLabels;
   private final boolean surprises;
 
   /// The ordinals of the surprises to keep, by label; null to keep all.
@@ -63,7 +66,7 @@ public final class RunChoices implements ChoiceLog {
   private LongSupplier clock = () -> 0;
   private final List<Drawn> drawn = new ArrayList<>();
   private Consumer<Drawn> listener = _ -> {};
-  private final Track plain = new Plain();
+  private final Track countingTrack = new CountingTrack();
   private long draws;
   private final Map<String, Integer> buggified = new TreeMap<>();
   private boolean buggifyOver;
@@ -71,20 +74,20 @@ public final class RunChoices implements ChoiceLog {
   private boolean crashesAllowed = true;
 
   /// @param quietLabels a filter for the labels whose draws are forced to their quiet value
-  /// @param kept a filter for the labels whose draws are recorded for [#drawn]
-  public RunChoices(Predicate<String> quietLabels, Predicate<String> kept) {
-    this(quietLabels, kept, false, null, Forks.NONE);
+  /// @param recordedLabels a filter for the labels whose draws are recorded for [#drawn]
+  public RunChoices(Predicate<String> quietLabels, Predicate<String> recordedLabels) {
+    this(quietLabels, recordedLabels, false, null, Forks.NONE);
   }
 
   private RunChoices(
       Predicate<String> quietLabels,
-      Predicate<String> kept,
+      Predicate<String> recordedLabels,
       boolean surprises,
       @Nullable Map<String, Set<Long>> allowedOrdinals,
       Forks forks) {
     this.forks = forks;
     this.quietLabels = quietLabels;
-    this.kept = kept;
+    this.recordedLabels = recordedLabels;
     this.surprises = surprises;
     this.allowedOrdinals = allowedOrdinals;
   }
@@ -108,9 +111,9 @@ public final class RunChoices implements ChoiceLog {
   public static RunChoices only(List<String> surprises) {
     Map<String, Set<Long>> allowedOrdinals = new TreeMap<>();
     for (String each : surprises) {
-      int number = each.lastIndexOf('#');
-      String label = number < 0 ? each : each.substring(0, number);
-      long ordinal = number < 0 ? 0 : Long.parseLong(each.substring(number + 1));
+      int separator = each.lastIndexOf('#');
+      String label = separator < 0 ? each : each.substring(0, separator);
+      long ordinal = separator < 0 ? 0 : Long.parseLong(each.substring(separator + 1));
       allowedOrdinals.computeIfAbsent(label, _ -> new TreeSet<>()).add(ordinal);
     }
     return new RunChoices(label -> false, label -> false, true, allowedOrdinals, Forks.NONE);
@@ -122,12 +125,12 @@ public final class RunChoices implements ChoiceLog {
   /// @param recorded a filter for further labels whose draws are recorded
   public RunChoices and(Predicate<String> forcedQuiet, Predicate<String> recorded) {
     return new RunChoices(
-        quietLabels.or(forcedQuiet), kept.or(recorded), surprises, allowedOrdinals, forks);
+        quietLabels.or(forcedQuiet), recordedLabels.or(recorded), surprises, allowedOrdinals, forks);
   }
 
   /// Returns a new log with these settings that reseeds the run at the given forks.
   public RunChoices forked(Forks next) {
-    return new RunChoices(quietLabels, kept, surprises, allowedOrdinals, next);
+    return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, next);
   }
 
   public Forks forks() {
@@ -139,22 +142,22 @@ public final class RunChoices implements ChoiceLog {
     clock = nowNanos;
   }
 
-  private static boolean isSurprise(String label) {
-    return label.contains(BUGGIFY) || SURPRISES.stream().anyMatch(label::startsWith);
+  private static boolean canBeSurprise(String label) {
+    return label.contains(BUGGIFY) || ENVIRONMENT_PREFIXES.stream().anyMatch(label::startsWith);
   }
 
   @Override
   public Track track(String label) {
     boolean forcedQuiet = quietLabels.test(label);
-    boolean recordsQuiet = kept.test(label);
-    boolean surprise = surprises && isSurprise(label);
+    boolean recordsQuiet = recordedLabels.test(label);
+    boolean surprise = surprises && canBeSurprise(label);
     int buggify = label.indexOf(BUGGIFY);
     if (buggify < 0 && !forcedQuiet && !recordsQuiet && !surprise) {
-      return plain;
+      return countingTrack;
     }
-    String point = buggify < 0 ? null : label.substring(buggify + BUGGIFY.length());
-    if (point != null) {
-      buggified.putIfAbsent(point, 0);
+    String buggifyPoint = buggify < 0 ? null : label.substring(buggify + BUGGIFY.length());
+    if (buggifyPoint != null) {
+      buggified.putIfAbsent(buggifyPoint, 0);
     }
     Set<Long> allowedForLabel =
         forcedQuiet
@@ -162,7 +165,7 @@ public final class RunChoices implements ChoiceLog {
             : surprise && allowedOrdinals != null
                 ? allowedOrdinals.getOrDefault(label, Collections.emptySet())
                 : null;
-    return new Watched(label, point, allowedForLabel, surprise || recordsQuiet, recordsQuiet);
+    return new InterceptingTrack(label, buggifyPoint, allowedForLabel, surprise || recordsQuiet, recordsQuiet);
   }
 
   /// Sets whether a buggify point may crash a node. The default is true. A node that crashes in
@@ -203,9 +206,9 @@ public final class RunChoices implements ChoiceLog {
     return drawn;
   }
 
-  /// Counts draws without recording or changing them. One instance serves all labels that need
-  /// nothing more.
-  private final class Plain implements Track {
+  /// Counts draws without recording or changing them. All labels that are neither recorded nor
+  /// overridden share one instance.
+  private final class CountingTrack implements Track {
     @Override
     public long settle(long ordinal, long value, long quiet) {
       draws++;
@@ -219,9 +222,9 @@ public final class RunChoices implements ChoiceLog {
   }
 
   /// Records or overrides the draws of one label.
-  private final class Watched implements Track {
+  private final class InterceptingTrack implements Track {
     private final String label;
-    private final @Nullable String point;
+    private final @Nullable String buggifyPoint;
 
     /// The ordinals of the draws that keep their random value, or null if all of them do.
     private final @Nullable Set<Long> allowedOrdinals;
@@ -229,42 +232,44 @@ public final class RunChoices implements ChoiceLog {
     private final boolean recorded;
     private final boolean recordsQuiet;
 
-    Watched(
+    InterceptingTrack(
         String label,
-        @Nullable String point,
+        @Nullable String buggifyPoint,
         @Nullable Set<Long> allowedOrdinals,
         boolean recorded,
         boolean recordsQuiet) {
       this.label = label;
-      this.point = point;
+      this.buggifyPoint = buggifyPoint;
       this.allowedOrdinals = allowedOrdinals;
       this.recorded = recorded;
       this.recordsQuiet = recordsQuiet;
     }
 
-    // Returns the observer for draws whose random value is already the quiet one.
+    // Returns the track that handles this label's draws when they come out quiet by chance.
     @Override
     public Track ofQuiet() {
-      return recordsQuiet ? this : plain;
+      return recordsQuiet ? this : countingTrack;
     }
 
     @Override
     public long salt() {
-      return plain.salt();
+      return countingTrack.salt();
     }
 
+    /// Returns the value that the run uses for a draw: the drawn value, or else the quiet value if
+    /// the draw is overridden.
     @Override
     public long settle(long ordinal, long drawnValue, long quiet) {
       draws++;
       boolean forcedQuiet = allowedOrdinals != null && !allowedOrdinals.contains(ordinal);
       // A buggify point's first draw decides whether it is enabled, and later draws whether it
       // fires.
-      boolean fires = point != null && ordinal > 0;
-      boolean muted =
-          (point != null && buggifyOver) || (fires && !crashesAllowed && CRASH.equals(point));
-      long value = forcedQuiet || muted ? quiet : drawnValue;
-      if (point != null && fires && value != quiet) {
-        buggified.merge(point, 1, Integer::sum);
+      boolean decidesFiring = buggifyPoint != null && ordinal > 0;
+      boolean disabled =
+          (buggifyPoint != null && buggifyOver) || (decidesFiring && !crashesAllowed && CRASH.equals(buggifyPoint));
+      long value = forcedQuiet || disabled ? quiet : drawnValue;
+      if (buggifyPoint != null && decidesFiring && value != quiet) {
+        buggified.merge(buggifyPoint, 1, Integer::sum);
       }
       if (recorded && (recordsQuiet || value != quiet)) {
         Drawn last = new Drawn(label, ordinal, value, quiet);

@@ -15,8 +15,10 @@ final class SharedViews implements ViewFactory {
   /// The size of the encoding caches. Only recent views are requested often.
   private static final int BODIES_MAX = 16;
 
+  /// The cache key for the view that results from applying a membership change (`cut`) to `view`.
   private record Successor(StableView view, Cut cut) {}
 
+  /// An encoded view, compared by content.
   private record Body(byte[] bytes) {
     @Override
     public boolean equals(Object other) {
@@ -45,7 +47,7 @@ final class SharedViews implements ViewFactory {
     StableView cached = views.get(key);
     if (cached == null) {
       cached = UNSHARED.read(body);
-      trim(views);
+      evictOldestIfFull(views);
       views.put(key, cached);
     }
     return cached;
@@ -56,15 +58,15 @@ final class SharedViews implements ViewFactory {
     byte[] cached = bodies.get(view);
     if (cached == null) {
       cached = UNSHARED.write(view);
-      trim(bodies);
+      evictOldestIfFull(bodies);
       bodies.put(view, cached);
-      trim(views);
+      evictOldestIfFull(views);
       views.put(new Body(cached), view);
     }
     return cached;
   }
 
-  private static <K> void trim(Map<K, ?> map) {
+  private static <K> void evictOldestIfFull(Map<K, ?> map) {
     if (map.size() >= BODIES_MAX) {
       map.remove(map.keySet().iterator().next());
     }

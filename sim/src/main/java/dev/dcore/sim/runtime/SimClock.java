@@ -13,26 +13,27 @@ public final class SimClock {
   private final EventQueue queue;
   private long wallAheadMillis;
 
-  /// The virtual time of the last rate change, at which this clock showed `readNanos`.
-  private long sinceNanos;
+  /// The virtual time at which the clock was last stopped, resumed or given a new rate. At that
+  /// time, the clock showed `baseReadingNanos`.
+  private long baseTimeNanos;
 
-  private long readNanos;
+  private long baseReadingNanos;
   private double rate = 1;
   private boolean stopped;
 
-  /// @param startNanos the initial reading
+  /// Creates a running clock without drift, whose initial reading is `startNanos`.
   public SimClock(EventQueue queue, long startNanos) {
     this.queue = queue;
-    this.sinceNanos = queue.nowNanos();
-    this.readNanos = startNanos;
+    this.baseTimeNanos = queue.nowNanos();
+    this.baseReadingNanos = startNanos;
   }
 
   public long nowNanos() {
     if (stopped) {
-      return readNanos;
+      return baseReadingNanos;
     }
-    long passed = queue.nowNanos() - sinceNanos;
-    return readNanos + (rate == 1 ? passed : (long) (rate * passed));
+    long elapsed = queue.nowNanos() - baseTimeNanos;
+    return baseReadingNanos + (rate == 1 ? elapsed : (long) (rate * elapsed));
   }
 
   /// Returns the machine's wall clock in milliseconds since 1970. It follows virtual time, even
@@ -77,7 +78,7 @@ public final class SimClock {
   }
 
   private void saveReading() {
-    readNanos = nowNanos();
-    sinceNanos = queue.nowNanos();
+    baseReadingNanos = nowNanos();
+    baseTimeNanos = queue.nowNanos();
   }
 }

@@ -47,11 +47,16 @@ import org.jspecify.annotations.Nullable;
 /// inject faults: kill it, cut its power, pause it, slow it down, or restart it on the same disk.
 @Api
 public final class SimProcess {
-  /// The ticket (request ID) that all questions to services share. Commands, in contrast, each get
-  /// their own ticket.
+  /// The request ID (*ticket*) that is used for every [Question]. A question carries its own
+  /// callback, so unlike a command it needs no unique ID.
   private static final long QUESTION_TICKET = Long.MIN_VALUE;
 
-  /// A program with threads that runs on the machine, in place of a bare [NodeRuntime].
+  /// A multithreaded program that runs on the machine. A machine without a guest runs a single
+  /// [NodeRuntime] directly on the event queue.
+  ///
+  /// Returns whether [#slowDown] is in effect.
+  ///
+  /// Sends a command to the node, without waiting for a result.
   ///
   /// @hidden
   @Internal
@@ -87,6 +92,7 @@ public final class SimProcess {
   private NodeConfig config;
   private List<Service.Factory> services = List.of();
   private @Nullable Secrets secrets;
+  /// Identifies the node's certificate authority; 0 if the node is unsecured.
   private long authority;
   private final SimDisk disk;
   private final SimClock clock;
@@ -123,7 +129,7 @@ public final class SimProcess {
 
   private void requireSimulated(String method) {
     if (modelled != null) {
-      throw new NotCheckable("the search cannot follow a call of " + method + " on a node");
+      throw new NotCheckable("the model checker does not support calling " + method + " on a node");
     }
   }
 
@@ -164,8 +170,8 @@ public final class SimProcess {
     return disk;
   }
 
-  /// Returns how often the node has been started. This equals its boot number, unless a start was
-  /// interrupted.
+  /// Returns how often the node has been started. This can exceed the boot number that the node
+  /// stores on its disk, because a crash may interrupt a start.
   public int starts() {
     return modelled == null ? starts : modelled.starts();
   }
@@ -271,7 +277,7 @@ public final class SimProcess {
     }
     clock.go();
     simulation.network().powerOn(index);
-    Incarnation started = guest == null ? new BareIncarnation() : new GuestIncarnation(guest);
+    Incarnation started = guest == null ? new RuntimeIncarnation() : new GuestIncarnation(guest);
     incarnation = started;
     simulation.observer().started(this);
     started.begin();
@@ -312,7 +318,7 @@ public final class SimProcess {
     Incarnation resumed = current();
     clock.go();
     resumed.paused = false;
-    resumed.ring();
+    resumed.wake();
   }
 
   /// Sets the rate of the machine's monotonic clock; 1 means no drift.
@@ -320,7 +326,7 @@ public final class SimProcess {
     requireSimulated("clockRate");
     clock.run(rate);
     if (incarnation != null && !incarnation.paused) {
-      incarnation.ring();
+      incarnation.wake();
     }
   }
 
@@ -337,8 +343,8 @@ public final class SimProcess {
   public void slowDown(long nanosPerInput) {
     requireSimulated("slowDown");
     processingNanos = nanosPerInput;
-    if (incarnation instanceof BareIncarnation bare) {
-      bare.costNanos = nanosPerInput;
+    if (incarnation instanceof RuntimeIncarnation node) {
+      node.costNanos = nanosPerInput;
     }
   }
 
@@ -379,8 +385,7 @@ public final class SimProcess {
     simulation.trace(this, event);
   }
 
-  /// Tells the observers that the node inside the guest program has delivered a result or an event
-  /// to that program.
+  /// Notifies the observers that the guest program has received a result or an event from its node.
   ///
   /// @hidden
   @Internal
@@ -409,7 +414,7 @@ public final class SimProcess {
   @Internal
   public void command(Command command) {
     requireSimulated("command");
-    bare().input(new RuntimeInput.Asked(command));
+    runtimeIncarnation().input(new RuntimeInput.Asked(command));
   }
 
   /// Sends a question to a service of the node. `answer` is called at most once.
@@ -419,8 +424,8 @@ public final class SimProcess {
   public <A> void ask(Question<A> question, Consumer<A> answer) {
     requireRunning("ask");
     @SuppressWarnings("unchecked") // A question has the type of its answer.
-    Consumer<Object> erased = given -> answer.accept((A) given);
-    bare().input(new RuntimeInput.Consulted(QUESTION_TICKET, question, erased));
+    Consumer<Object> erased = value -> answer.accept((A) value);
+    runtimeIncarnation().input(new RuntimeInput.Consulted(QUESTION_TICKET, question, erased));
   }
 
   /// Sends a command. `answer` is called once, or never if the process ends first.
@@ -430,10 +435,10 @@ public final class SimProcess {
   @Internal
   public void ask(LongFunction<? extends Command> command, Consumer<Delivery> answer) {
     requireSimulated("ask");
-    BareIncarnation asked = bare();
-    long ticket = Long.MAX_VALUE - asked.asked++;
-    asked.answers.put(ticket, answer);
-    asked.input(new RuntimeInput.Asked(command.apply(ticket)));
+    RuntimeIncarnation target = runtimeIncarnation();
+    long ticket = Long.MAX_VALUE - target.commandCount++;
+    target.answers.put(ticket, answer);
+    target.input(new RuntimeInput.Asked(command.apply(ticket)));
   }
 
   /// Returns the node's member list, or an empty list if the node cannot answer immediately.
@@ -451,7 +456,7 @@ public final class SimProcess {
   @Internal
   public boolean prompt() {
     return modelled == null
-        ? incarnation instanceof BareIncarnation bare && bare.prompt()
+        ? incarnation instanceof RuntimeIncarnation node && node.prompt()
         : running();
   }
 
@@ -459,9 +464,9 @@ public final class SimProcess {
     return Invariant.present(incarnation, name() + " is not running");
   }
 
-  private BareIncarnation bare() {
+  private RuntimeIncarnation runtimeIncarnation() {
     Invariant.check(guest == null, name() + " runs a program: call its Node instead");
-    return (BareIncarnation) current();
+    return (RuntimeIncarnation) current();
   }
 
   private Incarnation end() {
@@ -480,7 +485,7 @@ public final class SimProcess {
     abstract void begin();
 
     /// Called when the process resumes, or its clock has changed.
-    abstract void ring();
+    abstract void wake();
 
     /// Called when the process stops, before the observers are notified.
     void end() {}
@@ -504,7 +509,7 @@ public final class SimProcess {
     }
 
     @Override
-    void ring() {
+    void wake() {
       guest.wake();
     }
 
@@ -515,15 +520,15 @@ public final class SimProcess {
   }
 
   /// Runs a [NodeRuntime] directly on the event queue, without simulated threads.
-  private final class BareIncarnation extends Incarnation implements Endpoint, Tracer {
+  private final class RuntimeIncarnation extends Incarnation implements Endpoint, Tracer {
     private final NodeRuntime runtime;
-    private final Deque<RuntimeInput> waiting = new ArrayDeque<>();
-    private final SimAlarm alarm = new SimAlarm(simulation.queue(), clock, this::ring);
+    private final Deque<RuntimeInput> inputQueue = new ArrayDeque<>();
+    private final SimAlarm alarm = new SimAlarm(simulation.queue(), clock, this::wake);
     private final Event work = new Work(this);
     private final int number = index;
     private final Map<Long, Consumer<Delivery>> answers = new LinkedHashMap<>();
     // The number of commands sent so far, from which their tickets are derived.
-    private long asked;
+    private long commandCount;
     private boolean alive = true;
     private boolean stopping;
     private int waitingDatagrams;
@@ -532,7 +537,7 @@ public final class SimProcess {
     /// The virtual time until which the node is busy applying log entries.
     private long busyUntilNanos;
 
-    BareIncarnation() {
+    RuntimeIncarnation() {
       Choices choices = simulation.choices(name()).of("start-" + starts);
       Secrets initialSecrets = secrets;
       Seals seals =
@@ -588,7 +593,7 @@ public final class SimProcess {
     @Override
     public boolean trusts(Endpoint peer) {
       // An endpoint that is not a node has no certificate, like an unsecured node.
-      return authority == (peer instanceof BareIncarnation other ? other.authority() : 0);
+      return authority == (peer instanceof RuntimeIncarnation other ? other.authority() : 0);
     }
 
     @Override
@@ -622,12 +627,12 @@ public final class SimProcess {
         return;
       }
       waitingDatagrams += isDatagram(input) ? 1 : 0;
-      waiting.add(input);
+      inputQueue.add(input);
       scheduleWork();
     }
 
     private boolean prompt() {
-      return !paused && costNanos == 0 && busyNanos() == 0 && waiting.isEmpty();
+      return !paused && costNanos == 0 && busyNanos() == 0 && inputQueue.isEmpty();
     }
 
     @Override
@@ -649,7 +654,7 @@ public final class SimProcess {
     }
 
     @Override
-    void ring() {
+    void wake() {
       if (costNanos > 0 || busyNanos() > 0) {
         scheduleWork();
       } else {
@@ -679,21 +684,21 @@ public final class SimProcess {
       } else if (costNanos > 0) {
         processNextQueued();
       }
-      // Process at least one input even if the timer has made the node busy again. A real event
-      // loop also handles the inputs that arrived before its timers.
+      // Process at least one input even if the timer has made the node busy again, so that timers
+      // cannot starve inputs. A real event loop behaves the same way.
       boolean idle = true;
-      while (alive && costNanos == 0 && idle && !waiting.isEmpty()) {
+      while (alive && costNanos == 0 && idle && !inputQueue.isEmpty()) {
         processNextQueued();
         idle = busyUntilNanos <= simulation.queue().nowNanos();
       }
       endTurn();
-      if (alive && !waiting.isEmpty()) {
+      if (alive && !inputQueue.isEmpty()) {
         scheduleWork();
       }
     }
 
     private void processNextQueued() {
-      RuntimeInput next = waiting.pollFirst();
+      RuntimeInput next = inputQueue.pollFirst();
       if (next != null) {
         waitingDatagrams -= isDatagram(next) ? 1 : 0;
         processInput(next);
@@ -729,9 +734,9 @@ public final class SimProcess {
         stopping |= next == Phase.DOWN;
       }
       stopping |= delivery instanceof Delivery.Failed;
-      if (delivery instanceof Delivery.Completed(long ticket, Outcome.Rejected(String why))
+      if (delivery instanceof Delivery.Completed(long ticket, Outcome.Rejected(String reason))
           && ticket == QUESTION_TICKET) {
-        throw new IllegalStateException(why);
+        throw new IllegalStateException(reason);
       }
       Consumer<Delivery> answer = answers.remove(delivery.ticket());
       if (answer != null) {
@@ -743,9 +748,9 @@ public final class SimProcess {
 
   /// Fires when a slow or busy process is ready for its next input.
   private static final class Work extends Event {
-    private final BareIncarnation incarnation;
+    private final RuntimeIncarnation incarnation;
 
-    Work(BareIncarnation incarnation) {
+    Work(RuntimeIncarnation incarnation) {
       this.incarnation = incarnation;
     }
 

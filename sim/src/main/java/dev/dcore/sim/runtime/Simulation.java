@@ -41,7 +41,7 @@ public final class Simulation {
   private final SimNetwork network;
   private final TraceHash hash = new TraceHash();
   private final List<SimProcess> processes = new ArrayList<>();
-  private final Map<Claim, DecodedClaim> known = new LinkedHashMap<>();
+  private final Map<Claim, DecodedClaim> decodedClaims = new LinkedHashMap<>();
   private final SharedViews views = new SharedViews();
 
   /// Maps node IDs to names, for every node that has ever started.
@@ -49,8 +49,11 @@ public final class Simulation {
 
   private Observer observer = Observer.NONE;
 
-  /// @param buggified whether to enable a random subset of the *buggify points*. These are places
-  ///   where the code under test can deliberately take a path that is otherwise rare
+  /// Creates a simulation without any processes.
+  ///
+  /// @param log the log that records or overrides the run's random choices
+  /// @param buggified whether to enable a random subset of the *buggify points*. As in
+  ///   FoundationDB, these are places where the code under test can deliberately take a rare path
   public Simulation(long seed, RunChoices log, boolean buggified) {
     this.seed = seed;
     this.log = log;
@@ -157,9 +160,9 @@ public final class Simulation {
   }
 
   /// Formats an event as a log line with the current virtual time.
-  public String line(String node, String what) {
+  public String line(String node, String text) {
     String seconds = Decimals.of(queue.nowNanos(), 1_000_000_000, 3);
-    return " ".repeat(Math.max(0, 8 - seconds.length())) + seconds + " " + node + " " + what;
+    return " ".repeat(Math.max(0, 8 - seconds.length())) + seconds + " " + node + " " + text;
   }
 
   /// Replaces the node IDs in the text with node names.
@@ -168,8 +171,7 @@ public final class Simulation {
   }
 
   /// Adds a value and the current time to the [#traceHash].
-  public void fact(long what) {
-    hash.fact(what, queue.nowNanos());
+  public void fact(long value) { hash.fact(value, queue.nowNanos());
   }
 
   /// Returns a fingerprint of the run so far.
@@ -186,12 +188,12 @@ public final class Simulation {
   /// Decodes a *claim*, which is a member's gossiped description of itself. All nodes share a cache
   /// of decoded claims.
   DecodedClaim read(Claim claim) throws MalformedFrame {
-    DecodedClaim first = known.get(claim);
-    if (first == null) {
-      first = DecodedClaim.read(claim);
-      known.put(claim, first);
+    DecodedClaim decoded = decodedClaims.get(claim);
+    if (decoded == null) {
+      decoded = DecodedClaim.read(claim);
+      decodedClaims.put(claim, decoded);
     }
-    return first;
+    return decoded;
   }
 
   void trace(SimProcess process, TraceEvent event) {

@@ -30,11 +30,11 @@ public final class Cluster {
   ///   through them
   public List<SimProcess> add(int nodes, int seeds) {
     List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
-    List<String> first = names.subList(0, Math.min(seeds, nodes));
-    return names.stream().map(name -> simulation.add("simulated", name, first)).toList();
+    List<String> seedNames = names.subList(0, Math.min(seeds, nodes));
+    return names.stream().map(name -> simulation.add("simulated", name, seedNames)).toList();
   }
 
-  /// Starts each node at a random time within the given time from now.
+  /// Starts each node after a random delay of at most `nanos`.
   public <N> void startWithin(long nanos, List<N> nodes, Consumer<N> start) {
     Choice delay = simulation.choices("world").choice("start-delay");
     for (N node : nodes) {

@@ -31,8 +31,7 @@ import java.util.regex.Pattern;
 /// individually.
 @Api
 public final class Faults extends Timeline {
-  /// The label prefix of the nemeses' random draws. It marks them as draws that shrinking may
-  /// force.
+  /// The label prefix of the nemeses' random draws. Shrinking may override draws with this prefix.
   private static final String SCOPE = "operator";
 
   /// The valid labels. They are restricted because labels appear in comma-separated lists on the
@@ -48,15 +47,16 @@ public final class Faults extends Timeline {
   /// them.
   private final Map<String, Integer> counts = new LinkedHashMap<>();
 
-  /// The random stream that decides whether each requested fault is injected. The probability is 1;
-  /// the draw exists only so that shrinking can turn it to false.
+  /// The random stream that decides whether a requested fault is injected. In a normal run the
+  /// answer is always yes. The draw exists only so that shrinking can override it to remove the
+  /// fault.
   ///
-  /// While an action of [#every] runs, this field holds a separate stream for that time slot.
-  /// Removing the slot then does not shift the draws of other faults.
+  /// Each time slot of [#every] temporarily replaces this stream with its own. Shrinking can then
+  /// remove a slot without shifting the draws of the other faults.
   private Choice injections;
 
-  private int periodic;
-  private int injected;
+  private int periodicActionCount;
+  private int injectionCount;
 
   /// Creates the fault injector for one period.
   ///
@@ -101,7 +101,7 @@ public final class Faults extends Timeline {
       throw new IllegalArgumentException(
           "the slot must be positive, and the probability between 0 and 1");
     }
-    String prefix = "nemesis-" + periodic++ + "-slot-";
+    String prefix = "nemesis-" + periodicActionCount++ + "-slot-";
     eachSlot(
         prefix,
         slot,
@@ -118,10 +118,10 @@ public final class Faults extends Timeline {
         });
   }
 
-  /// Returns the stream of random draws with this label, for decisions in [Nemesis#onEvent].
-  /// Shrinking turns a `chance` into false and a number into its minimum.
+  /// Returns the random stream with this label, for decisions in [Nemesis#onEvent]. When shrinking
+  /// overrides a draw, `chance` returns false, and a numeric draw returns its minimum.
   ///
-  /// @param label letters, digits, hyphens and underscores
+  /// @param label the stream's name, consisting of letters, digits, hyphens and underscores
   public Choice choice(String label) {
     if (!LABEL.matcher(label).matches()) {
       throw new IllegalArgumentException(
@@ -142,7 +142,9 @@ public final class Faults extends Timeline {
         kind,
         duration,
         () -> {
-          Choices details = choices("fault-" + injected++); // A removed fault keeps its number.
+          // Number the fault even if shrinking removes it, so that later faults keep their random
+          // streams.
+          Choices details = choices("fault-" + injectionCount++);
           if (happens.chance(1)) {
             schedule.strike(kind, node, duration.toNanos(), details);
           }
@@ -228,12 +230,12 @@ public final class Faults extends Timeline {
 
   /// Reports to the observers a fault that the caller injects itself.
   ///
-  /// @param what a sentence without its subject, such as `is killed`
+  /// @param description a sentence without its subject, such as `is killed`
   /// @param nanos the duration; 0 if unknown
   /// @hidden
   @Internal
-  public void report(String node, String kind, String what, long nanos) {
-    simulation.observer().struck(new Fault(node, kind, node + " " + what, nanos));
+  public void report(String node, String kind, String description, long nanos) {
+    simulation.observer().struck(new Fault(node, kind, node + " " + description, nanos));
   }
 
   /// Adds to the count of a kind of fault. Adding 0 registers the kind, so that a report over many

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 /// ```
 @Api
 public final class Scenario {
-  private final List<Consumer<Faults>> starts = new ArrayList<>();
-  private final List<Nemesis> reactive = new ArrayList<>();
+  private final List<Consumer<Faults>> startActions = new ArrayList<>();
+  private final List<Nemesis> eventListeners = new ArrayList<>();
   private final List<Checker> checkers = new ArrayList<>();
 
   /// Creates a scenario with no workloads, nemeses or checkers.
@@ -32,15 +32,15 @@ public final class Scenario {
 
   /// Adds a workload, and returns this scenario.
   public Scenario workload(Workload workload) {
-    starts.add(workload::start);
+    startActions.add(workload::start);
     return this;
   }
 
   /// Adds a nemesis, and returns this scenario.
   public Scenario nemesis(Nemesis nemesis) {
-    starts.add(nemesis::start);
+    startActions.add(nemesis::start);
     if (!nemesis.equals(Nemesis.RANDOM)) { // RANDOM ignores events, and observing is slow.
-      reactive.add(nemesis);
+      eventListeners.add(nemesis);
     }
     return this;
   }
@@ -59,22 +59,22 @@ public final class Scenario {
 
   /// Runs the scenario, and returns the violations of all checkers.
   ///
-  /// @param advance advances virtual time until the faults have ended
+  /// @param advance an action that advances virtual time until the faults have ended
   /// @hidden
   @Internal
   public List<String> run(Faults faults, Runnable advance) {
-    if (!reactive.isEmpty()) {
-      Observer events = new Events(faults, List.copyOf(reactive));
+    if (!eventListeners.isEmpty()) {
+      Observer events = new EventForwarder(faults, List.copyOf(eventListeners));
       faults.simulation.observe(Observer.both(faults.simulation.observer(), events));
     }
-    starts.forEach(start -> start.accept(faults));
+    startActions.forEach(start -> start.accept(faults));
     advance.run();
     List<String> violations = new ArrayList<>();
     checkers.forEach(checker -> violations.addAll(checker.check()));
     return violations;
   }
 
-  private record Events(Faults faults, List<Nemesis> nemeses) implements Observer {
+  private record EventForwarder(Faults faults, List<Nemesis> nemeses) implements Observer {
     @Override
     public void traced(SimProcess process, TraceEvent event) {
       for (Nemesis nemesis : nemeses) {

@@ -17,8 +17,9 @@ public sealed class Timeline permits Faults {
   final Simulation simulation;
   final long beginNanos;
   final long endNanos;
+  /// The number of earlier periods in this simulation.
   private final int period;
-  private int loops;
+  private int loopCount;
 
   Timeline(Simulation simulation, int period, long beginNanos, long endNanos) {
     this.period = period;
@@ -56,9 +57,9 @@ public sealed class Timeline permits Faults {
     if (!meanPause.isPositive()) {
       throw new IllegalArgumentException("the mean pause must be positive");
     }
-    Choices choices = draws("clients").of("loop-" + loops++);
-    Choice draw = choices.choice("action");
-    repeat(choices.choice("pause"), meanPause.toNanos(), () -> action.accept(draw));
+    Choices choices = draws("clients").of("loop-" + loopCount++);
+    Choice random = choices.choice("action");
+    repeat(choices.choice("pause"), meanPause.toNanos(), () -> action.accept(random));
   }
 
   /// Returns a source of randomness that no other period of the simulation uses.

@@ -32,11 +32,11 @@ public enum Directive {
   AWAIT_COUNT("await N|all see COUNT alive within TIME", "waits for that many live members"),
   AWAIT_STATE(
       "await N|all see MEMBER STATE [newer] [other] within TIME",
-      "waits until MEMBER has that state; newer requires a restart, and other a new id"),
+      "waits until MEMBER has that state; 'newer' also requires a restart, and 'other' a new id"),
   AWAIT_LEADER("await leader within TIME", "waits for a leader"),
   AWAIT_VALUE(
       "await N|all reads KEY VALUE within TIME",
-      "waits until the replicas have the value; - means absent"),
+      "waits until the replicas have the value; '-' means that the key is absent"),
   MEMBERS("members N", "lists the members as N sees them"),
   EXPLAIN("explain MEMBER [from] N", "shows N's evidence about a member"),
   PUT("put N KEY VALUE [lease NUMBER]", "writes through N"),
@@ -53,20 +53,20 @@ public enum Directive {
   HEAL("heal", "removes all splits and cuts"),
   POWER_LOSS("power-loss N...", "cuts the power, which loses unsynced data");
 
-  private static final List<Directive> SIMULATED = List.of(SPLIT, CUT, HEAL, POWER_LOSS);
+  private static final List<Directive> SIMULATOR_ONLY = List.of(SPLIT, CUT, HEAL, POWER_LOSS);
   private static final List<Directive> WITH_NODE_NAMES =
       List.of(VOTERS, START, START_ALONE, RESTART, RECONFIGURE);
   private static final List<Directive> WITH_STORE_RESPONSE =
       List.of(PUT, GET, CAS, DELETE, GRANT, KEEP_ALIVE, REVOKE, RECONFIGURE);
 
   private final String form;
-  private final String does;
+  private final String description;
   private final String word;
   private final Pattern pattern;
 
-  Directive(String form, String does) {
+  Directive(String form, String description) {
     this.form = form;
-    this.does = does;
+    this.description = description;
     this.word = form.split(" ", 2)[0];
     this.pattern =
         Pattern.compile(
@@ -76,15 +76,15 @@ public enum Directive {
   /// Returns the regular expression for one word of a form, including a trailing space.
   private static String pattern(String part) {
     boolean optional = part.startsWith("[") || part.endsWith("]");
-    String bare = part.replaceAll("[\\[\\].]", "");
+    String token = part.replaceAll("[\\[\\].]", "");
     String words =
-        switch (bare) {
+        switch (token) {
           case "see" -> "sees? ";
           case "NUMBER", "COUNT" -> "\\d{1,18} ";
           case "STATE" -> "(?:alive|suspect|dead|left) ";
           case "TIME" -> "(?:\\d[\\d.]*(?:ms|[smhd])?)+ ";
           case "KEY=VALUE" -> "[^= ]+=\\S* ";
-          default -> bare.equals(bare.toLowerCase(Locale.ROOT)) ? "(?:" + bare + ") " : "\\S+ ";
+          default -> token.equals(token.toLowerCase(Locale.ROOT)) ? "(?:" + token + ") " : "\\S+ ";
         };
     if (part.endsWith("...")) {
       return "(?:" + words + ")+";
@@ -101,7 +101,7 @@ public enum Directive {
 
   /// Returns a short description of the directive's effect.
   public String does() {
-    return does;
+    return description;
   }
 
   /// Returns the directive's first word, which several directives may share.
@@ -111,12 +111,12 @@ public enum Directive {
 
   /// Returns whether the directive works only in the simulator.
   public boolean simulated() {
-    return SIMULATED.contains(this);
+    return SIMULATOR_ONLY.contains(this);
   }
 
   /// Returns whether the directive prints a response from the store. Such output is the same on
   /// real and simulated nodes, and for every seed.
-  boolean answered() {
+  boolean printsStoreResponse() {
     return WITH_STORE_RESPONSE.contains(this);
   }
 
@@ -130,7 +130,7 @@ public enum Directive {
     List<Directive> candidates =
         Arrays.stream(values()).filter(each -> each.word.equals(first)).toList();
     if (candidates.isEmpty()) {
-      throw new ScriptFailed("there is no directive \"" + line.strip() + "\"");
+      throw new ScriptFailed("unknown directive \"" + line.strip() + "\"");
     }
     Directive matched =
         candidates.stream()
@@ -140,12 +140,12 @@ public enum Directive {
                 () ->
                     new ScriptFailed(
                         "\"" + line.strip() + "\" is malformed; expected: " + forms(candidates)));
-    matched.requireNames(words(line));
+    matched.validateArguments(words(line));
     return matched;
   }
 
   /// Validates the arguments that are node names or tags.
-  private void requireNames(List<String> words) {
+  private void validateArguments(List<String> words) {
     try {
       if (WITH_NODE_NAMES.contains(this)) {
         // Skip placeholders such as `@leader`, which are resolved when the script runs.

@@ -27,9 +27,9 @@ public record Script(List<Block> blocks) {
 
   /// One directive with its comments and output.
   ///
-  /// @param comments the lines above the directive, including their `#` and any blank lines after
-  ///   them
-  /// @param directive one line
+  /// @param comments the comment lines above the directive, including their `#` and any blank lines
+  ///   after them
+  /// @param directive the line with the command, such as `kill n3`
   /// @param output the lines that the directive prints
   public record Block(List<String> comments, String directive, List<String> output) {
     public Block {
@@ -38,14 +38,14 @@ public record Script(List<Block> blocks) {
     }
 
     // Returns a copy with these lines as its output.
-    Block printing(List<String> lines) {
+    Block withOutput(List<String> lines) {
       return new Block(comments, directive, lines);
     }
 
     /// Returns the part of the output that is the same on real and simulated nodes, and for every
     /// seed: the store's responses. It omits trace events and lines such as `@leader is n1`.
     public List<String> answer() {
-      return Directive.of(directive).answered()
+      return Directive.of(directive).printsStoreResponse()
           ? output.stream().filter(line -> !line.startsWith(" ") && !line.startsWith("@")).toList()
           : List.of();
     }
@@ -78,7 +78,7 @@ public record Script(List<Block> blocks) {
   public Script run(World world) {
     ScriptRun run = new ScriptRun(world);
     return new Script(
-        blocks.stream().map(block -> block.printing(run.perform(block.directive))).toList());
+        blocks.stream().map(block -> block.withOutput(run.perform(block.directive))).toList());
   }
 
   /// Returns whether the script uses faults that only the simulator can inject.

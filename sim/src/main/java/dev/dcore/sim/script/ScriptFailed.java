@@ -9,13 +9,13 @@ public final class ScriptFailed extends RuntimeException {
 
   private final int line;
 
-  public ScriptFailed(String sentence) {
-    super(sentence);
+  public ScriptFailed(String message) {
+    super(message);
     this.line = 0;
   }
 
-  ScriptFailed(int line, String sentence) {
-    super(sentence);
+  ScriptFailed(int line, String message) {
+    super(message);
     this.line = line;
   }
 

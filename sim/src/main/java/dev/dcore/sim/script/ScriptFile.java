@@ -13,13 +13,15 @@ import java.util.function.Consumer;
 @Internal
 public final class ScriptFile {
   /// The one-based line number of each block's directive.
-  private final List<Integer> lines = new ArrayList<>();
+  private final List<Integer> directiveLineNumbers = new ArrayList<>();
 
+  /// The comment lines since the last directive. After parsing, these are the comments at the end
+  /// of the file.
   private final List<String> comments = new ArrayList<>();
   private final Script script;
   private final String lineEnd;
 
-  /// @param bytes text in UTF-8 or UTF-16
+  /// Parses a script from text in UTF-8 or UTF-16.
   public ScriptFile(byte[] bytes) {
     this(TypedText.decode(bytes));
   }
@@ -42,12 +44,12 @@ public final class ScriptFile {
       if (line.startsWith("#") || (line.isEmpty() && !comments.isEmpty())) {
         comments.add(line);
       } else if (!line.isEmpty()) {
-        lines.add(i);
+        directiveLineNumbers.add(i);
         List<String> output = new ArrayList<>();
         if (i < text.size() && text.get(i).stripTrailing().equals(Script.SEPARATOR)) {
           i++;
           while (i < text.size() && !text.get(i).isBlank()) {
-            output.add(output(text.get(i++), i));
+            output.add(validateOutputLine(text.get(i++), i));
           }
         }
         blocks.add(new Script.Block(comments, line, output));
@@ -59,7 +61,7 @@ public final class ScriptFile {
 
   /// Validates a line of expected output. It rejects a comment or a directive, which would be lost
   /// when the output is regenerated.
-  private static String output(String text, int line) {
+  private static String validateOutputLine(String text, int line) {
     if (text.startsWith("# ") || Directive.isDirectiveWithArguments(text)) {
       throw new ScriptFailed(
           line, "\"" + text.strip() + "\" is inside an output block: leave a blank line before it");
@@ -73,7 +75,7 @@ public final class ScriptFile {
 
   /// Returns the one-based line number of a block's directive.
   public int line(int block) {
-    return lines.get(block);
+    return directiveLineNumbers.get(block);
   }
 
   /// Runs the whole script like [Script#run], and reports the line of any failure.
@@ -82,10 +84,10 @@ public final class ScriptFile {
   public Script run(World world, Consumer<Script.Block> onBlockRun) {
     ScriptRun run = new ScriptRun(world);
     List<Script.Block> blocks = new ArrayList<>();
-    for (int i = 0; i < lines.size(); i++) {
+    for (int i = 0; i < directiveLineNumbers.size(); i++) {
       Script.Block block = script.blocks().get(i);
       try {
-        blocks.add(block.printing(run.perform(block.directive())));
+        blocks.add(block.withOutput(run.perform(block.directive())));
       } catch (ScriptFailed e) {
         throw new ScriptFailed(line(i), e);
       } catch (IllegalArgumentException e) {
@@ -101,8 +103,8 @@ public final class ScriptFile {
   ///
   /// @param output the result of running this file's script
   public byte[] with(Script output) {
-    String end = String.join("\n", comments);
-    return (output.text() + end + (end.isEmpty() ? "" : "\n"))
+    String trailingComments = String.join("\n", comments);
+    return (output.text() + trailingComments + (trailingComments.isEmpty() ? "" : "\n"))
         .replace("\n", lineEnd)
         .getBytes(StandardCharsets.UTF_8);
   }

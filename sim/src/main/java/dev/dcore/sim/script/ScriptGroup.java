@@ -16,7 +16,7 @@ public final class ScriptGroup {
   private @Nullable GroupConfig config;
 
   /// Sets the initial voters. Every node that starts afterwards belongs to the group.
-  void vote(List<String> nodes) {
+  void setVoters(List<String> nodes) {
     if (config != null || nodes.isEmpty()) {
       throw new ScriptFailed("name the voters only once, before any node starts");
     }

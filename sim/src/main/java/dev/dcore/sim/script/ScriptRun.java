@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Executes the directives of a [Script] in a [World], on real or simulated nodes.
+/// Executes the directives (commands) of a [Script] in a [World], on real or simulated nodes.
 ///
 /// A directive can name a node by its role:
 ///
@@ -26,18 +26,19 @@ import org.jspecify.annotations.Nullable;
 /// - `@follower`: the first such node other than the leader;
 /// - `@gone`: the node that was last killed or paused.
 ///
-/// In an `await`, `newer` requires a higher incarnation than at the member's previous `await`, and
-/// `other` requires a different id.
+/// An `await` for a member's state can also compare the member with what the previous `await` for
+/// it saw. The keyword `newer` requires a higher incarnation number, and the keyword `other`
+/// requires a different node id.
 final class ScriptRun {
   /// A member's id and incarnation when the last `await` for it succeeded.
-  private record Known(String id, long incarnation) {}
+  private record AwaitedMember(String id, long incarnation) {}
 
   private final World world;
   private final StoreDirectives store;
   private final Set<String> started = new TreeSet<>();
   private final Set<String> running = new TreeSet<>();
   private @Nullable String lastKilledOrPaused;
-  private final Map<String, Known> lastAwaited = new TreeMap<>();
+  private final Map<String, AwaitedMember> lastAwaited = new TreeMap<>();
 
   ScriptRun(World world) {
     this.world = world;
@@ -56,30 +57,30 @@ final class ScriptRun {
         switch (parsed) {
           case START, RESTART -> each(arguments, node -> start(node, world::start));
           case START_ALONE -> each(arguments, node -> start(node, world::startAlone));
-          case KILL -> each(arguments, node -> end(node, world::kill));
-          case POWER_LOSS -> each(arguments, node -> end(node, faults(directive)::losePower));
+          case KILL -> each(arguments, node -> stop(node, world::kill));
+          case POWER_LOSS -> each(arguments, node -> stop(node, faults(directive)::losePower));
           case LEAVE -> each(arguments, this::leave);
-          case PAUSE -> each(arguments, node -> pause(running(node)));
-          case RESUME -> each(arguments, node -> world.resume(running(node)));
+          case PAUSE -> each(arguments, node -> pause(requireRunning(node)));
+          case RESUME -> each(arguments, node -> world.resume(requireRunning(node)));
           case WIPE -> each(arguments, node -> world.wipe(requireStopped(node)));
-          case DRAIN -> each(arguments, node -> world.drain(awake(node)));
+          case DRAIN -> each(arguments, node -> world.drain(requireAwake(node)));
           case JOIN ->
               runWithoutOutput(
-                  () -> world.join(awake(arguments.getFirst()), running(arguments.getLast())));
+                  () -> world.join(requireAwake(arguments.getFirst()), requireRunning(arguments.getLast())));
           case FORCE_LEAVE ->
               runWithoutOutput(
-                  () -> world.forceLeave(awake(arguments.getLast()), arguments.getFirst()));
+                  () -> world.forceLeave(requireAwake(arguments.getLast()), arguments.getFirst()));
           case TAG ->
               runWithoutOutput(
-                  () -> tag(awake(arguments.getFirst()), arguments.getLast().split("=", 2)));
+                  () -> tag(requireAwake(arguments.getFirst()), arguments.getLast().split("=", 2)));
           case PASS -> runWithoutOutput(() -> world.pass(duration(arguments.getFirst())));
           case AWAIT_STATE, AWAIT_COUNT, AWAIT_LEADER, AWAIT_VALUE ->
               runWithoutOutput(() -> await(parsed, directive, arguments));
-          case MEMBERS -> members(awake(arguments.getFirst()));
-          case EXPLAIN -> explain(awake(arguments.getLast()), arguments.getFirst());
-          case VOTERS -> runWithoutOutput(() -> vote(arguments));
+          case MEMBERS -> members(requireAwake(arguments.getFirst()));
+          case EXPLAIN -> explain(requireAwake(arguments.getLast()), arguments.getFirst());
+          case VOTERS -> runWithoutOutput(() -> setVoters(arguments));
           case PUT, GET, CAS, DELETE, GRANT, KEEP_ALIVE, REVOKE -> {
-            String _ = awake(arguments.getFirst());
+            String _ = requireAwake(arguments.getFirst());
             yield List.of(store.perform(parsed, arguments));
           }
           case TRANSFER, RECONFIGURE -> List.of(store.perform(parsed, arguments));
@@ -141,14 +142,14 @@ final class ScriptRun {
     running.add(node);
   }
 
-  private void end(String node, Consumer<String> operation) {
-    operation.accept(running(node));
+  private void stop(String node, Consumer<String> operation) {
+    operation.accept(requireRunning(node));
     running.remove(node);
     lastKilledOrPaused = node;
   }
 
   private void leave(String node) {
-    world.leave(running(node));
+    world.leave(requireRunning(node));
     running.remove(node);
   }
 
@@ -157,18 +158,18 @@ final class ScriptRun {
     lastKilledOrPaused = node;
   }
 
-  private void vote(List<String> nodes) {
+  private void setVoters(List<String> nodes) {
     if (!started.isEmpty()) {
       throw new ScriptFailed("name the voters before the first start");
     }
     if (new TreeSet<>(nodes).size() < nodes.size()) {
       throw new ScriptFailed("name each voter once");
     }
-    world.group().vote(nodes);
+    world.group().setVoters(nodes);
   }
 
   /// Returns the name unchanged, or throws if the node is not running.
-  private String running(String node) {
+  private String requireRunning(String node) {
     if (!running.contains(node)) {
       throw new ScriptFailed(requireStopped(node) + " is not running: start it first");
     }
@@ -176,8 +177,8 @@ final class ScriptRun {
   }
 
   /// Returns the name unchanged, or throws if the node is stopped or paused.
-  private String awake(String node) {
-    if (!world.awake().contains(running(node))) {
+  private String requireAwake(String node) {
+    if (!world.awake().contains(requireRunning(node))) {
       throw new ScriptFailed(node + " is paused: resume it first");
     }
     return node;
@@ -210,7 +211,7 @@ final class ScriptRun {
   private void await(Directive parsed, String directive, List<String> arguments) {
     int withinKeywordIndex = arguments.size() - 2;
     if (parsed == Directive.AWAIT_LEADER || parsed == Directive.AWAIT_VALUE) {
-      awaitOfStore(parsed, directive, arguments);
+      awaitStoreCondition(parsed, directive, arguments);
       return;
     }
     String subject = arguments.get(2);
@@ -229,12 +230,12 @@ final class ScriptRun {
     for (String observer : observers(arguments.getFirst(), subject)) {
       Member member = find(observer, subject);
       if (member != null) {
-        lastAwaited.put(subject, new Known(member.id().toString(), member.incarnation()));
+        lastAwaited.put(subject, new AwaitedMember(member.id().toString(), member.incarnation()));
       }
     }
   }
 
-  private void awaitOfStore(Directive parsed, String directive, List<String> arguments) {
+  private void awaitStoreCondition(Directive parsed, String directive, List<String> arguments) {
     BooleanSupplier condition =
         parsed == Directive.AWAIT_LEADER
             ? () -> store.leaderOrNull() != null
@@ -246,12 +247,14 @@ final class ScriptRun {
     }
   }
 
-  /// Returns the nodes on which an `await` checks its condition. `all` stands for every running,
-  /// unpaused node except `subject`, which is "" if no node is to be excluded.
-  private List<String> observers(String who, String subject) {
-    return who.equals("all")
+  /// Returns the nodes on which an `await` checks its condition.
+  ///
+  /// @param selector a node's name, or `all` for every running, unpaused node
+  /// @param subject a node to exclude from `all`, or an empty string to exclude none
+  private List<String> observers(String selector, String subject) {
+    return selector.equals("all")
         ? world.awake().stream().filter(node -> !node.equals(subject)).toList()
-        : List.of(awake(who));
+        : List.of(requireAwake(selector));
   }
 
   private boolean seesAliveCount(String observer, String count) {
@@ -263,7 +266,7 @@ final class ScriptRun {
     if (member == null || !state(member).equals(wanted.getFirst())) {
       return false;
     }
-    Known previous = lastAwaited.get(member.name());
+    AwaitedMember previous = lastAwaited.get(member.name());
     for (String condition : wanted.subList(1, wanted.size())) {
       boolean holds =
           previous != null
@@ -293,15 +296,15 @@ final class ScriptRun {
 
   private List<String> explain(String node, String member) {
     Delivery.Explained explained = world.explain(node, member);
-    Evidence own = explained.own();
-    if (own == null) {
+    Evidence localEvidence = explained.own();
+    if (localEvidence == null) {
       throw new ScriptFailed(node + " knows no member named " + member);
     }
     List<String> lines = new ArrayList<>();
-    lines.addAll(steps(node, own));
+    lines.addAll(steps(node, localEvidence));
     Evidence accuser = explained.accuser();
     if (accuser != null) {
-      lines.addAll(steps(own.accuserName(), accuser));
+      lines.addAll(steps(localEvidence.accuserName(), accuser));
     }
     if (!explained.note().isEmpty()) {
       lines.add(explained.note());
@@ -365,7 +368,7 @@ final class ScriptRun {
                         "expected a duration such as 30s or 500ms, not \"" + text + "\""));
     if (time.compareTo(TypedSpan.MAX) >= 0) {
       throw new ScriptFailed(
-          "a time must be less than " + TypedSpan.MAX.toDays() + " days, not \"" + text + "\"");
+          "a duration must be less than " + TypedSpan.MAX.toDays() + " days, not \"" + text + "\"");
     }
     return time;
   }

@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 /// script asks for. All trace events that would interest an operator are recorded.
 @Internal
 public final class SimulatedWorld implements World, World.Faults.All {
-  private static final Duration LEAVE_MAX = Duration.ofSeconds(10);
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
   private final Simulation simulation;
   private final Map<String, SimProcess> processes = new LinkedHashMap<>();
   private final Map<String, Map<String, String>> tags = new LinkedHashMap<>();
-  private final List<String> happened = new ArrayList<>();
+  private final List<String> traceLines = new ArrayList<>();
   private final ScriptGroup group = new ScriptGroup();
 
   public SimulatedWorld(long seed) {
@@ -45,7 +45,7 @@ public final class SimulatedWorld implements World, World.Faults.All {
           @Override
           public void traced(SimProcess process, TraceEvent event) {
             if (event.level().compareTo(TraceEvent.Level.NOTABLE) >= 0) {
-              happened.add(simulation.line(process.name(), TraceText.of(event)));
+              traceLines.add(simulation.line(process.name(), TraceText.of(event)));
             }
           }
         });
@@ -105,7 +105,7 @@ public final class SimulatedWorld implements World, World.Faults.All {
   @Override
   public void leave(String node) {
     process(node).command(new Command.Leave());
-    if (!await(() -> !process(node).running(), LEAVE_MAX)) {
+    if (!await(() -> !process(node).running(), LEAVE_TIMEOUT)) {
       throw new ScriptFailed(node + " did not stop in time");
     }
   }
@@ -128,9 +128,9 @@ public final class SimulatedWorld implements World, World.Faults.All {
 
   @Override
   public void tag(String node, String key, String value) {
-    Map<String, String> all = tags.computeIfAbsent(node, name -> new LinkedHashMap<>());
-    all.put(key, value);
-    process(node).command(new Command.SetMetadata(Metadata.of(all)));
+    Map<String, String> nodeTags = tags.computeIfAbsent(node, name -> new LinkedHashMap<>());
+    nodeTags.put(key, value);
+    process(node).command(new Command.SetMetadata(Metadata.of(nodeTags)));
   }
 
   @Override
@@ -164,7 +164,7 @@ public final class SimulatedWorld implements World, World.Faults.All {
   private Delivery answer(String node, LongFunction<? extends Command> command) {
     AtomicReference<@Nullable Delivery> answer = new AtomicReference<>();
     process(node).ask(command, answer::set);
-    if (!await(() -> answer.get() != null, ANSWER_MAX)) {
+    if (!await(() -> answer.get() != null, ANSWER_TIMEOUT)) {
       throw new ScriptFailed(node + " does not answer");
     }
     return Objects.requireNonNull(answer.get());
@@ -206,8 +206,8 @@ public final class SimulatedWorld implements World, World.Faults.All {
   /// Returns the trace lines recorded since the last call, and clears them.
   @Override
   public List<String> happened() {
-    List<String> lines = List.copyOf(happened);
-    happened.clear();
+    List<String> lines = List.copyOf(traceLines);
+    traceLines.clear();
     return lines;
   }
 

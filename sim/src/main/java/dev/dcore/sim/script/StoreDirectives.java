@@ -39,41 +39,41 @@ final class StoreDirectives {
 
   /// Executes a directive, and returns its output.
   ///
-  /// @param words the directive's arguments
-  String perform(Directive directive, List<String> words) {
+  /// @param arguments the directive's arguments
+  String perform(Directive directive, List<String> arguments) {
     return switch (directive) {
-      case PUT -> mutate(words, put(words));
-      case GET -> get(words.getFirst(), words.get(1), level(words));
+      case PUT -> mutate(arguments, put(arguments));
+      case GET -> get(arguments.getFirst(), arguments.get(1), level(arguments));
       case CAS ->
           mutate(
-              words,
+              arguments,
               KvMutation.Txn.compareAndSet(
-                  bytes(words.get(1)), bytes(words.get(2)), bytes(words.get(3))));
-      case DELETE -> mutate(words, KvOp.Delete.of(bytes(words.get(1))));
+                  bytes(arguments.get(1)), bytes(arguments.get(2)), bytes(arguments.get(3))));
+      case DELETE -> mutate(arguments, KvOp.Delete.of(bytes(arguments.get(1))));
       case GRANT ->
           mutate(
-              words,
+              arguments,
               new KvMutation.GrantLease(
-                  Long.parseLong(words.get(1)), ScriptRun.duration(words.get(2)).toNanos()));
-      case KEEP_ALIVE -> keepAlive(words.getFirst(), Long.parseLong(words.get(1)));
-      case REVOKE -> mutate(words, new KvMutation.RevokeLease(Long.parseLong(words.get(1))));
-      case TRANSFER -> request(leader(), new GroupRequest.TransferLeadership(id(words.getFirst())));
+                  Long.parseLong(arguments.get(1)), ScriptRun.duration(arguments.get(2)).toNanos()));
+      case KEEP_ALIVE -> keepAlive(arguments.getFirst(), Long.parseLong(arguments.get(1)));
+      case REVOKE -> mutate(arguments, new KvMutation.RevokeLease(Long.parseLong(arguments.get(1))));
+      case TRANSFER -> request(leader(), new GroupRequest.TransferLeadership(id(arguments.getFirst())));
       case RECONFIGURE ->
-          request(leader(), new GroupRequest.Reconfigure(words.stream().map(this::id).toList()));
-      default -> throw new IllegalArgumentException(directive + " does not concern the store");
+          request(leader(), new GroupRequest.Reconfigure(arguments.stream().map(this::id).toList()));
+      default -> throw new IllegalArgumentException(directive + " is not a store directive");
     };
   }
 
   /// Parses `NODE KEY VALUE` or `NODE KEY VALUE lease NUMBER`.
-  private static KvOp.Put put(List<String> words) {
-    long lease = words.size() == 5 ? Long.parseLong(words.get(4)) : 0;
-    return new KvOp.Put(bytes(words.get(1)), bytes(words.get(2)), lease);
+  private static KvOp.Put put(List<String> arguments) {
+    long lease = arguments.size() == 5 ? Long.parseLong(arguments.get(4)) : 0;
+    return new KvOp.Put(bytes(arguments.get(1)), bytes(arguments.get(2)), lease);
   }
 
-  private static ReadLevel level(List<String> words) {
-    return words.size() < 3
+  private static ReadLevel level(List<String> arguments) {
+    return arguments.size() < 3
         ? ReadLevel.LINEARIZABLE
-        : ReadLevel.valueOf(words.get(2).toUpperCase(Locale.ROOT));
+        : ReadLevel.valueOf(arguments.get(2).toUpperCase(Locale.ROOT));
   }
 
   /// Returns the leader with the highest term among the running, unpaused nodes.
@@ -143,30 +143,30 @@ final class StoreDirectives {
           "not the leader: " + reason;
       case GroupAnswer.Replied(ClientReply.Indeterminate(String reason)) ->
           "indeterminate: " + reason;
-      case GroupAnswer other -> throw new ScriptFailed(node + " answers " + other);
+      case GroupAnswer other -> throw new ScriptFailed(node + " sent an unexpected response: " + other);
     };
   }
 
   private GroupAnswer ask(String node, GroupRequest request) {
     return ((Delivery.GroupAnswered)
-            world.ask(node, ticket -> new Command.UseGroup(ticket, request)))
+            world.ask(node, requestId -> new Command.UseGroup(requestId, request)))
         .answer();
   }
 
-  private String mutate(List<String> words, KvMutation mutation) {
+  private String mutate(List<String> arguments, KvMutation mutation) {
     byte[] command = KvMessages.MUTATIONS.encode(mutation);
     return executeAndFormat(
-        words.getFirst(), ticket -> new Command.Submit(ticket, command, TIMEOUT_NANOS));
+        arguments.getFirst(), requestId -> new Command.Submit(requestId, command, TIMEOUT_NANOS));
   }
 
   private String get(String node, String key, ReadLevel level) {
     byte[] query = KvMessages.QUERIES.encode(new KvQuery.Get(bytes(key), 0));
-    return executeAndFormat(node, ticket -> new Command.Ask(ticket, query, level, TIMEOUT_NANOS));
+    return executeAndFormat(node, requestId -> new Command.Ask(requestId, query, level, TIMEOUT_NANOS));
   }
 
   private String keepAlive(String node, long lease) {
     byte[] question = KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease));
-    return executeAndFormat(node, ticket -> new Command.AskLeader(ticket, question, TIMEOUT_NANOS));
+    return executeAndFormat(node, requestId -> new Command.AskLeader(requestId, question, TIMEOUT_NANOS));
   }
 
   private String executeAndFormat(String node, LongFunction<Command.OfGroup> command) {

@@ -36,22 +36,22 @@ public final class Clients<I, O> {
 
   /// Sends a request to a node.
   @FunctionalInterface
-  interface Asking<I, O> {
+  interface Sender<I, O> {
     void ask(SimProcess node, I input, Consumer<O> answer);
   }
 
   private final SimulatedCluster cluster;
   private final Function<Choice, I> inputs;
-  private final Asking<I, O> sender;
+  private final Sender<I, O> sender;
   private final SequentialModel<?, I, O> model;
   private final List<Operation<I, O>> history = new ArrayList<>();
-  private boolean ended;
+  private boolean stopped;
 
   Clients(
       SimulatedCluster cluster,
       int count,
       Function<Choice, I> inputs,
-      Asking<I, O> sender,
+      Sender<I, O> sender,
       SequentialModel<?, I, O> model) {
     this.cluster = cluster;
     this.inputs = inputs;
@@ -69,18 +69,18 @@ public final class Clients<I, O> {
   public void check() {
     // During model checking, only register the check here. The model checker runs it as part of its
     // search.
-    if (cluster.declared(Subject::checkClients)) {
+    if (cluster.recordIfModelChecking(Subject::checkClients)) {
       return;
     }
-    ended = true;
+    stopped = true;
     cluster.runFor(Duration.ofNanos(TIMEOUT_NANOS));
     check(model);
   }
 
   private <S> void check(SequentialModel<S, I, O> sequential) {
-    cluster.judging(true);
+    cluster.setCheckingHistory(true);
     Verdict verdict = Linearizability.check(sequential, history, STEPS_MAX);
-    cluster.judging(false);
+    cluster.setCheckingHistory(false);
     switch (verdict) {
       case Verdict.Linearizable _ -> {}
       case Verdict.Violation violation ->
@@ -93,45 +93,45 @@ public final class Clients<I, O> {
 
   private final class Client {
     private final int number;
-    private final Choice think;
+    private final Choice thinkTime;
     private final Choice node;
     private final Choice input;
 
     /// Identifies the operation in flight, so that a late answer or timeout is ignored.
-    private int operation;
+    private int currentOperationId;
 
     Client(int number, Choices choices) {
       this.number = number;
-      this.think = choices.choice("think");
+      this.thinkTime = choices.choice("think");
       this.node = choices.choice("node");
       this.input = choices.choice("input");
     }
 
     void scheduleNext() {
-      cluster.simulation().queue().in(think.exponential(THINK_MEAN_NANOS), this::next);
+      cluster.simulation().queue().in(thinkTime.exponential(THINK_MEAN_NANOS), this::next);
     }
 
     private void next() {
       SimProcess target = cluster.nodes().get(node.below(cluster.nodes().size()));
-      if (ended) {
+      if (stopped) {
         return;
       }
       if (!target.running()) {
         scheduleNext();
         return;
       }
-      int current = ++operation;
+      int current = ++currentOperationId;
       I request = inputs.apply(input);
       long startNanos = cluster.simulation().queue().nowNanos();
-      sender.ask(target, request, answer -> end(current, request, startNanos, answer));
-      cluster.simulation().queue().in(TIMEOUT_NANOS, () -> end(current, request, startNanos, null));
+      sender.ask(target, request, answer -> complete(current, request, startNanos, answer));
+      cluster.simulation().queue().in(TIMEOUT_NANOS, () -> complete(current, request, startNanos, null));
     }
 
-    private void end(int ended, I request, long startNanos, @Nullable O answer) {
-      if (ended != operation) {
+    private void complete(int operationId, I request, long startNanos, @Nullable O answer) {
+      if (operationId != currentOperationId) {
         return;
       }
-      operation++;
+      currentOperationId++;
       if (answer == null || answer instanceof Outcome.Indeterminate) {
         history.add(Operation.unknown(number, request, startNanos));
       } else if (!(answer instanceof Outcome.Rejected)) {

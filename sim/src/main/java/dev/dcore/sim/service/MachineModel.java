@@ -39,21 +39,23 @@ record MachineModel(Supplier<? extends StateMachine> machine)
     return Collections.emptySortedMap();
   }
 
+  /// Returns the state after the request, or null if the request cannot produce `output`. A null
+  /// `output` means that the outcome is unknown, and matches any result.
   @Override
   public @Nullable SortedMap<ByteBuffer, ByteBuffer> apply(
       SortedMap<ByteBuffer, ByteBuffer> state, Request request, @Nullable Outcome output) {
     StateStore store = new StateStore(new MemoryBytes());
-    Loaded loaded = new Loaded(machine.get(), state);
+    PreloadedMachine loaded = new PreloadedMachine(machine.get(), state);
     ReplicatedState replica = new ReplicatedState(store, loaded, ReplicatedState.Config.DEFAULT);
     SortedMap<ByteBuffer, ByteBuffer> after = new TreeMap<>(state);
     byte[] answer;
     try {
       // The first entry only loads the state. Its command is ignored.
-      Applied _ = replica.apply(1, once(request.bytes));
+      Applied _ = replica.apply(1, logEntry(request.bytes));
       if (request.command) {
-        Applied.Executed done = (Applied.Executed) replica.apply(2, once(request.bytes));
-        answer = done.result();
-        for (Entry entry : done.written()) {
+        Applied.Executed executed = (Applied.Executed) replica.apply(2, logEntry(request.bytes));
+        answer = executed.result();
+        for (Entry entry : executed.written()) {
           after.remove(ByteBuffer.wrap(entry.key()));
           if (!entry.tombstone()) {
             after.put(ByteBuffer.wrap(entry.key()), ByteBuffer.wrap(entry.value()));
@@ -69,18 +71,18 @@ record MachineModel(Supplier<? extends StateMachine> machine)
     return outputMatches ? after : null;
   }
 
-  private static byte[] once(byte[] command) {
+  private static byte[] logEntry(byte[] command) {
     return new ReplicatedEntry(0, Operation.Execute.once(command)).encode();
   }
 
   @Override
   public String describe(Request request, @Nullable Outcome output) {
-    String answer = output instanceof Outcome.Ok(byte[] body) ? shown(body) : "?";
-    return (request.command ? "submit " : "query ") + shown(request.bytes) + " → " + answer;
+    String answer = output instanceof Outcome.Ok(byte[] body) ? format(body) : "?";
+    return (request.command ? "submit " : "query ") + format(request.bytes) + " → " + answer;
   }
 
   /// Formats bytes as text, as a number, or else in hexadecimal.
-  private static String shown(byte[] bytes) {
+  private static String format(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     return text.chars().allMatch(c -> c >= ' ' && c <= '~')
         ? '"' + text + '"'
@@ -92,7 +94,7 @@ record MachineModel(Supplier<? extends StateMachine> machine)
   /// Wraps the state machine to preload a state. The first command is a dummy that only writes
   /// `state` to the store. Later commands go to the wrapped state machine.
   @SuppressWarnings("ByteBufferBackingArray") // They wrap whole arrays.
-  private record Loaded(StateMachine machine, SortedMap<ByteBuffer, ByteBuffer> state)
+  private record PreloadedMachine(StateMachine machine, SortedMap<ByteBuffer, ByteBuffer> state)
       implements StateMachine {
     @Override
     public byte[] apply(byte[] command, StateWriter writer) throws UnknownCommand {

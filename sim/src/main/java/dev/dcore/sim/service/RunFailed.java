@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 public final class RunFailed extends AssertionError {
   private static final long serialVersionUID = 1;
 
-  private final String why;
+  private final String reason;
 
-  RunFailed(String message, String why, @Nullable Throwable cause) {
+  RunFailed(String message, String reason, @Nullable Throwable cause) {
     super(message, cause);
-    this.why = why;
+    this.reason = reason;
   }
 
   /// Returns only the reason, without the seed, the time and the preceding events.
   public String why() {
-    return why;
+    return reason;
   }
 }

@@ -16,10 +16,10 @@ final class SampledProperties {
   /// a clock can change without any event.
   static final long TICK_NANOS = Duration.ofMillis(20).toNanos();
 
-  private record Property(String words, BooleanSupplier holds) {}
+  private record Property(String description, BooleanSupplier condition) {}
 
   private final EventQueue queue;
-  private final Function<String, RunFailed> failure;
+  private final Function<String, RunFailed> failureFactory;
   private final List<Property> invariants = new ArrayList<>();
   private final List<Property> unreachedSituations = new ArrayList<>();
   private final Map<String, Boolean> reached = new LinkedHashMap<>();
@@ -30,14 +30,17 @@ final class SampledProperties {
   /// otherwise trigger itself forever.
   private boolean suspended;
 
-  /// @param failure a function that creates the error to throw from the description of a violation
-  SampledProperties(EventQueue queue, Function<String, RunFailed> failure) {
+  /// Creates an empty set of properties.
+  ///
+  /// @param failureFactory a function that turns the description of a violation into the error to
+  ///   throw
+  SampledProperties(EventQueue queue, Function<String, RunFailed> failureFactory) {
     this.queue = queue;
-    this.failure = failure;
+    this.failureFactory = failureFactory;
   }
 
-  void always(String invariant, BooleanSupplier holds) {
-    invariants.add(new Property(invariant, holds));
+  void always(String invariant, BooleanSupplier condition) {
+    invariants.add(new Property(invariant, condition));
     watch();
   }
 
@@ -45,8 +48,8 @@ final class SampledProperties {
     return !invariants.isEmpty();
   }
 
-  void sometimes(String situation, BooleanSupplier holds) {
-    unreachedSituations.add(new Property(situation, holds));
+  void sometimes(String situation, BooleanSupplier condition) {
+    unreachedSituations.add(new Property(situation, condition));
     reached.putIfAbsent(situation, false);
     watch();
   }
@@ -69,15 +72,15 @@ final class SampledProperties {
   }
 
   private void evaluate() {
-    if (evaluating || suspended) { // a condition may advance time
+    if (evaluating || suspended) { // A condition that advances time re-enters this method.
       return;
     }
     long scheduled = queue.scheduled();
     evaluating = true;
     try {
       for (Property invariant : invariants) {
-        if (!invariant.holds().getAsBoolean()) {
-          throw failure.apply("it is not true that " + invariant.words());
+        if (!invariant.condition().getAsBoolean()) {
+          throw failureFactory.apply("it is not true that " + invariant.description());
         }
       }
       unreachedSituations.removeIf(this::recordIfReached);
@@ -88,6 +91,6 @@ final class SampledProperties {
   }
 
   private boolean recordIfReached(Property situation) {
-    return reached.merge(situation.words(), situation.holds().getAsBoolean(), Boolean::logicalOr);
+    return reached.merge(situation.description(), situation.condition().getAsBoolean(), Boolean::logicalOr);
   }
 }

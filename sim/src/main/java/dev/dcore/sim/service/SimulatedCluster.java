@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
 /// @Seeds(100)
 /// void noSeatIsSoldTwice(long seed) {
 ///   SimulatedCluster cluster = SimulatedCluster.replicated(seed, 3, Seats::new);
-///   cluster.always("30 seats at most are sold", () -> ...);
+///   cluster.always("at most 30 seats are sold", () -> ...);
 ///   Clients<?, ?> clients = cluster.clients(5, draw -> BUY, draw -> HOW_MANY);
 ///   cluster.runWithFaults(Duration.ofSeconds(30));
 ///   clients.check();
@@ -101,7 +101,7 @@ public final class SimulatedCluster {
   private final SampledProperties properties;
   private final EnumSet<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
   private final Map<SimProcess, List<Service>> services = new LinkedHashMap<>();
-  private volatile boolean judging;
+  private volatile boolean checkingHistory;
   private boolean hasClients;
   private final List<FaultSchedule> schedules = new ArrayList<>();
 
@@ -113,7 +113,7 @@ public final class SimulatedCluster {
     this.trial = trial;
     this.machine = machine;
     this.story = new Story(simulation);
-    this.properties = new SampledProperties(simulation.queue(), why -> failure(why, null));
+    this.properties = new SampledProperties(simulation.queue(), reason -> failure(reason, null));
     simulation.observe(Observer.both(story, stoppedReplicas));
     trial.watch().accept(simulation);
   }
@@ -142,13 +142,13 @@ public final class SimulatedCluster {
       int nodes,
       Map<String, Supplier<? extends StateMachine>> machines,
       Service.Factory... services) {
-    Supplier<StateMachine> all =
+    Supplier<StateMachine> combined =
         () -> {
           SortedMap<String, StateMachine> named = new TreeMap<>();
-          machines.forEach((name, made) -> named.put(name, made.get()));
+          machines.forEach((name, factory) -> named.put(name, factory.get()));
           return new NamedMachines(new KvMachine(StoreLimits.DEFAULT), named);
         };
-    return replicated(seed, nodes, all, services);
+    return replicated(seed, nodes, combined, services);
   }
 
   /// Addresses a command or query to the state machine with this name.
@@ -159,7 +159,7 @@ public final class SimulatedCluster {
   SimulatedCluster start(List<Service.Factory> services) {
     if (subject != null) {
       if (machine != null) {
-        throw new NotCheckable("the search checks services, not a replicated state machine");
+        throw new NotCheckable("the model checker supports services, not a replicated state machine");
       }
       subject.start(services);
       for (int node = 0; node < trial.nodes(); node++) {
@@ -189,7 +189,7 @@ public final class SimulatedCluster {
 
   /// If the model checker is running the test, records the declaration and returns true. In an
   /// ordinary simulation, does nothing and returns false.
-  boolean declared(Consumer<Subject> declaration) {
+  boolean recordIfModelChecking(Consumer<Subject> declaration) {
     if (subject != null) {
       declaration.accept(subject);
     }
@@ -198,7 +198,7 @@ public final class SimulatedCluster {
 
   private void requireSimulated(String method) {
     if (subject != null) {
-      throw new NotCheckable("the search cannot follow a call of " + method + " on the cluster");
+      throw new NotCheckable("the model checker does not support calling " + method + " on the cluster");
     }
   }
 
@@ -207,17 +207,17 @@ public final class SimulatedCluster {
     Service.Factory watched = WatchedHost.around(factory, simulation);
     return host -> {
       started.clear(); // A node creates all its services before it starts any.
-      Service made = watched.create(host);
+      Service service = watched.create(host);
       return new Service() {
         @Override
         public void start(NodeIdentity self) {
-          started.add(made);
-          made.start(self);
+          started.add(service);
+          service.start(self);
         }
 
         @Override
         public void onMember(MemberEvent event) {
-          made.onMember(event);
+          service.onMember(event);
         }
       };
     };
@@ -240,16 +240,15 @@ public final class SimulatedCluster {
   /// @hidden
   @Internal
   public boolean judging() {
-    return judging;
+    return checkingHistory;
   }
 
-  void judging(boolean begins) {
-    judging = begins;
+  void setCheckingHistory(boolean checking) { checkingHistory = checking;
   }
 
   /// Advances virtual time, without crashing any node.
   public void runFor(Duration time) {
-    if (!declared(Subject::declare)) {
+    if (!recordIfModelChecking(Subject::declare)) {
       simulation.runFor(time.toNanos());
     }
   }
@@ -259,7 +258,7 @@ public final class SimulatedCluster {
   /// The seed determines which kinds occur and how severe they are. Afterwards all nodes are
   /// running and can reach each other.
   public void runWithFaults(Duration time) {
-    if (declared(it -> it.faults(EnumSet.complementOf(excluded)))) {
+    if (recordIfModelChecking(it -> it.faults(EnumSet.complementOf(excluded)))) {
       return;
     }
     execute(new Scenario().nemesis(Nemesis.RANDOM), time);
@@ -287,10 +286,10 @@ public final class SimulatedCluster {
   private void execute(Scenario scenario, Duration time) {
     long now = nowNanos();
     long end = now + time.toNanos();
-    FaultPlan usual =
+    FaultPlan defaultPlan =
         machine == null ? FaultPlan.over(now, end).returning() : FaultPlan.ofConsensus(now, end);
     Choices draws = simulation.choices("chaos").of("swarm");
-    FaultPlan plan = trial.faults().plan(usual, excluded, draws);
+    FaultPlan plan = trial.faults().plan(defaultPlan, excluded, draws);
     Faults faults = new Faults(simulation, schedules.size(), plan, trial.faults(), excluded);
     schedules.add(faults.schedule());
 
@@ -344,7 +343,7 @@ public final class SimulatedCluster {
   ///
   /// @param invariant a description for the failure message
   public void always(String invariant, BooleanSupplier holds) {
-    if (!declared(it -> it.always(invariant, holds))) {
+    if (!recordIfModelChecking(it -> it.always(invariant, holds))) {
       properties.always(invariant, holds);
     }
   }
@@ -355,7 +354,7 @@ public final class SimulatedCluster {
   ///
   /// @param situation a description for the report
   public void sometimes(String situation, BooleanSupplier holds) {
-    if (!declared(it -> it.sometimes(situation, holds))) {
+    if (!recordIfModelChecking(it -> it.sometimes(situation, holds))) {
       properties.sometimes(situation, holds);
     }
   }
@@ -370,7 +369,7 @@ public final class SimulatedCluster {
   ///
   /// @param goal a description for the failure message
   public void eventually(String goal, Duration within, BooleanSupplier holds) {
-    if (declared(it -> it.eventually(goal, holds))) {
+    if (recordIfModelChecking(it -> it.eventually(goal, holds))) {
       return;
     }
     long end = nowNanos() + within.toNanos();
@@ -538,7 +537,7 @@ public final class SimulatedCluster {
   /// @param model the sequential specification against which the answers are checked
   public <Q extends Question<A>, A> Clients<Q, A> clients(
       int count, Function<Choice, Q> questions, SequentialModel<?, Q, A> model) {
-    boolean modelChecking = declared(it -> it.clients(count, questions, model));
+    boolean modelChecking = recordIfModelChecking(it -> it.clients(count, questions, model));
     hasClients = true;
     return new Clients<>(
         this,
@@ -549,10 +548,10 @@ public final class SimulatedCluster {
         model);
   }
 
-  private void fail(String why, @Nullable Throwable cause) {
+  private void fail(String reason, @Nullable Throwable cause) {
     Runnable throwFailure =
         () -> {
-          throw failure(why, cause);
+          throw failure(reason, cause);
         };
     // Throw from a separate event. Inside the node's step, the node would treat the error as its
     // own failure.
@@ -560,10 +559,10 @@ public final class SimulatedCluster {
   }
 
   /// Reports a violation to the observers, and returns the error to throw.
-  RunFailed failure(String what, @Nullable Throwable cause) {
-    String why = simulation.named(what);
-    simulation.observer().violated(why);
+  RunFailed failure(String violation, @Nullable Throwable cause) {
+    String reason = simulation.named(violation);
+    simulation.observer().violated(reason);
     return new RunFailed(
-        Story.report(simulation.seed(), nowNanos(), why, story.excerpt(why)), why, cause);
+        Story.report(simulation.seed(), nowNanos(), reason, story.excerpt(reason)), reason, cause);
   }
 }

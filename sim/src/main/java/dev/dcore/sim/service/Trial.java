@@ -32,17 +32,21 @@ public final class Trial {
   private final int nodes;
   private final FaultChoice faults;
   private final RunChoices choices;
-  private final Consumer<Simulation> watch;
+  private final Consumer<Simulation> beforeStart;
   private @Nullable Subject subject;
   private @Nullable SimulatedCluster cluster;
 
+  /// Creates a trial.
+  ///
   /// @param nodes the number of nodes in the cluster
   /// @param faults the faults that [SimulatedCluster#runWithFaults] injects
-  /// @param watch a callback that receives each simulation before it starts
+  /// @param beforeStart a callback that receives each simulation before it starts
+  /// Returns the callback that receives each simulation before it starts.
+  ///
   /// @hidden
   @Internal
-  public Trial(long seed, int nodes, FaultChoice faults, Consumer<Simulation> watch) {
-    this(seed, nodes, faults, RunChoices.plain(), watch);
+  public Trial(long seed, int nodes, FaultChoice faults, Consumer<Simulation> beforeStart) {
+    this(seed, nodes, faults, RunChoices.plain(), beforeStart);
   }
 
   /// Like the other constructor, but `choices` may override some of the run's random decisions.
@@ -50,12 +54,12 @@ public final class Trial {
   /// @hidden
   @Internal
   public Trial(
-      long seed, int nodes, FaultChoice faults, RunChoices choices, Consumer<Simulation> watch) {
+      long seed, int nodes, FaultChoice faults, RunChoices choices, Consumer<Simulation> beforeStart) {
     this.seed = seed;
     this.nodes = nodes;
     this.faults = faults;
     this.choices = choices;
-    this.watch = watch;
+    this.beforeStart = beforeStart;
   }
 
   /// Creates a trial in which the seed decides which faults are injected.
@@ -83,7 +87,7 @@ public final class Trial {
   ///   would cover only one of the possible setups
   public long seed() {
     if (exhaustive()) {
-      throw new NotCheckable("simulate reads the seed, which a search does not have");
+      throw new NotCheckable("simulate reads the seed, but a model check has no seed");
     }
     return seed;
   }
@@ -131,6 +135,6 @@ public final class Trial {
   /// @hidden
   @Internal
   public Consumer<Simulation> watch() {
-    return watch;
+    return beforeStart;
   }
 }

@@ -62,8 +62,8 @@ record WatchedHost(Host host, Simulation simulation) implements Host {
   }
 
   @Override
-  public <K> Timers<K> timers(Consumer<K> due) {
-    return host.timers(due);
+  public <K> Timers<K> timers(Consumer<K> onExpiry) {
+    return host.timers(onExpiry);
   }
 
   @Override
@@ -93,8 +93,8 @@ record WatchedHost(Host host, Simulation simulation) implements Host {
   }
 
   @Override
-  public <A, Q extends Question<A>> void answer(Class<Q> question, BiConsumer<Q, Consumer<A>> by) {
-    host.answer(question, by);
+  public <A, Q extends Question<A>> void answer(Class<Q> question, BiConsumer<Q, Consumer<A>> handler) {
+    host.answer(question, handler);
   }
 
   @Override

@@ -25,25 +25,27 @@ import org.jspecify.annotations.Nullable;
 final class WatchedMachine implements StateMachine {
   private final Supplier<? extends StateMachine> factory;
   private final Map<Long, List<Object>> effects;
-  private final BiConsumer<String, @Nullable Throwable> violation;
+  private final BiConsumer<String, @Nullable Throwable> onViolation;
   private StateMachine machine;
 
-  /// @param effects maps each log position to the result and writes of that command's first
-  ///   execution; shared by all nodes
-  /// @param violation receives a violation in one sentence, and its cause
+  /// Wraps a new instance from `factory`.
+  ///
+  /// @param effects the result and writes of each command's first execution, by log position. All
+  ///   nodes share this map
+  /// @param onViolation a callback that receives the description and the cause of each violation
   WatchedMachine(
       Supplier<? extends StateMachine> factory,
       Map<Long, List<Object>> effects,
-      BiConsumer<String, @Nullable Throwable> violation) {
+      BiConsumer<String, @Nullable Throwable> onViolation) {
     this.factory = factory;
     this.effects = effects;
-    this.violation = violation;
+    this.onViolation = onViolation;
     this.machine = factory.get();
   }
 
-  /// Replaces the state machine with a new instance, and returns that instance's companion. The
-  /// replacement happens here because a replica calls this method each time it starts, and the
-  /// machine's fields must not survive a simulated restart.
+  /// Returns the machine's companion, after replacing the machine with a new instance. A replica
+  /// calls this method each time it starts, so this is the place to discard the machine's fields,
+  /// which must not survive a simulated restart.
   @Override
   public Companion companion() {
     machine = factory.get();
@@ -71,8 +73,8 @@ final class WatchedMachine implements StateMachine {
     try {
       return run("apply", () -> instance.apply(command, state));
     } catch (UnknownCommand e) {
-      violation.accept(
-          description() + ".refusal accepts a command that apply does not know: " + e.getMessage(),
+      onViolation.accept(
+          description() + ".refusal() accepted a command that apply() rejects as unknown: " + e.getMessage(),
           e);
       throw e;
     }
@@ -82,7 +84,7 @@ final class WatchedMachine implements StateMachine {
     List<Object> effect = new ArrayList<>(List.of(ByteBuffer.wrap(result)));
     for (Entry entry : state.written()) {
       effect.add(ByteBuffer.wrap(entry.key()));
-      effect.add(entry.tombstone() ? "gone" : ByteBuffer.wrap(entry.value()));
+      effect.add(entry.tombstone() ? "deleted" : ByteBuffer.wrap(entry.value()));
     }
     return effect;
   }
@@ -102,16 +104,16 @@ final class WatchedMachine implements StateMachine {
     return features.isEmpty() ? name() : String.join(" or ", features);
   }
 
-  /// Reports nondeterminism.
+  /// Reports nondeterminism, with its likely cause.
   ///
-  /// @param newInstancesAgree whether two new instances agree with each other
+  /// @param newInstancesAgree whether two new instances gave the same result. If so, the difference
+  ///   comes from a field of the long-lived instance
   private void report(String method, boolean newInstancesAgree) {
-    String why =
+    String likelyCause =
         newInstancesAgree
             ? "it keeps data in a field; move that data into the replicated state"
             : "it uses a clock, a random number, a static field or hash iteration order";
-    String what = " is not deterministic: ";
-    violation.accept(description() + "." + method + what + why, null);
+    onViolation.accept(description() + "." + method + " is not deterministic: " + likelyCause, null);
   }
 
   @Override
@@ -158,7 +160,7 @@ final class WatchedMachine implements StateMachine {
     try {
       return Objects.requireNonNull(code.call(), "it returned null");
     } catch (RuntimeException | Error e) {
-      violation.accept(description() + "." + method + " fails: " + e, e);
+      onViolation.accept(description() + "." + method + " fails: " + e, e);
       throw e;
     }
   }

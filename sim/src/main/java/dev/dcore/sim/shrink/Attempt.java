@@ -42,9 +42,9 @@ public record Attempt(
   /// @param what a [Fault], a random draw ([Drawn]) or a string. It is formatted lazily, because a
   ///   run can have a million draws and few are reported
   public record Happened(long atNanos, Object what) {
-    /// Returns the description, without a full stop.
+    /// Returns the event's description, without a trailing period.
     public String words() {
-      return what instanceof Drawn drawn ? Surprise.words(drawn) : what.toString();
+      return what instanceof Drawn drawn ? Surprise.describe(drawn) : what.toString();
     }
 
     /// Formats the entry as `dcore sim show` does.
@@ -59,9 +59,9 @@ public record Attempt(
   public interface Run {
     /// Runs the scenario once.
     ///
-    /// @param watch a callback that must be called with the simulation before it starts
+    /// @param beforeStart a callback that must be called with the simulation before it starts
     /// @return the violation, or an empty string if the run passed
-    String run(RunChoices choices, Consumer<Simulation> watch);
+    String run(RunChoices choices, Consumer<Simulation> beforeStart);
   }
 
   /// Aborts a run after its first violation, or at its time limit.
@@ -69,13 +69,13 @@ public record Attempt(
     private static final long serialVersionUID = 1;
 
     Aborted() {
-      super("over", null, false, false);
+      super("the run was aborted", null, false, false);
     }
   }
 
   /// Records the timeline and the first violation of one simulation, and aborts the run when it is
   /// no longer needed.
-  private static final class Watch implements Observer {
+  private static final class Recorder implements Observer {
     private final Simulation simulation;
     private final List<Happened> story = new ArrayList<>();
     private @Nullable String violation;
@@ -83,18 +83,18 @@ public record Attempt(
     private final boolean runsToEnd;
     private boolean aborted;
 
-    Watch(Simulation simulation, boolean runsToEnd, long limitNanos) {
+    Recorder(Simulation simulation, boolean runsToEnd, long limitNanos) {
       this.simulation = simulation;
       this.runsToEnd = runsToEnd;
       simulation.observe(Observer.both(simulation.observer(), this));
       // Subscribe to the surprises as they are drawn.
       simulation.log().onKept(this::onDraw);
       if (limitNanos < Long.MAX_VALUE - GRACE_NANOS) {
-        simulation.queue().at(limitNanos + GRACE_NANOS, this::end);
+        simulation.queue().at(limitNanos + GRACE_NANOS, this::abort);
       }
     }
 
-    private void end() {
+    private void abort() {
       aborted = true;
       throw new Aborted();
     }
@@ -116,8 +116,8 @@ public record Attempt(
     }
 
     @Override
-    public void preempted(@Nullable SimProcess process, String words) {
-      addToStory((process == null ? "main" : process.name()) + " " + words);
+    public void preempted(@Nullable SimProcess process, String description) {
+      addToStory((process == null ? "main" : process.name()) + " " + description);
     }
 
     /// Adds a disk fault to the timeline. It removes the random draws that caused the fault,
@@ -142,7 +142,7 @@ public record Attempt(
     /// of the timeline, because it does not explain a failure: it happens with every seed, and
     /// dozens of times while a framework starts.
     @Override
-    public void interruptedLoop(@Nullable SimProcess process, String words) {}
+    public void interruptedLoop(@Nullable SimProcess process, String description) {}
 
     private void addToStory(Object what) {
       if (violation == null) {
@@ -156,13 +156,13 @@ public record Attempt(
         violation = what;
         endNanos = simulation.queue().nowNanos();
         if (!runsToEnd) {
-          simulation.queue().in(0, this::end); // Abort after the node's current step.
+          simulation.queue().in(0, this::abort); // Abort after the node's current step.
         }
       }
     }
   }
 
-  /// Runs to the end, even after a violation, and so records all surprises.
+  /// Executes the run to its end, even after a violation, in order to record all its surprises.
   static Attempt untilEnd(Run run) {
     return of(run, RunChoices.withSurprises(), true, Long.MAX_VALUE);
   }
@@ -177,25 +177,25 @@ public record Attempt(
   }
 
   private static Attempt of(Run run, RunChoices choices, boolean runsToEnd, long limitNanos) {
-    List<Watch> watches = new ArrayList<>();
+    List<Recorder> recorders = new ArrayList<>();
     String returned;
     try {
       returned =
-          run.run(choices, simulation -> watches.add(new Watch(simulation, runsToEnd, limitNanos)));
+          run.run(choices, simulation -> recorders.add(new Recorder(simulation, runsToEnd, limitNanos)));
     } catch (Aborted _) {
       returned = "";
     } catch (RuntimeException | AssertionError e) {
       returned = String.valueOf(e.getMessage());
     }
-    if (watches.isEmpty()) {
+    if (recorders.isEmpty()) {
       return new Attempt(returned, 0, List.of(), List.of());
     }
-    Watch last = watches.getLast();
-    boolean seen = last.violation != null;
-    String violation = seen ? String.valueOf(last.violation) : last.aborted ? "" : returned;
+    Recorder last = recorders.getLast();
+    boolean violationObserved = last.violation != null;
+    String violation = violationObserved ? String.valueOf(last.violation) : last.aborted ? "" : returned;
     return new Attempt(
         violation,
-        seen ? last.endNanos : last.simulation.queue().nowNanos(),
+        violationObserved ? last.endNanos : last.simulation.queue().nowNanos(),
         last.simulation.log().drawn().stream().map(Drawn::name).distinct().toList(),
         last.story);
   }

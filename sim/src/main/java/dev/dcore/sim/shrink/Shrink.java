@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// run still fails for the same reason.
 @Internal
 public final class Shrink {
-  /// The largest number of surprises that a person can still reason about. It serves as two
-  /// thresholds. If more surprises remain after shrinking, a second pass is tried. If one kind of
-  /// surprise occurs more often than this, it is treated as noise.
-  private static final int FEW = 25;
+  /// The largest number of surprises that a person can still reason about. A result with more
+  /// surprises gets a second shrinking pass, and a kind of surprise that occurs more often counts
+  /// as noise.
+  private static final int READABLE_SURPRISES_MAX = 25;
 
-  /// The fraction of the budget after which [#leaveOutNoise] gives up.
+  /// The fraction of the budget after which [#removeNoise] gives up.
   private static final double NOISE_BUDGET_FRACTION = 0.25;
 
   /// The cluster sizes that [#fewestNodes] tries.
@@ -35,42 +35,42 @@ public final class Shrink {
 
   private final Attempt.Run run;
   private final int jobs;
-  private final DoubleSupplier spent;
+  private final DoubleSupplier budgetUsed;
   private final Consumer<Attempt> progress;
   private Attempt smallest;
 
   private Shrink(
-      Attempt.Run run, int jobs, DoubleSupplier spent, Attempt first, Consumer<Attempt> progress) {
+      Attempt.Run run, int jobs, DoubleSupplier budgetUsed, Attempt first, Consumer<Attempt> progress) {
     this.run = run;
     this.jobs = jobs;
-    this.spent = spent;
+    this.budgetUsed = budgetUsed;
     this.progress = progress;
     this.smallest = first;
   }
 
   /// Shrinks a run, using all cores.
   ///
-  /// @param spent a function that returns how much of the budget (time or runs) has been used, as a
-  ///   fraction. Once it reaches 1, no new run starts.
+  /// @param budgetUsed a function that returns how much of the budget (time or runs) has been used,
+  ///   as a fraction. Once it reaches 1, no new run starts.
   /// @param progress a callback that receives the original run, and then each smaller one
   /// @return the smallest failing run found, or null if the original run passes
   public static @Nullable Attempt of(
-      Attempt.Run run, DoubleSupplier spent, Consumer<Attempt> progress) {
-    return of(run, Runtime.getRuntime().availableProcessors(), spent, progress);
+      Attempt.Run run, DoubleSupplier budgetUsed, Consumer<Attempt> progress) {
+    return of(run, Runtime.getRuntime().availableProcessors(), budgetUsed, progress);
   }
 
   /// Like [#of(Attempt.Run, DoubleSupplier, Consumer)], with at most `jobs` concurrent runs.
   public static @Nullable Attempt of(
-      Attempt.Run run, int jobs, DoubleSupplier spent, Consumer<Attempt> progress) {
+      Attempt.Run run, int jobs, DoubleSupplier budgetUsed, Consumer<Attempt> progress) {
     Attempt first = Attempt.untilEnd(run);
     if (first.reason().isEmpty()) {
       return null;
     }
     progress.accept(first);
-    Shrink shrink = new Shrink(run, jobs, spent, first, progress);
+    Shrink shrink = new Shrink(run, jobs, budgetUsed, first, progress);
     shrink.shrink(true);
     Attempt smallest = shrink.smallest;
-    if (smallest.surprises().size() > FEW && shrink.hasTime()) {
+    if (smallest.surprises().size() > READABLE_SURPRISES_MAX && shrink.hasBudget()) {
       shrink.smallest = first;
       shrink.shrink(false);
     }
@@ -98,22 +98,22 @@ public final class Shrink {
   /// @param trimAfterFailure whether to first drop the surprises that occur after the failure. The
   ///   two settings can lead to different local minima
   private void shrink(boolean trimAfterFailure) {
-    leaveOutNoise();
-    if (trimAfterFailure && hasTime()) {
+    removeNoise();
+    if (trimAfterFailure && hasBudget()) {
       int _ = adoptFirstFailing(List.of(smallest.surprises()), smallest.endNanos());
     }
     int before;
     do {
       before = smallest.surprises().size();
-      leaveOut(Shrink::kind);
-      leaveOut(Shrink::scope);
-      leaveOut(Shrink::label);
-      leaveOut(UnaryOperator.identity());
-    } while (smallest.surprises().size() < before && hasTime());
+      removeGroups(Shrink::kind);
+      removeGroups(Shrink::scope);
+      removeGroups(Shrink::label);
+      removeGroups(UnaryOperator.identity());
+    } while (smallest.surprises().size() < before && hasBudget());
   }
 
-  private boolean hasTime() {
-    return spent.getAsDouble() < 1;
+  private boolean hasBudget() {
+    return budgetUsed.getAsDouble() < 1;
   }
 
   /// Returns a surprise's name with all numbers masked, which groups similar surprises across
@@ -125,8 +125,8 @@ public final class Shrink {
   /// Returns a surprise's label. A surprise's name consists of a slash-separated label, a `#`, and
   /// the draw's sequence number.
   private static String label(String surprise) {
-    int number = surprise.lastIndexOf('#');
-    return number < 0 ? surprise : surprise.substring(0, number);
+    int separator = surprise.lastIndexOf('#');
+    return separator < 0 ? surprise : surprise.substring(0, separator);
   }
 
   /// Returns a surprise's label without its last path segment. Surprises with the same scope belong
@@ -135,13 +135,13 @@ public final class Shrink {
     return surprise.substring(0, Math.max(0, surprise.lastIndexOf('/')));
   }
 
-  /// Tries to remove all frequent kinds of surprises, such as message delays, at once. This changes
-  /// the run so much that the failure may disappear. The method therefore also tries variants that
-  /// each omit one additional fault.
-  private void leaveOutNoise() {
+  /// Tries to remove the *noise* in one step: all frequent kinds of surprises, such as message
+  /// delays. This changes the timing so much that the failure may disappear. To get more chances of
+  /// reproducing it, the method also tries variants that each omit one more [#scope].
+  private void removeNoise() {
     List<String> rest = new ArrayList<>();
     for (List<String> kind : groups(Shrink::kind)) {
-      if (kind.size() <= FEW) {
+      if (kind.size() <= READABLE_SURPRISES_MAX) {
         rest.addAll(kind);
       }
     }
@@ -149,29 +149,29 @@ public final class Shrink {
       return;
     }
     List<String> scopes = new ArrayList<>(rest.stream().map(Shrink::scope).distinct().toList());
-    scopes.addFirst("");
-    int at = 0;
-    while (at < scopes.size() && spent.getAsDouble() < NOISE_BUDGET_FRACTION) {
+    scopes.addFirst(""); // The first variant omits only the noise.
+    int start = 0;
+    while (start < scopes.size() && budgetUsed.getAsDouble() < NOISE_BUDGET_FRACTION) {
       List<List<String>> candidates = new ArrayList<>();
-      for (String without : scopes.subList(at, Math.min(scopes.size(), at + jobs))) {
-        candidates.add(rest.stream().filter(each -> !scope(each).equals(without)).toList());
+      for (String omittedScope : scopes.subList(start, Math.min(scopes.size(), start + jobs))) {
+        candidates.add(rest.stream().filter(each -> !scope(each).equals(omittedScope)).toList());
       }
       if (adoptFirstFailing(candidates, Long.MAX_VALUE) >= 0) {
         return;
       }
-      at += candidates.size();
+      start += candidates.size();
     }
   }
 
   /// Tries to remove groups of surprises: all of them, then each half, each quarter, and so on.
-  private void leaveOut(UnaryOperator<String> group) {
+  private void removeGroups(UnaryOperator<String> group) {
     List<List<String>> groups = groups(group);
     int size = groups.size();
     while (size > 0) {
-      int at = 0;
-      while (at < groups.size() && hasTime()) {
+      int start = 0;
+      while (start < groups.size() && hasBudget()) {
         Attempt before = smallest;
-        at = leaveOut(groups, at, size);
+        start = removeGroups(groups, start, size);
         groups = smallest.equals(before) ? groups : groups(group);
       }
       size = size == 1 ? 0 : Math.min((size + 1) / 2, groups.size());
@@ -186,21 +186,21 @@ public final class Shrink {
     return List.copyOf(groups.values());
   }
 
-  /// Tries several removals of `size` groups in parallel, starting at index `at`. If more than one
-  /// still fails, the one with the lowest index wins, so the result does not depend on the number
-  /// of jobs.
+  /// Tries several removals of `size` groups in parallel, starting at index `start`. If more than
+  /// one still fails, the one with the lowest index wins, so the result does not depend on the
+  /// number of jobs.
   ///
   /// @return the index of the group at which to continue
-  private int leaveOut(List<List<String>> groups, int at, int size) {
+  private int removeGroups(List<List<String>> groups, int start, int size) {
     List<List<String>> candidates = new ArrayList<>();
-    for (int from = at; from < groups.size() && candidates.size() < jobs; from += size) {
-      List<String> left = new ArrayList<>();
-      groups.subList(0, from).forEach(left::addAll);
-      groups.subList(Math.min(from + size, groups.size()), groups.size()).forEach(left::addAll);
-      candidates.add(left);
+    for (int from = start; from < groups.size() && candidates.size() < jobs; from += size) {
+      List<String> remaining = new ArrayList<>();
+      groups.subList(0, from).forEach(remaining::addAll);
+      groups.subList(Math.min(from + size, groups.size()), groups.size()).forEach(remaining::addAll);
+      candidates.add(remaining);
     }
     int found = adoptFirstFailing(candidates, smallest.endNanos());
-    return at + (found < 0 ? candidates.size() : found) * size;
+    return start + (found < 0 ? candidates.size() : found) * size;
   }
 
   /// Runs these candidates, and adopts the first that still fails for the same reason.

@@ -6,13 +6,14 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Describes a *surprise* in words, for the timeline of a minimized run.
+/// Describes a *surprise*, for the timeline of a minimized run.
 ///
-/// Each random choice of the simulator is called a *draw*, and has a *quiet* value that it takes in
-/// a fault-free run. A surprise is a draw with any other value. Examples are a lost message, a slow
-/// disk, and a rare code path forced by a *buggify point* (a fault injection hook in production
-/// code). Injected faults and operator actions have their own descriptions; see
-/// [dev.dcore.sim.runtime.Fault].
+/// Each random choice of the simulator is called a *draw*. Its *quiet* value is the one that it
+/// takes in a fault-free run, and a surprise is a draw with any other value. Examples are a lost
+/// message, a slow disk, and a rare code path forced by a *buggify point* (a fault injection hook
+/// in production code).
+///
+/// Injected faults and operator actions are described by [dev.dcore.sim.runtime.Fault] instead.
 final class Surprise {
   private static final Pattern BUGGIFY = Pattern.compile("(\\w+)/.*buggify:(.*)");
   private static final Pattern NETWORK = Pattern.compile("network/([^:]+).*/([^/]+)");
@@ -28,21 +29,21 @@ final class Surprise {
   /// Returns whether the timeline omits this draw. Draws for faults, preemptions and wake-ups are
   /// omitted because those already appear as events. The first draw of a buggify point is omitted
   /// because it only decides whether the point is enabled.
-  static boolean isOmitted(Drawn drawn) {
-    String label = drawn.label();
+  static boolean isOmitted(Drawn draw) {
+    String label = draw.label();
     return (FAULT_PREFIXES.stream().anyMatch(label::startsWith) && !label.equals(PACE))
         || label.contains("/preemption/")
         || label.contains("/wake-ups/")
-        || (drawn.ordinal() == 0 && label.contains("buggify:"));
+        || (draw.ordinal() == 0 && label.contains("buggify:"));
   }
 
-  static String words(Drawn drawn) {
-    String label = drawn.label();
+  static String describe(Drawn draw) {
+    String label = draw.label();
     Matcher buggify = BUGGIFY.matcher(label);
     if (buggify.matches()) {
       return buggify.group(1) + " takes a rare code path: " + buggify.group(2).replace('-', ' ');
     }
-    double millis = (drawn.value() - drawn.quiet()) / 1e6;
+    double millis = (draw.value() - draw.quiet()) / 1e6;
     Matcher network = NETWORK.matcher(label);
     if (network.matches()) {
       String node = network.group(1);
@@ -51,7 +52,7 @@ final class Surprise {
         case "datagram-lost" -> "a message from " + node + " is lost";
         case "datagram-duplicated" -> "a message from " + node + " arrives twice";
         case "datagram-held-back" -> "a message from " + node + " arrives out of order";
-        default -> plain(drawn);
+        default -> describeRawValue(draw);
       };
     }
     Matcher disk = DISK.matcher(label);
@@ -71,15 +72,15 @@ final class Surprise {
       case PACE -> "the faults begin early, and in quick succession";
       case "world/start-delay" -> describeDelay("a node starts", millis);
       case "world/tcp/jitter" -> describeDelay("a packet arrives", millis);
-      default -> plain(drawn);
+      default -> describeRawValue(draw);
     };
   }
 
-  private static String describeDelay(String what, double millis) {
-    return String.format(Locale.ROOT, "%s %.3f ms later", what, millis);
+  private static String describeDelay(String event, double millis) {
+    return String.format(Locale.ROOT, "%s %.3f ms later", event, millis);
   }
 
-  private static String plain(Drawn drawn) {
-    return drawn.name() + " is " + drawn.value() + ", not " + drawn.quiet();
+  private static String describeRawValue(Drawn draw) {
+    return draw.name() + " is " + draw.value() + ", not " + draw.quiet();
   }
 }

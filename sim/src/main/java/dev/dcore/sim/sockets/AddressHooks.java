@@ -37,37 +37,37 @@ public final class AddressHooks {
   /// Resolves a host name. Looking up an unknown name is reported as an attempt to reach a real
   /// host outside the simulation, unless the name is in the reserved domain `.invalid`.
   @Patch(ADDRESS + "getAllByName0(Ljava/lang/String;Z)")
-  public static InetAddress @Nullable [] lookUp(Carrier carrier, String typed)
+  public static InetAddress @Nullable [] lookUp(Carrier carrier, String hostName)
       throws UnknownHostException {
-    SimTcp own = caller(carrier);
-    if (own == null) {
+    SimTcp stack = caller(carrier);
+    if (stack == null) {
       return null;
     }
-    String name = NameService.canonical(typed);
+    String name = NameService.canonical(hostName);
     if (name.equals("localhost")) {
       return new InetAddress[] {InetAddress.getLoopbackAddress()};
     }
-    InetAddress found = own.network().names().addressOf(name);
+    InetAddress found = stack.network().names().addressOf(name);
     if (found != null) {
-      if (!own.host().isShared() && !carrier.isVisiting()) {
+      if (!stack.host().isShared() && !carrier.isVisiting()) {
         // Apply simulated DNS faults, which may block the lookup or make it fail.
-        own.network().names().await(own, name, found);
+        stack.network().names().await(stack, name, found);
       }
-      return new InetAddress[] {InetAddress.getByAddress(typed, found.getAddress())};
+      return new InetAddress[] {InetAddress.getByAddress(hostName, found.getAddress())};
     }
     if (!name.endsWith(".invalid")) {
-      SimTcp.onUnknownHost(carrier.home(), "looks up the host " + typed);
+      SimTcp.onUnknownHost(carrier.home(), "looks up the host " + hostName);
     }
-    throw new UnknownHostException(typed + ": Name or service not known");
+    throw new UnknownHostException(hostName + ": Name or service not known");
   }
 
   @Patch(ADDRESS + "getHostFromNameService(Ljava/net/InetAddress;)")
   public static @Nullable String nameOf(Carrier carrier, InetAddress address) {
-    SimTcp own = caller(carrier);
-    if (own == null) {
+    SimTcp stack = caller(carrier);
+    if (stack == null) {
       return null;
     }
-    return own.network().hosts().stream()
+    return stack.network().hosts().stream()
         .filter(host -> host.address.equals(address))
         .map(host -> host.name)
         .findAny()
@@ -76,54 +76,54 @@ public final class AddressHooks {
 
   @Patch(ADDRESS + "getLocalHost()")
   public static @Nullable InetAddress localHost(Carrier carrier) {
-    SimTcp own = caller(carrier);
-    return own != null ? own.host().address : null;
+    SimTcp stack = caller(carrier);
+    return stack != null ? stack.host().address : null;
   }
 
   @Patch(ADDRESS + "isReachable(Ljava/net/NetworkInterface;II)")
   public static @Nullable Boolean isReachable(Carrier carrier, InetAddress address) {
-    SimTcp own = caller(carrier);
-    if (own == null) {
+    SimTcp stack = caller(carrier);
+    if (stack == null) {
       return null;
     }
-    Host host = own.network().route(own.host(), address);
-    return host != null && own.network().passes(own.machine(), host.machine, true);
+    Host host = stack.network().route(stack.host(), address);
+    return host != null && stack.network().passes(stack.machine(), host.machine, true);
   }
 
   // ------------------------------------------------------------------------------------ interfaces
 
   @Patch(value = INTERFACE + ".getAll()", callsIn = INTERFACE)
   public static NetworkInterface @Nullable [] interfaces(Carrier carrier) {
-    SimTcp own = caller(carrier);
-    if (own == null) {
+    SimTcp stack = caller(carrier);
+    if (stack == null) {
       return null;
     }
     return new NetworkInterface[] {
-      create("eth0", 2, own.host().address, 16),
+      create("eth0", 2, stack.host().address, 16),
       create(LOOPBACK, 1, InetAddress.getLoopbackAddress(), 8)
     };
   }
 
   private static NetworkInterface create(String name, int index, InetAddress address, int prefix) {
-    String binding = InterfaceAddress.class.getName();
-    Object bound = Privates.create(Privates.constructor(binding, 0));
-    Privates.set(Privates.field(binding, "address"), bound, address);
-    Privates.set(Privates.field(binding, "maskLength"), bound, (short) prefix);
+    String bindingType = InterfaceAddress.class.getName();
+    Object binding = Privates.create(Privates.constructor(bindingType, 0));
+    Privates.set(Privates.field(bindingType, "address"), binding, address);
+    Privates.set(Privates.field(bindingType, "maskLength"), binding, (short) prefix);
     String type = NetworkInterface.class.getName();
-    Object made =
+    Object networkInterface =
         Privates.create(Privates.constructor(type, 3), name, index, new InetAddress[] {address});
-    Privates.set(Privates.field(type, "displayName"), made, name);
-    Privates.set(Privates.field(type, "childs"), made, new NetworkInterface[0]);
+    Privates.set(Privates.field(type, "displayName"), networkInterface, name);
+    Privates.set(Privates.field(type, "childs"), networkInterface, new NetworkInterface[0]);
     Privates.set(
-        Privates.field(type, "bindings"), made, new InterfaceAddress[] {(InterfaceAddress) bound});
-    return (NetworkInterface) made;
+        Privates.field(type, "bindings"), networkInterface, new InterfaceAddress[] {(InterfaceAddress) binding});
+    return (NetworkInterface) networkInterface;
   }
 
-  private static @Nullable Object find(Carrier carrier, Predicate<NetworkInterface> wanted) {
+  private static @Nullable Object find(Carrier carrier, Predicate<NetworkInterface> requested) {
     NetworkInterface[] all = interfaces(carrier);
     return all == null
         ? null
-        : List.of(all).stream().filter(wanted).map(Object.class::cast).findAny().orElse(Patch.DONE);
+        : List.of(all).stream().filter(requested).map(Object.class::cast).findAny().orElse(Patch.DONE);
   }
 
   @Patch(value = INTERFACE + ".getByName0(Ljava/lang/String;)", callsIn = INTERFACE)
@@ -169,11 +169,11 @@ public final class AddressHooks {
   /// Returns a locally administered MAC address whose last four bytes are the host's IP address.
   @Patch(value = INTERFACE + ".getMacAddr0([BLjava/lang/String;I)", callsIn = INTERFACE)
   public static @Nullable Object hardwareAddress(Carrier carrier, byte[] unused, String name) {
-    SimTcp own = caller(carrier);
-    if (own == null) {
+    SimTcp stack = caller(carrier);
+    if (stack == null) {
       return null;
     }
-    byte[] ip = own.host().address.getAddress();
+    byte[] ip = stack.host().address.getAddress();
     return name.equals(LOOPBACK) ? Patch.DONE : new byte[] {2, 0, ip[0], ip[1], ip[2], ip[3]};
   }
 }

@@ -13,6 +13,7 @@ final class Backlog {
   final SocketOptions options;
   private final Deque<TcpEnd> waiting = new ArrayDeque<>();
   private Runnable onConnected = () -> {};
+  /// The capacity of the queue, or 0 if the socket is not listening yet.
   private int limit;
   private boolean bound = true;
 
@@ -24,7 +25,7 @@ final class Backlog {
 
   /// Starts accepting connections into a queue of the given capacity.
   ///
-  /// @param action runs for each new connection; it must not block
+  /// @param action a callback that runs for each new connection, and must not block
   void listen(int capacity, Runnable action) {
     limit = capacity;
     onConnected = action;
@@ -51,8 +52,8 @@ final class Backlog {
   }
 
   /// Whether this socket prevents another socket from binding as requested.
-  boolean excludes(Binding wanted) {
-    return bound && binding().excludes(wanted, listens());
+  boolean conflictsWith(Binding requested) {
+    return bound && binding().conflictsWith(requested, listens());
   }
 
   boolean listens() {

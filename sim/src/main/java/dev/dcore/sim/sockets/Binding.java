@@ -15,7 +15,7 @@ record Binding(InetSocketAddress address, boolean reusesAddress, boolean reusesP
   ///
   /// @param listens whether this socket is a TCP listener. `SO_REUSEADDR` does not allow sharing a
   ///   listener's port
-  boolean excludes(Binding other, boolean listens) {
+  boolean conflictsWith(Binding other, boolean listens) {
     return address.getPort() == other.address.getPort()
         && (isWildcard() || other.isWildcard() || address.equals(other.address))
         && !(reusesPort && other.reusesPort)

@@ -15,8 +15,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// Hooks that keep simulated processes from sharing the JVM-wide state of the JDK's TLS and HTTP
-/// clients. Each hook intercepts the JDK method that its [Patch] names, and returns null to let the
-/// original method run.
+/// clients. Each hook intercepts the JDK method that its [Patch] names. It returns null to let the
+/// original method run, or `Patch.DONE` to skip a void method. The `Carrier` argument is the real
+/// thread that runs the simulation.
 public final class ClientHooks {
   private ClientHooks() {}
 
@@ -28,17 +29,17 @@ public final class ClientHooks {
     if (!SharedState.isSimulated(carrier)) {
       return null;
     }
-    SimTcp own = SimTcp.of(carrier);
-    if (own.defaultTls == null) {
+    SimTcp stack = SimTcp.of(carrier);
+    if (stack.defaultTls == null) {
       try {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys(), null, null);
-        own.defaultTls = context;
+        stack.defaultTls = context;
       } catch (GeneralSecurityException | IOException e) {
         throw new NoSuchAlgorithmException("the default SSLContext cannot be created: " + e, e);
       }
     }
-    return own.defaultTls;
+    return stack.defaultTls;
   }
 
   private static KeyManager @Nullable [] keys() throws GeneralSecurityException, IOException {

@@ -32,23 +32,23 @@ record DnsQuery(String name, byte[] bytes) {
   private static final short POINTER_TO_QUESTION_NAME = (short) (0xc000 | HEADER_BYTES);
   private static final short TYPE_A = 1;
   private static final short TYPE_ANY = 255;
-  private static final short INTERNET = 1;
+  private static final short CLASS_IN = 1;
 
   /// Parses a query.
   ///
   /// @return null if the datagram is not a standard query with one question
   static @Nullable DnsQuery parse(byte[] datagram) {
     StringJoiner name = new StringJoiner(".");
-    int at = HEADER_BYTES;
-    while (at < datagram.length && datagram[at] > 0 && at + datagram[at] < datagram.length) {
-      name.add(new String(datagram, at + 1, datagram[at], StandardCharsets.ISO_8859_1));
-      at += 1 + datagram[at];
+    int offset = HEADER_BYTES;
+    while (offset < datagram.length && datagram[offset] > 0 && offset + datagram[offset] < datagram.length) {
+      name.add(new String(datagram, offset + 1, datagram[offset], StandardCharsets.ISO_8859_1));
+      offset += 1 + datagram[offset];
     }
-    int end = at + 1 + TYPE_AND_CLASS_BYTES;
+    int end = offset + 1 + TYPE_AND_CLASS_BYTES;
     ByteBuffer header = ByteBuffer.wrap(datagram);
     boolean valid =
         end <= datagram.length
-            && datagram[at] == 0
+            && datagram[offset] == 0
             && (header.getShort(2) & RESPONSE_AND_OPCODE) == 0
             && header.getShort(4) == 1;
     return valid ? new DnsQuery(name.toString(), Arrays.copyOf(datagram, end)) : null;
@@ -64,7 +64,7 @@ record DnsQuery(String name, byte[] bytes) {
     byte[] reply = reply(0, 1);
     byte[] data = address.getAddress();
     ByteBuffer answer = ByteBuffer.wrap(reply, bytes.length, ANSWER_BYTES);
-    answer.putShort(POINTER_TO_QUESTION_NAME).putShort(TYPE_A).putShort(INTERNET);
+    answer.putShort(POINTER_TO_QUESTION_NAME).putShort(TYPE_A).putShort(CLASS_IN);
     answer.putInt(NameService.TTL_SECONDS).putShort((short) data.length).put(data);
     return reply;
   }

@@ -18,6 +18,8 @@ public final class Host {
   final TcpPorts tcpPorts = new TcpPorts();
   final List<UdpSocket> udpSockets = new ArrayList<>();
 
+  /// Creates a host without any sockets.
+  ///
   /// @param number the host's number, starting at 1. Host 1 gets the address 10.0.0.1, and each
   ///   block of 254 hosts uses the next /24 subnet
   Host(String name, int number, int machine) {
@@ -34,7 +36,7 @@ public final class Host {
           ? InetAddress.getByAddress(bytes)
           : InetAddress.getByAddress(name, bytes);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("four bytes are an address", e);
+      throw new IllegalStateException("the JDK rejected a valid IPv4 address", e);
     }
   }
 

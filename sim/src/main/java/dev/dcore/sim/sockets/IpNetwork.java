@@ -46,11 +46,13 @@ public final class IpNetwork {
   /// Observes each packet to or from a process, when the packet arrives or is lost.
   @FunctionalInterface
   public interface Tap {
-    /// @param from the index of the sending machine, or [#OUTSIDE]; `to` identifies the receiver in
-    ///   the same way
-    /// @param isRequest whether `words`, the packet's description, is the first line of an HTTP
-    ///   request or response
-    void onPacket(int from, int to, long sentNanos, boolean lost, String words, boolean isRequest);
+    /// Reports one packet.
+    ///
+    /// @param from the index of the sending machine, or [#OUTSIDE]
+    /// @param to the index of the receiving machine, or [#OUTSIDE]
+    /// @param notable whether reports should highlight the packet, for example because it starts an
+    ///   HTTP request or response
+    void onPacket(int from, int to, long sentNanos, boolean lost, String description, boolean notable);
   }
 
   private final EventQueue queue;
@@ -62,7 +64,7 @@ public final class IpNetwork {
   private final Choice reordering;
   private final List<Host> hosts = new ArrayList<>(List.of(new Host("main", 1, OUTSIDE)));
   private final NameService names = new NameService(this);
-  private final BitSet ofProcesses = new BitSet();
+  private final BitSet processMachines = new BitSet();
   private final Map<Fate, Long> fates = new EnumMap<>(Fate.class);
 
   /// The open sockets, by the numbers of their file descriptors.
@@ -70,7 +72,7 @@ public final class IpNetwork {
 
   private Tap tap = (_, _, _, _, _, _) -> {};
   private Predicate<Connection> replyLoss = _ -> false;
-  private int ephemeral;
+  private int nextEphemeralOffset;
 
   public IpNetwork(EventQueue queue, SimNetwork links, Choices choices) {
     this.queue = queue;
@@ -107,7 +109,7 @@ public final class IpNetwork {
 
   /// Injects lost replies. A *reply* is a server's first write after a read.
   ///
-  /// @param rule returns true if the connection should be reset instead of delivering the reply
+  /// @param rule a predicate that returns true to drop the reply and reset its connection
   public void loseReplies(Predicate<Connection> rule) {
     replyLoss = rule;
   }
@@ -123,10 +125,10 @@ public final class IpNetwork {
 
   // ----------------------------------------------------------------------------------------- hosts
 
-  /// Gives a machine a host of its own.
+  /// Creates a dedicated host for a machine that runs a process.
   public Host add(String name, int machine) {
     hosts.add(new Host(name, hosts.size() + 1, machine));
-    ofProcesses.set(machine);
+    processMachines.set(machine);
     return hosts.getLast();
   }
 
@@ -159,31 +161,31 @@ public final class IpNetwork {
         return host;
       }
     }
-    return from.isShared() ? from : null; // The nodes of a program may bind any address.
+    return from.isShared() ? from : null; // Nodes on the shared host may bind any address.
   }
 
   // ----------------------------------------------------------------------------------------- ports
 
   int ephemeralPort() {
-    return EPHEMERAL_FIRST + ephemeral++ % EPHEMERAL_COUNT;
+    return EPHEMERAL_FIRST + nextEphemeralOffset++ % EPHEMERAL_COUNT;
   }
 
   /// Returns a free address to bind.
   ///
-  /// @param wanted the requested address. If its port is 0, an ephemeral port is chosen.
-  InetSocketAddress free(Host host, InetSocketAddress wanted, Predicate<InetSocketAddress> taken)
+  /// @param requested the requested address. If its port is 0, an ephemeral port is chosen.
+  InetSocketAddress findFreeAddress(Host host, InetSocketAddress requested, Predicate<InetSocketAddress> taken)
       throws BindException {
-    InetAddress address = wanted.getAddress();
+    InetAddress address = requested.getAddress();
     if (!host.isShared() && !host.has(address) && !address.isMulticastAddress()) {
       throw new BindException("Cannot assign requested address");
     }
     for (int i = 0; i < EPHEMERAL_COUNT; i++) {
-      int port = wanted.getPort() == 0 ? ephemeralPort() : wanted.getPort();
+      int port = requested.getPort() == 0 ? ephemeralPort() : requested.getPort();
       var candidate = new InetSocketAddress(address, port);
       if (!taken.test(candidate)) {
         return candidate;
       }
-      if (wanted.getPort() != 0) {
+      if (requested.getPort() != 0) {
         break;
       }
     }
@@ -192,17 +194,19 @@ public final class IpNetwork {
 
   // ----------------------------------------------------------------------------------------- links
 
-  boolean isOfProcess(int machine) {
-    return machine != OUTSIDE && ofProcesses.get(machine);
+  /// Returns whether the machine runs a process with a dedicated host, as opposed to `main` or a
+  /// node of a `LocalCluster`.
+  boolean isProcessMachine(int machine) {
+    return machine != OUTSIDE && processMachines.get(machine);
   }
 
   boolean hasPower(int machine) {
     return machine == OUTSIDE
-        || (isOfProcess(machine) ? links.hasPower(machine) : links.passes(machine, machine));
+        || (isProcessMachine(machine) ? links.hasPower(machine) : links.passes(machine, machine));
   }
 
   private boolean isLocal(int from, int to) {
-    return from == to && isOfProcess(from);
+    return from == to && isProcessMachine(from);
   }
 
   /// Returns whether the link is open, and counts the packet if it is cut.
@@ -214,19 +218,19 @@ public final class IpNetwork {
             ? hasPower(from) && hasPower(to)
             : links.passes(from, to) && (!bothWays || links.passes(to, from));
     if (!open && hasPower(from) && hasPower(to)) {
-      note(Fate.CUT, true);
+      countIf(Fate.CUT, true);
     }
     return open;
   }
 
   boolean loses(int from, int to) {
     double probability = Math.max(links.profile().loss(), links.linkLoss(from, to));
-    return !isLocal(from, to) && note(Fate.LOST, loss.chance(probability));
+    return !isLocal(from, to) && countIf(Fate.LOST, loss.chance(probability));
   }
 
   /// Whether the sender's network interface drops a datagram.
   boolean overflows(int from) {
-    return note(Fate.LOST, links.congested(from));
+    return countIf(Fate.LOST, links.congested(from));
   }
 
   void onReceived(int machine, int bytes) {
@@ -234,18 +238,18 @@ public final class IpNetwork {
   }
 
   /// Whether a hardware cost model determines the delays.
-  boolean isMeasured() {
+  boolean hasHardwareModel() {
     return links.hardware() != null;
   }
 
   boolean duplicates() {
-    return note(Fate.DUPLICATED, duplication.chance(links.profile().duplication()));
+    return countIf(Fate.DUPLICATED, duplication.chance(links.profile().duplication()));
   }
 
   /// Returns a random extra delay that reorders a datagram, or 0.
   long reorderNanos() {
     LinkProfile profile = links.profile();
-    return note(Fate.REORDERED, reordering.chance(profile.reordering()))
+    return countIf(Fate.REORDERED, reordering.chance(profile.reordering()))
         ? reordering.between(0, profile.reorderNanos())
         : 0;
   }
@@ -254,8 +258,8 @@ public final class IpNetwork {
   ///
   /// @param bytes the payload size; 0 for a control packet, such as a SYN
   long delayNanos(int from, int to, int bytes) {
-    note(Fate.SENT, true);
-    if (isMeasured()) {
+    countIf(Fate.SENT, true);
+    if (hasHardwareModel()) {
       return bytes == 0 ? links.signalNanos(from, to) : links.delayNanos(from, to, bytes, jitter);
     }
     LinkProfile profile = links.profile();
@@ -264,12 +268,12 @@ public final class IpNetwork {
         + jitter.exponential(profile.jitterMeanNanos());
   }
 
-  /// @return how many of these bytes the next segment carries
+  /// Returns how many of `count` pending bytes the next TCP segment carries.
   int segmentBytes(int count) {
-    return !isMeasured() && split.chance(SPLIT_PROBABILITY) ? (int) split.between(1, count) : count;
+    return !hasHardwareModel() && split.chance(SPLIT_PROBABILITY) ? (int) split.between(1, count) : count;
   }
 
-  private boolean note(Fate fate, boolean happens) {
+  private boolean countIf(Fate fate, boolean happens) {
     if (happens) {
       fates.merge(fate, 1L, Long::sum);
     }
@@ -277,8 +281,8 @@ public final class IpNetwork {
   }
 
   void report(int from, int to, long sentNanos, boolean lost, PacketText text) {
-    if (isOfProcess(from) || isOfProcess(to)) {
-      tap.onPacket(from, to, sentNanos, lost, text.words(), text.isRequest());
+    if (isProcessMachine(from) || isProcessMachine(to)) {
+      tap.onPacket(from, to, sentNanos, lost, text.description(), text.notable());
     }
   }
 }

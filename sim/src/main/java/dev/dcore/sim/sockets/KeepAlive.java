@@ -10,23 +10,23 @@ import dev.dcore.sim.time.EventQueue;
 final class KeepAlive extends Event {
   private final TcpEnd end;
   private final EventQueue queue;
-  private long heardNanos;
-  private int unanswered;
+  private long lastReceivedNanos;
+  private int unansweredProbes;
 
   KeepAlive(TcpEnd end, EventQueue queue) {
     this.end = end;
     this.queue = queue;
-    this.heardNanos = queue.nowNanos();
+    this.lastReceivedNanos = queue.nowNanos();
   }
 
   /// Resets the idle time when a segment or an acknowledgement arrives from the peer.
-  void onHeard() {
-    heardNanos = queue.nowNanos();
-    unanswered = 0;
+  void onPeerActivity() {
+    lastReceivedNanos = queue.nowNanos();
+    unansweredProbes = 0;
   }
 
   long idleNanos() {
-    return queue.nowNanos() - heardNanos;
+    return queue.nowNanos() - lastReceivedNanos;
   }
 
   /// Sets or cancels the timer after a change of the connection's state or options.
@@ -36,21 +36,22 @@ final class KeepAlive extends Event {
     }
     if (end.needsKeepAlive()) {
       long left = Math.max(0, nanos("TCP_KEEPIDLE") - idleNanos());
-      queue.in(unanswered > 0 ? nanos("TCP_KEEPINTERVAL") : left, this);
+      queue.in(unansweredProbes > 0 ? nanos("TCP_KEEPINTERVAL") : left, this);
     }
   }
 
   @Override
   protected void run() {
     if (end.isSending()) {
-      // With data in flight, the much longer retransmission timeout applies instead.
+      // No probes are sent while data is in flight, because the retransmission timeout then detects
+      // a dead peer. Check again later.
       queue.in(nanos("TCP_KEEPIDLE"), this);
       return;
     }
-    if (unanswered >= end.options.number("TCP_KEEPCOUNT")) {
+    if (unansweredProbes >= end.options.number("TCP_KEEPCOUNT")) {
       end.drop(TcpEnd.Failure.TIMED_OUT);
     } else if (idleNanos() >= nanos("TCP_KEEPIDLE")) {
-      unanswered++;
+      unansweredProbes++;
       end.probe();
     }
     update();

@@ -52,8 +52,8 @@ public final class NameService {
     delayed.wake();
   }
 
-  static String canonical(String typed) {
-    String name = typed.toLowerCase(Locale.ROOT);
+  static String canonical(String hostName) {
+    String name = hostName.toLowerCase(Locale.ROOT);
     return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
   }
 
@@ -66,26 +66,26 @@ public final class NameService {
     return name.equals("localhost") ? InetAddress.getLoopbackAddress() : null;
   }
 
-  private Outage outage(Host asking, InetAddress found) {
-    if (asking.isShared() || asking.has(found)) {
+  private Outage outage(Host client, InetAddress address) {
+    if (client.isShared() || client.has(address)) {
       return NONE;
     }
-    if (outages.getOrDefault(asking.machine, NONE).endNanos <= network.queue().nowNanos()) {
-      outages.remove(asking.machine);
-      beforeLookup.accept(asking.machine);
+    if (outages.getOrDefault(client.machine, NONE).endNanos <= network.queue().nowNanos()) {
+      outages.remove(client.machine);
+      beforeLookup.accept(client.machine);
     }
-    return outages.getOrDefault(asking.machine, NONE);
+    return outages.getOrDefault(client.machine, NONE);
   }
 
   /// Applies any current DNS fault to a lookup made through the JDK, by delaying or failing the
   /// lookup. Cached answers are unaffected. Like `getaddrinfo`, this method blocks and ignores
   /// interrupts.
-  void await(SimTcp process, String name, InetAddress found) throws UnknownHostException {
+  void await(SimTcp process, String name, InetAddress address) throws UnknownHostException {
     Long cachedNanos = process.lookedUpNanos.get(name);
     if (cachedNanos != null && network.queue().nowNanos() - cachedNanos < cacheNanos()) {
       return;
     }
-    Outage outage = outage(process.host(), found);
+    Outage outage = outage(process.host(), address);
     if (outage.delayNanos > 0) {
       delayed.await(outage.delayNanos, false);
     }
@@ -109,19 +109,19 @@ public final class NameService {
   /// search domain appended.
   ///
   /// @return false if the datagram is not a DNS query
-  boolean serve(Host asking, byte[] datagram, Consumer<byte[]> reply) {
+  boolean serve(Host client, byte[] datagram, Consumer<byte[]> reply) {
     DnsQuery query = DnsQuery.parse(datagram);
     if (query == null) {
       return false;
     }
-    InetAddress found = addressOf(canonical(query.name()));
-    if (found == null) {
+    InetAddress address = addressOf(canonical(query.name()));
+    if (address == null) {
       var text = new PacketText("a DNS query for " + query.name() + " (no such machine)", true);
-      network.report(asking.machine, asking.machine, network.queue().nowNanos(), false, text);
+      network.report(client.machine, client.machine, network.queue().nowNanos(), false, text);
       reply.accept(query.noSuchName());
     } else {
-      Outage outage = outage(asking, found);
-      byte[] answer = outage.fails ? query.serverFailure() : query.answer(found);
+      Outage outage = outage(client, address);
+      byte[] answer = outage.fails ? query.serverFailure() : query.answer(address);
       network.queue().in(outage.delayNanos, () -> reply.accept(answer));
     }
     return true;

@@ -6,16 +6,16 @@ import java.util.regex.Pattern;
 
 /// A short description of a packet, for the report of a simulation run.
 ///
-/// @param isRequest whether the packet starts an HTTP message. Despite the name, this is also true
-///   for a response
-record PacketText(String words, boolean isRequest) {
+/// @param notable whether the report should highlight the packet, for example because it starts an
+///   HTTP request or response
+record PacketText(String description, boolean notable) {
   private static final int LINE_BYTES_MAX = 200;
 
   private static final Pattern HTTP =
       Pattern.compile("([A-Z]{3,7} \\S+) HTTP/1\\.[01]\r\n|HTTP/1\\.[01] (\\d{3})");
 
-  static PacketText of(String words) {
-    return new PacketText(words, false);
+  static PacketText of(String description) {
+    return new PacketText(description, false);
   }
 
   /// Describes a packet by its HTTP request line or status code if it has one, and otherwise by its

@@ -8,8 +8,7 @@ import java.util.List;
 abstract class Pollable {
   final Waiters blocked = new Waiters();
 
-  /// One entry per selector that this object is registered with, holding the threads that wait on
-  /// that selector.
+  /// The wait queue of each selector that this object is registered with.
   final List<Waiters> selecting = new ArrayList<>();
 
   /// Returns the operations that would not block right now, as a bit mask of `SelectionKey`

@@ -72,14 +72,14 @@ final class SimChannel extends AbstractChannel implements DuplexChannel {
   }
 
   private boolean canRead() {
-    return open && readWanted && !inputShutdown && !end.isQuiet();
+    return open && readWanted && !inputShutdown && !end.readWouldBlock();
   }
 
   private void poll() {
     pollScheduled = false;
     if (windowFull) {
       windowFull = false;
-      ((Operations) unsafe()).resumeWriting();
+      ((SimUnsafe) unsafe()).resumeWriting();
     }
     if (canRead()) {
       readWanted = false;
@@ -157,7 +157,7 @@ final class SimChannel extends AbstractChannel implements DuplexChannel {
 
   @Override
   public ChannelFuture shutdownOutput(ChannelPromise promise) {
-    ((Operations) unsafe()).shutdownOutput(promise);
+    ((SimUnsafe) unsafe()).shutdownOutput(promise);
     return promise;
   }
 
@@ -229,10 +229,10 @@ final class SimChannel extends AbstractChannel implements DuplexChannel {
 
   @Override
   protected AbstractUnsafe newUnsafe() {
-    return new Operations();
+    return new SimUnsafe();
   }
 
-  private final class Operations extends AbstractUnsafe {
+  private final class SimUnsafe extends AbstractUnsafe {
     @Override
     public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
       safeSetFailure(promise, new AlreadyConnectedException());

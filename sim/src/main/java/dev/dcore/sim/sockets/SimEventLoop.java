@@ -147,26 +147,26 @@ final class SimEventLoop extends AbstractScheduledEventExecutor implements Event
 
   @Override
   public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
-    throw stoppedByListener();
+    throw shutdownUnsupported();
   }
 
   @Override
   @Deprecated
   public void shutdown() {
-    throw stoppedByListener();
+    throw shutdownUnsupported();
   }
 
   @Override
   public Future<?> terminationFuture() {
-    throw stoppedByListener();
+    throw shutdownUnsupported();
   }
 
   @Override
   public boolean awaitTermination(long timeout, TimeUnit unit) {
-    throw stoppedByListener();
+    throw shutdownUnsupported();
   }
 
-  private static UnsupportedOperationException stoppedByListener() {
-    return new UnsupportedOperationException("only its listener stops this loop");
+  private static UnsupportedOperationException shutdownUnsupported() {
+    return new UnsupportedOperationException("only the owning SimListener may stop this loop");
   }
 }

@@ -40,7 +40,7 @@ final class SimPipe extends Pipe {
 
   /// Returns the end of the pipe that a selector polls for this channel, or null if the channel
   /// does not belong to a simulated pipe.
-  static @Nullable Pollable behind(SelectableChannel channel) {
+  static @Nullable Pollable pollableOf(SelectableChannel channel) {
     return switch (channel) {
       case Source source -> source.end;
       case Sink sink -> sink.end;
@@ -157,11 +157,11 @@ final class SimPipe extends Pipe {
       }
     }
 
-    // Blocks until the pipe is readable or this channel is closed. A timeout of 0 means no limit.
+    // Blocks until the pipe is readable or this channel is closed.
     private void awaitBytes() throws IOException {
       begin();
       while (isOpen() && (end.ready() & OP_READ) == 0) {
-        end.blocked.await(0, false);
+        end.blocked.await(Waiters.NO_TIMEOUT, /* interruptible= */ false);
       }
       end(isOpen());
     }
@@ -223,7 +223,7 @@ final class SimPipe extends Pipe {
       while (isOpen() && !isFullyClosed(source) && remaining(from) > 0) {
         count += put(from);
         if (remaining(from) > 0) {
-          end.blocked.await(0, false);
+          end.blocked.await(Waiters.NO_TIMEOUT, /* interruptible= */ false);
         }
       }
       end(count > 0);
@@ -231,8 +231,8 @@ final class SimPipe extends Pipe {
     }
 
     private long put(List<ByteBuffer> from) {
-      long wanted = remaining(from);
-      if (isFullyClosed(source) || (wanted <= ATOMIC_BYTES && wanted > content.remaining())) {
+      long requested = remaining(from);
+      if (isFullyClosed(source) || (requested <= ATOMIC_BYTES && requested > content.remaining())) {
         return 0;
       }
       long count = from.stream().mapToLong(each -> move(each, content)).sum();

@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class SimSelector extends AbstractSelector {
 
   /// The timeout value of a selection that does not block.
-  private static final long NOW = -1;
+  private static final long NO_WAIT = -1;
 
+  /// After this many consecutive `selectNow` calls, each further call takes `SPIN_NANOS` of virtual
+  /// time.
   private static final int POLLS_MAX = 4;
   private static final long SPIN_NANOS = 250_000;
 
@@ -37,6 +39,7 @@ final class SimSelector extends AbstractSelector {
   /// The number of `selectNow` calls since the simulator last scheduled a thread.
   private int polls;
 
+  /// The simulator's count of scheduling steps at the last `selectNow` call.
   private long pollStep;
 
   SimSelector(Carrier carrier, SelectorProvider provider) {
@@ -48,7 +51,7 @@ final class SimSelector extends AbstractSelector {
   protected SelectionKey register(
       AbstractSelectableChannel channel, int operations, @Nullable Object attachment) {
     requireOpen();
-    Key key = new Key(channel, SocketHooks.behind(carrier, channel), operations);
+    Key key = new Key(channel, SocketHooks.pollableOf(carrier, channel), operations);
     key.attach(attachment);
     keys.add(key);
     key.polled.selecting.add(waiters);
@@ -82,7 +85,7 @@ final class SimSelector extends AbstractSelector {
     if (polls > POLLS_MAX) {
       boolean _ = carrier.delay(SPIN_NANOS, false);
     }
-    return await(NOW);
+    return await(NO_WAIT);
   }
 
   @Override
@@ -101,15 +104,15 @@ final class SimSelector extends AbstractSelector {
   /// Performs one selection. As with a real selector, a change to a key's interest set takes effect
   /// only in the next selection.
   ///
-  /// @param nanos the timeout; 0 to wait indefinitely, or `NOW` not to wait at all
+  /// @param nanos the timeout; 0 to wait indefinitely, or `NO_WAIT` not to wait at all
   private int await(long nanos) {
     requireOpen();
     carrier.onPoll();
     long begin = System.nanoTime();
     removeCancelled();
     List<Key> watched = keys.stream().map(Key.class::cast).toList();
-    watched.forEach(key -> key.watched = key.interests);
-    while (nanos != NOW
+    watched.forEach(key -> key.selectionInterests = key.interests);
+    while (nanos != NO_WAIT
         && !woken
         && !Thread.currentThread().isInterrupted()
         && watched.stream().noneMatch(key -> key.readyNow() != 0)) {
@@ -173,7 +176,7 @@ final class SimSelector extends AbstractSelector {
     int interests;
 
     /// The key's interest set when the current selection began.
-    int watched;
+    int selectionInterests;
 
     int ready;
 
@@ -184,7 +187,7 @@ final class SimSelector extends AbstractSelector {
     }
 
     int readyNow() {
-      int now = isValid() ? polled.ready() & watched : 0;
+      int now = isValid() ? polled.ready() & selectionInterests : 0;
       if (now != 0 && channel instanceof SocketChannel stream) {
         return stream.isConnectionPending() ? now & OP_CONNECT : now & ~OP_CONNECT;
       }

@@ -28,7 +28,7 @@ abstract sealed class SimSocket extends Pollable permits TcpSocket, UdpSocket {
     this.options = options;
   }
 
-  abstract void bind(InetSocketAddress wanted) throws IOException;
+  abstract void bind(InetSocketAddress requested) throws IOException;
 
   /// Starts connecting to a peer.
   ///

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The sockets of one simulated process, from its start to its end.
 public final class SimTcp implements Tcp {
-  /// Gives access to a process's sockets. Every `Home` (a simulated process) also implements this
-  /// interface.
+  /// Provides the sockets of a process. Every simulated process (`Home`) implements this interface.
   public interface Owner {
     SimTcp sockets();
   }
@@ -42,8 +41,10 @@ public final class SimTcp implements Tcp {
   /// The process's address cache: when each name was last resolved.
   final Map<String, Long> lookedUpNanos = new TreeMap<>();
 
+  /// Creates the network stack of a process that is starting.
+  ///
   /// @param machine the machine's index in the network, or [IpNetwork#OUTSIDE]
-  /// @param platform creates the process's event loops
+  /// @param platform the platform that creates the process's event loops
   public SimTcp(IpNetwork network, int machine, Platform platform) {
     this.network = network;
     this.machine = machine;
@@ -58,8 +59,8 @@ public final class SimTcp implements Tcp {
 
   /// Reports an attempt to reach a host outside the simulation, which by default fails the run. See
   /// [Home#onOutsideCall].
-  static void onUnknownHost(Home caller, String what) {
-    caller.onOutsideCall(what, "which is not a machine of this run: add it with Simulated.machine");
+  static void onUnknownHost(Home caller, String action) {
+    caller.onOutsideCall(action, "which is not a machine of this run: add it with Simulated.machine");
   }
 
   /// Creates a socket that belongs to this process, even if the calling thread belongs to another
@@ -97,23 +98,23 @@ public final class SimTcp implements Tcp {
 
   @Override
   public void requireFree(InetSocketAddress address) throws IOException {
-    var _ = free(address, SocketOptions.ofServer());
+    var _ = findFreeAddress(address, SocketOptions.ofServer());
   }
 
   /// Returns an address that can be bound. If port 0 is requested, options such as `SO_REUSEADDR`
   /// are ignored, so that the chosen port is entirely unused.
-  private InetSocketAddress free(InetSocketAddress wanted, SocketOptions options)
+  private InetSocketAddress findFreeAddress(InetSocketAddress requested, SocketOptions options)
       throws BindException {
-    SocketOptions sharing = wanted.getPort() == 0 ? new SocketOptions() : options;
-    return network.free(
+    SocketOptions sharing = requested.getPort() == 0 ? new SocketOptions() : options;
+    return network.findFreeAddress(
         host,
-        wanted,
+        requested,
         address -> host.tcpPorts.isTaken(Binding.of(address, sharing), network.queue().nowNanos()));
   }
 
-  Backlog bind(InetSocketAddress wanted, SocketOptions options) throws IOException {
+  Backlog bind(InetSocketAddress requested, SocketOptions options) throws IOException {
     requireRunning();
-    Backlog port = new Backlog(this, free(wanted, options), options);
+    Backlog port = new Backlog(this, findFreeAddress(requested, options), options);
     host.tcpPorts.add(port);
     ports.add(port);
     return port;
@@ -138,7 +139,7 @@ public final class SimTcp implements Tcp {
     lostPower = !network.hasPower(machine);
     List<TcpEnd> ends = host.tcpPorts.ends.stream().filter(end -> end.owner.equals(this)).toList();
     Consumer<TcpEnd> close = host.isShared() ? TcpEnd::close : TcpEnd::closeOrAbort;
-    ends.forEach(lostPower ? TcpEnd::vanish : close);
+    ends.forEach(lostPower ? TcpEnd::dropSilently : close);
     List.copyOf(ports).forEach(Backlog::unbind);
     host.udpSockets.removeIf(socket -> socket.owner.equals(this));
   }

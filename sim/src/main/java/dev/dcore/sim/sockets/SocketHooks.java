@@ -91,8 +91,8 @@ public final class SocketHooks {
   }
 
   /// Returns the simulated socket or pipe end that backs the channel.
-  static Pollable behind(Carrier carrier, SelectableChannel channel) {
-    Pollable pipe = SimPipe.behind(channel);
+  static Pollable pollableOf(Carrier carrier, SelectableChannel channel) {
+    Pollable pipe = SimPipe.pollableOf(channel);
     return pipe != null
         ? pipe
         : Objects.requireNonNull(
@@ -113,7 +113,7 @@ public final class SocketHooks {
   /// Disables IPv6 and Windows's exclusive binding. With exclusive binding, the JDK would not pass
   /// `SO_REUSEADDR` to the socket.
   @Patch({NET + "isIPv6Available()", NET + "useExclusiveBind()"})
-  public static @Nullable Boolean hasFeature(Carrier carrier) {
+  public static @Nullable Boolean disableFeature(Carrier carrier) {
     return SharedState.isSimulated(carrier) ? false : null;
   }
 
@@ -154,7 +154,7 @@ public final class SocketHooks {
   }
 
   @Patch("sun/nio/ch/SelectorImpl.lockAndDoSelect(Ljava/util/function/Consumer;J)")
-  public static void selectReally(Carrier carrier) {
+  public static void rejectRealSelector(Carrier carrier) {
     if (SharedState.isSimulated(carrier)) {
       throw carrier.refuse("uses a selector that was opened outside the run: open it inside");
     }
@@ -283,10 +283,10 @@ public final class SocketHooks {
     failUnix(carrier, fd, "binds a Unix domain socket", "Operation not permitted");
   }
 
-  private static void failUnix(Carrier carrier, FileDescriptor fd, String what, String error)
+  private static void failUnix(Carrier carrier, FileDescriptor fd, String action, String error)
       throws SocketException {
     if (requireSimulated(carrier, Descriptors.number(fd)) != null) {
-      carrier.home().onOutsideCall(what, "which cannot be simulated: use TCP");
+      carrier.home().onOutsideCall(action, "which cannot be simulated: use TCP");
       throw new SocketException(error);
     }
   }
@@ -340,13 +340,14 @@ public final class SocketHooks {
     return Patch.DONE;
   }
 
-  /// Hides interrupts from the JDK's socket code on a *stand-in*, a virtual thread that simulates a
-  /// platform thread. The JDK closes a socket when a virtual thread that is blocked on it is
-  /// interrupted, which would not happen on a real platform thread.
+  /// Hides interrupts from the JDK's socket code if the current thread is a *stand-in*: a virtual
+  /// thread that simulates a platform thread. Interrupting a virtual thread closes the socket on
+  /// which it is blocked. Interrupting a platform thread does not, and a stand-in must behave the
+  /// same way.
   @Patch(
       value = "java/lang/Thread.isInterrupted()",
       callsIn = {SOCKET, DATAGRAMS, "sun/nio/ch/DatagramSocketAdaptor"})
-  public static @Nullable Boolean endsWait(Carrier carrier) {
+  public static @Nullable Boolean hideInterrupt(Carrier carrier) {
     return isStandIn(carrier) ? false : null;
   }
 
@@ -413,11 +414,11 @@ public final class SocketHooks {
       return null;
     }
     carrier.onPoll();
-    long room = 0;
+    long capacity = 0;
     for (int i = 0; i < count; i++) {
-      room += lengthOf(vectors, i);
+      capacity += lengthOf(vectors, i);
     }
-    byte[] bytes = socket.read(Math.clamp(room, 0, Integer.MAX_VALUE));
+    byte[] bytes = socket.read(Math.clamp(capacity, 0, Integer.MAX_VALUE));
     for (int i = 0, at = 0; bytes != null && at < bytes.length; at += lengthOf(vectors, i++)) {
       byte[] rest = Arrays.copyOfRange(bytes, at, bytes.length);
       Memory.raw().write(addressOf(vectors, i), rest, lengthOf(vectors, i));
@@ -452,12 +453,12 @@ public final class SocketHooks {
     if (socket == null) {
       return null;
     }
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    ByteArrayOutputStream gathered = new ByteArrayOutputStream();
     for (int i = 0; i < count; i++) {
-      int length = Math.min(lengthOf(vectors, i), socket.writeBytesMax() - all.size());
-      all.writeBytes(Memory.raw().read(addressOf(vectors, i), length));
+      int length = Math.min(lengthOf(vectors, i), socket.writeBytesMax() - gathered.size());
+      gathered.writeBytes(Memory.raw().read(addressOf(vectors, i), length));
     }
-    long written = socket.write(all.toByteArray());
+    long written = socket.write(gathered.toByteArray());
     carrier.onPoll();
     return written;
   }

@@ -36,10 +36,10 @@ final class SocketOptions {
     if (value == null) {
       throw new IllegalArgumentException("Invalid value of " + name);
     }
-    values.put(name, value instanceof Integer number ? limited(name, number) : value);
+    values.put(name, value instanceof Integer number ? validateAndClamp(name, number) : value);
   }
 
-  private static int limited(String name, int value) throws SocketException {
+  private static int validateAndClamp(String name, int value) throws SocketException {
     if (name.equals("SO_LINGER")) {
       return Math.clamp(value, -1, LINGER_SECONDS_MAX);
     }
@@ -66,8 +66,8 @@ final class SocketOptions {
   }
 
   int number(String name) {
-    if (values.get(name) instanceof Integer set) {
-      return set;
+    if (values.get(name) instanceof Integer configured) {
+      return configured;
     }
     return switch (name) {
       case "SO_LINGER" -> -1;
@@ -83,6 +83,6 @@ final class SocketOptions {
   /// Returns the capacity of a buffer. As on Linux, this is twice the configured size. If no size
   /// is configured, returns `defaultBytes`.
   int bufferBytes(String name, int defaultBytes) {
-    return values.get(name) instanceof Integer set ? 2 * set : defaultBytes;
+    return values.get(name) instanceof Integer configured ? 2 * configured : defaultBytes;
   }
 }

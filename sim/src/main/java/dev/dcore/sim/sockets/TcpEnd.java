@@ -25,7 +25,7 @@ final class TcpEnd {
   /// The window size in runs that model hardware performance. It is chosen to match the throughput
   /// of Linux, which sends up to 4 MiB per round trip. The simulated window reopens after half a
   /// round trip, so half that size gives the same throughput.
-  private static final int MEASURED_WINDOW_BYTES = 2 << 20;
+  private static final int HARDWARE_MODEL_WINDOW_BYTES = 2 << 20;
 
   private static final long RETRANSMIT_NANOS = Duration.ofMillis(200).toNanos();
   private static final long RETRANSMIT_NANOS_MAX = Duration.ofMinutes(2).toNanos();
@@ -95,14 +95,14 @@ final class TcpEnd {
   private boolean holdsPort;
 
   /// Whether this end sent its FIN before receiving the peer's, and so enters TIME_WAIT.
-  private boolean endedFirst;
+  private boolean sentFinFirst;
 
   /// Whether this is the server's end, and it has read data since its last write. The next write
   /// then counts as a reply, which fault injection may drop.
-  private boolean owesReply;
+  private boolean nextWriteIsReply;
 
   private int retransmissions;
-  private boolean accepted;
+  private boolean isServerEnd;
   private boolean established;
   private boolean inputEnded;
   private boolean outputEnded;
@@ -110,13 +110,14 @@ final class TcpEnd {
   /// Whether the process has closed the socket.
   private boolean closed;
 
-  private @Nullable Failure broken;
+  private @Nullable Failure failure;
 
-  /// Whether a read or a write has already reported the error, which Linux does only once. Later
-  /// writes fail with a broken pipe. Later reads return end of stream, except that the JDK keeps
-  /// throwing after a failed read.
+  /// Whether a read has already reported the connection's error. The JDK remembers a failed read,
+  /// so later reads throw too. Later writes fail with a broken pipe.
   private boolean readFailed;
 
+  /// Whether a write has already reported the connection's error. Linux reports it only once, so
+  /// later writes fail with a broken pipe, and later reads return end of stream.
   private boolean writeFailed;
 
   private TcpEnd(
@@ -156,8 +157,8 @@ final class TcpEnd {
   }
 
   /// Returns whether this connection prevents another socket from binding the given address.
-  boolean excludes(Binding wanted) {
-    return holdsPort && broken == null && Binding.of(local, options).excludes(wanted, false);
+  boolean conflictsWith(Binding requested) {
+    return holdsPort && failure == null && Binding.of(local, options).conflictsWith(requested, false);
   }
 
   void onOptionsChanged() {
@@ -174,7 +175,7 @@ final class TcpEnd {
   }
 
   private void sizeBuffers() {
-    int defaultBufferBytes = (network.isMeasured() ? MEASURED_WINDOW_BYTES : WINDOW_BYTES) / 2;
+    int defaultBufferBytes = (network.hasHardwareModel() ? HARDWARE_MODEL_WINDOW_BYTES : WINDOW_BYTES) / 2;
     sendBufferBytes = options.bufferBytes("SO_SNDBUF", defaultBufferBytes);
     receiveBufferBytes = options.bufferBytes("SO_RCVBUF", defaultBufferBytes);
   }
@@ -191,7 +192,7 @@ final class TcpEnd {
   /// Returns whether any sent data is unacknowledged, because it is still in flight or does not fit
   /// into the peer's receive buffer.
   boolean hasUnacknowledged() {
-    return broken == null && peer != null && (isSending() || unreadBytes > peer.receiveBufferBytes);
+    return failure == null && peer != null && (isSending() || unreadBytes > peer.receiveBufferBytes);
   }
 
   /// Sets the readiness callback.
@@ -202,11 +203,13 @@ final class TcpEnd {
     onChange = action;
   }
 
+  /// Returns whether the handshake has completed.
+  ///
   /// @throws IOException if the connection attempt has failed, or the socket is closed
   boolean isEstablished() throws IOException {
     requireOpen();
-    if (!established && broken != null) {
-      throw new ConnectException(broken.description);
+    if (!established && failure != null) {
+      throw new ConnectException(failure.description);
     }
     return established;
   }
@@ -216,7 +219,7 @@ final class TcpEnd {
   }
 
   boolean isBroken() {
-    return broken != null;
+    return failure != null;
   }
 
   boolean isWritable() {
@@ -224,8 +227,8 @@ final class TcpEnd {
   }
 
   /// Whether [#read] would return 0.
-  boolean isQuiet() {
-    return received.isEmpty() && !inputEnded && !closed && broken == null;
+  boolean readWouldBlock() {
+    return received.isEmpty() && !inputEnded && !closed && failure == null;
   }
 
   int available() {
@@ -248,28 +251,28 @@ final class TcpEnd {
       }
     }
     if (count > 0 && peer != null) {
-      owesReply = accepted;
+      nextWriteIsReply = isServerEnd;
       peer.onRead(count);
     } else if (inputEnded || (writeFailed && !readFailed && !owner.host().isShared())) {
       return -1;
-    } else if (broken != null) {
+    } else if (failure != null) {
       readFailed = true;
-      throw new SocketException(broken.description);
+      throw new SocketException(failure.description);
     }
     return count;
   }
 
-  /// @return the number of bytes written: 0 if the window is full
+  /// Writes as many bytes as fit into the window, and returns their number, which may be 0.
   int write(byte[] from, int offset, int length) throws IOException {
     requireOpen();
-    if (outputEnded || broken != null) {
+    if (outputEnded || failure != null) {
       throw new SocketException(writeFailure());
     }
     int count = Math.min(length, windowBytes());
     unreadBytes += count;
     Home.onEmitted("sends", from, offset, count);
-    if (owesReply && count > 0) {
-      owesReply = false;
+    if (nextWriteIsReply && count > 0) {
+      nextWriteIsReply = false;
       if (connection != null && network.losesReply(connection)) {
         connection.reset();
         return count;
@@ -284,8 +287,8 @@ final class TcpEnd {
     return count;
   }
 
-  /// Sends one byte of urgent data. Programs use this to test a connection, so it fails like any
-  /// write. An open peer discards the byte, unless `SO_OOBINLINE` is set.
+  /// Sends one byte of urgent data. Programs use this to detect a broken connection, so it throws
+  /// in the same cases as [#write]. An open peer discards the byte, unless `SO_OOBINLINE` is set.
   ///
   /// @return false if the window is full
   boolean writeUrgent(byte data) throws IOException {
@@ -295,17 +298,17 @@ final class TcpEnd {
   }
 
   private String writeFailure() {
-    if (broken == null || readFailed || writeFailed || (inputEnded && broken == Failure.RESET)) {
+    if (failure == null || readFailed || writeFailed || (inputEnded && failure == Failure.RESET)) {
       return "Broken pipe";
     }
     writeFailed = true;
-    return broken == Failure.RESET ? "Connection reset by peer" : broken.description;
+    return failure == Failure.RESET ? "Connection reset by peer" : failure.description;
   }
 
   void shutdownOutput() {
-    if (!outputEnded && !closed && broken == null) {
+    if (!outputEnded && !closed && failure == null) {
       outputEnded = true;
-      endedFirst = !inputEnded;
+      sentFinFirst = !inputEnded;
       send(Kind.FIN);
     }
   }
@@ -314,7 +317,7 @@ final class TcpEnd {
   void close() {
     if (established && received.isEmpty()) {
       shutdownOutput();
-      if (holdsPort && endedFirst && !closed && broken == null) {
+      if (holdsPort && sentFinFirst && !closed && failure == null) {
         owner.host().tcpPorts.beginTimeWait(Binding.of(local, options), network.queue().nowNanos());
       }
       release();
@@ -334,14 +337,14 @@ final class TcpEnd {
 
   /// Closes with a reset. Nothing is retransmitted any more.
   void abort() {
-    if (!closed && broken == null) {
+    if (!closed && failure == null) {
       reset();
     }
     release();
   }
 
   /// Drops the connection after a power loss, without notifying the peer.
-  void vanish() {
+  void dropSilently() {
     drop(Failure.RESET);
     release();
   }
@@ -361,12 +364,12 @@ final class TcpEnd {
   }
 
   private void reset() {
-    broken = Failure.RESET;
+    failure = Failure.RESET;
     send(Kind.RESET);
   }
 
-  void drop(Failure why) {
-    broken = broken == null ? why : broken;
+  void drop(Failure cause) {
+    failure = failure == null ? cause : failure;
     inFlight.clear();
     keepAlive.update();
     onChange.run();
@@ -378,7 +381,7 @@ final class TcpEnd {
 
   /// Whether this client is still waiting for the server's SYN-ACK, and so must retransmit its SYN.
   private boolean awaitsHandshakeOf(TcpEnd server) {
-    return server.equals(peer) && !established && !closed && broken == null;
+    return server.equals(peer) && !established && !closed && failure == null;
   }
 
   private void onRead(int count) {
@@ -400,7 +403,7 @@ final class TcpEnd {
   boolean needsKeepAlive() {
     return established
         && !closed
-        && broken == null
+        && failure == null
         && options.isOn("SO_KEEPALIVE")
         && otherMachine() != owner.machine();
   }
@@ -414,18 +417,18 @@ final class TcpEnd {
     if (peer == null || !passes()) {
       return;
     }
-    if (peer.broken != null || policy() == Connection.Policy.REJECT) {
+    if (peer.failure != null || policy() == Connection.Policy.REJECT) {
       drop(Failure.RESET);
     } else {
-      keepAlive.onHeard();
-      peer.keepAlive.onHeard();
+      keepAlive.onPeerActivity();
+      peer.keepAlive.onPeerActivity();
     }
   }
 
   // ---------------------------------------------------------------------------------- the network
 
   private int serverPort() {
-    return (accepted ? local : remote).getPort();
+    return (isServerEnd ? local : remote).getPort();
   }
 
   private void send(Kind kind) {
@@ -462,7 +465,7 @@ final class TcpEnd {
     } else {
       report(next, false);
       retransmissions = 0;
-      keepAlive.onHeard();
+      keepAlive.onPeerActivity();
       inFlight.removeFirst();
       if (!inFlight.isEmpty()) {
         awaitArrival();
@@ -515,7 +518,7 @@ final class TcpEnd {
   }
 
   private void retransmit() {
-    if (broken != null || retransmissions == RETRANSMISSIONS_MAX) {
+    if (failure != null || retransmissions == RETRANSMISSIONS_MAX) {
       drop(Failure.TIMED_OUT);
     } else {
       long nanos = Math.min(RETRANSMIT_NANOS << retransmissions++, RETRANSMIT_NANOS_MAX);
@@ -538,7 +541,7 @@ final class TcpEnd {
     server.connection = connection;
     peer = server;
     server.peer = this;
-    server.accepted = true;
+    server.isServerEnd = true;
     server.holdsPort = true;
     server.established = true;
     server.keepAlive.update();
@@ -549,12 +552,12 @@ final class TcpEnd {
   private void onSegment(Segment segment, TcpEnd sender) {
     if (segment.kind == Kind.RESET) {
       drop(Failure.RESET);
-    } else if (broken != null || (closed && segment.kind == Kind.DATA)) {
+    } else if (failure != null || (closed && segment.kind == Kind.DATA)) {
       // A segment for an unknown connection is answered with a reset.
       long delay = network.delayNanos(owner.machine(), sender.owner.machine(), 0);
       network.queue().in(delay, () -> sender.drop(Failure.RESET));
     } else {
-      keepAlive.onHeard();
+      keepAlive.onPeerActivity();
       if (!established) {
         established = true;
         keepAlive.update();

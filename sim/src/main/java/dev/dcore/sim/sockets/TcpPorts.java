@@ -18,9 +18,11 @@ final class TcpPorts {
   /// This host's endpoints of the connections that are still open.
   final Set<TcpEnd> ends = new LinkedHashSet<>();
 
-  /// Maps each port to the sockets bound to it, each represented by its accept queue. A closed
-  /// socket is kept until the port is bound again, to remember which machine owned it. That
-  /// machine's state decides whether a client is refused or times out.
+  /// The sockets that are bound to each port. A socket is represented by its accept queue.
+  ///
+  /// Several machines can share one host, so a closed socket stays here until the port is bound
+  /// again, to identify the machine that owned the port. A client is refused if that machine is
+  /// reachable, and times out otherwise.
   private final Map<Integer, List<Backlog>> sockets = new TreeMap<>();
 
   private final Map<Binding, Long> timeWaitEndNanos = new LinkedHashMap<>();
@@ -35,11 +37,11 @@ final class TcpPorts {
     all.add(socket);
   }
 
-  boolean isTaken(Binding wanted, long nowNanos) {
+  boolean isTaken(Binding requested, long nowNanos) {
     timeWaitEndNanos.values().removeIf(end -> end <= nowNanos);
-    return at(wanted.address().getPort()).stream().anyMatch(each -> each.excludes(wanted))
-        || ends.stream().anyMatch(each -> each.excludes(wanted))
-        || timeWaitEndNanos.keySet().stream().anyMatch(each -> each.excludes(wanted, false));
+    return at(requested.address().getPort()).stream().anyMatch(each -> each.conflictsWith(requested))
+        || ends.stream().anyMatch(each -> each.conflictsWith(requested))
+        || timeWaitEndNanos.keySet().stream().anyMatch(each -> each.conflictsWith(requested, false));
   }
 
   /// Whether no conflicting socket is listening. `SO_REUSEADDR` lets several sockets bind a port,
@@ -47,7 +49,7 @@ final class TcpPorts {
   boolean mayListen(Backlog socket) {
     return at(socket.address.getPort()).stream()
         .noneMatch(
-            each -> !each.equals(socket) && each.listens() && each.excludes(socket.binding()));
+            each -> !each.equals(socket) && each.listens() && each.conflictsWith(socket.binding()));
   }
 
   void beginTimeWait(Binding binding, long nowNanos) {

@@ -37,8 +37,8 @@ final class TcpSocket extends SimSocket {
   }
 
   @Override
-  void bind(InetSocketAddress wanted) throws IOException {
-    port = owner.bind(wanted, options);
+  void bind(InetSocketAddress requested) throws IOException {
+    port = owner.bind(requested, options);
   }
 
   /// Starts listening. As on Linux, the queue holds one more connection than the requested backlog.
@@ -75,10 +75,10 @@ final class TcpSocket extends SimSocket {
       SimTcp.onUnknownHost(home, "connects to " + peer.getHostString());
       throw new SocketException("Network is unreachable");
     }
-    if (home != null && owner.host().isShared() && !isServed(target, peer.getPort())) {
+    if (home != null && owner.host().isShared() && !isSimulatedServer(target, peer.getPort())) {
       home.onOutsideCall(
           "opens a real socket to port " + peer.getPort(),
-          "which nothing in this run has served: start its server in the run");
+          "which nothing in this run has bound: start the server inside the run");
     }
     owner.requireRunning();
     adopt(TcpEnd.to(owner, peer, port == null ? 0 : port.address.getPort(), options));
@@ -87,8 +87,8 @@ final class TcpSocket extends SimSocket {
 
   /// Whether the target is a simulated server. On the test's own host, a port that the run has
   /// never bound is assumed to belong to a real server.
-  private static boolean isServed(@Nullable Host target, int number) {
-    return target != null && (!target.isShared() || target.tcpPorts.wasEverBound(number));
+  private static boolean isSimulatedServer(@Nullable Host target, int portNumber) {
+    return target != null && (!target.isShared() || target.tcpPorts.wasEverBound(portNumber));
   }
 
   boolean isConnected() throws IOException {
@@ -138,7 +138,7 @@ final class TcpSocket extends SimSocket {
     if (end.isBroken()) {
       return ALL_OPERATIONS;
     }
-    return (end.isQuiet() && !inputShut ? 0 : OP_READ)
+    return (end.readWouldBlock() && !inputShut ? 0 : OP_READ)
         | (end.isConnected() ? OP_CONNECT : 0)
         | (end.isWritable() ? OP_WRITE : 0);
   }

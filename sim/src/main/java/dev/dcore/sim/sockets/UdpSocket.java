@@ -48,17 +48,17 @@ final class UdpSocket extends SimSocket {
   }
 
   @Override
-  void bind(InetSocketAddress wanted) throws IOException {
+  void bind(InetSocketAddress requested) throws IOException {
     owner.requireRunning();
     // Find a free address: one that conflicts with no other UDP socket on this host.
     List<UdpSocket> others = owner.host().udpSockets;
     address =
-        network.free(
+        network.findFreeAddress(
             owner.host(),
-            wanted,
+            requested,
             at ->
                 others.stream()
-                    .anyMatch(other -> other.binding().excludes(Binding.of(at, options), false)));
+                    .anyMatch(other -> other.binding().conflictsWith(Binding.of(at, options), false)));
     others.add(this);
   }
 

@@ -4,15 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/// The threads that are blocked in a simulated system call. They wait by parking, which can consume
-/// a permit from the program's own `unpark`. A real system call would leave the permit intact, so
-/// this class restores it after the wait.
+/// The threads that are blocked in a simulated system call.
+///
+/// They wait with `LockSupport.park`, which may consume a permit that the program granted with
+/// `unpark` for its own purposes. A real system call would not consume that permit, so this class
+/// restores it after the wait.
 final class Waiters {
+  static final long NO_TIMEOUT = 0;
+
   private final List<Thread> waiting = new ArrayList<>();
 
   /// Waits until the next [#wake].
   ///
-  /// @param nanos the timeout, or 0 for none
+  /// @param nanos the timeout, or [#NO_TIMEOUT]
   /// @param interruptible whether an interrupt ends the wait. The thread's interrupt status is
   ///   preserved in either case
   void await(long nanos, boolean interruptible) {
@@ -25,14 +29,14 @@ final class Waiters {
       while (waiting.contains(thread) && !(interruptible && thread.isInterrupted())) {
         interrupted |= Thread.interrupted();
         long left = nanos - (System.nanoTime() - begin);
-        if (nanos == 0) {
+        if (nanos == NO_TIMEOUT) {
           LockSupport.park(this);
         } else if (left > 0) {
           LockSupport.parkNanos(this, left);
         } else {
           break;
         }
-        boolean timedOut = nanos != 0 && System.nanoTime() - begin >= nanos;
+        boolean timedOut = nanos != NO_TIMEOUT && System.nanoTime() - begin >= nanos;
         consumedPermit |= waiting.contains(thread) && !timedOut;
       }
     } finally {

@@ -4,12 +4,13 @@ import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceFields;
 import java.util.function.Supplier;
 
-/// Reports the data that a simulated program sends, writes to a file or prints. Only the
-/// determinism check reads this event, and it is not part of the run's trace.
+/// An event that carries the data that a simulated program sends, writes to a file or prints. The
+/// determinism check uses it to compare two runs. It is not part of the run's trace.
 ///
-/// @param name a verb, such as `sends`
-/// @param text supplies the data, one character per byte, or an empty string if there is nothing to
-///   compare. The supplier is expensive, and may be called only while an observer handles the event
+/// @param name a verb for the operation, such as `sends`
+/// @param text a supplier of the data, with one character per byte. It returns an empty string if
+///   there is nothing to compare. It is expensive, and is valid only while an observer handles the
+///   event
 public record Content(String machine, String name, Supplier<String> text) implements TraceEvent {
   @Override
   public Level level() {

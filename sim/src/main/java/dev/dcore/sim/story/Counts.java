@@ -10,8 +10,8 @@ public final class Counts {
 
   /// Returns the total for each key, sorted by key.
   public static <K extends Comparable<K>> Map<K, Integer> sum(Stream<Map<K, Integer>> counts) {
-    Map<K, Integer> all = new TreeMap<>();
-    counts.forEach(each -> each.forEach((kind, times) -> all.merge(kind, times, Integer::sum)));
-    return all;
+    Map<K, Integer> totals = new TreeMap<>();
+    counts.forEach(each -> each.forEach((kind, times) -> totals.merge(kind, times, Integer::sum)));
+    return totals;
   }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// the protocol under test. Nodes are shown by name.
 public final class Story implements Observer {
   /// Events from these packages come from dcore itself, and not from the user's code.
-  private static final List<String> PRODUCT =
+  private static final List<String> DCORE_PACKAGES =
       List.of("dev.dcore.kernel.", "dev.dcore.sim.machines.");
 
   /// The number of recent lines that are shown of each category.
@@ -50,10 +50,11 @@ public final class Story implements Observer {
 
   /// How many of the user's lines are included before each fault, to show what the affected node
   /// was doing.
-  private static final int LEADING_LINES = 2;
+  private static final int LINES_BEFORE_FAULT = 2;
 
-  /// An excerpt includes this many final lines per node, for about [#NODES_KEPT] nodes.
-  private static final int LINES_OF_EACH = 4;
+  /// An excerpt includes each node's last lines, up to this many per node. The total is limited to
+  /// [#NODES_KEPT] times this number.
+  private static final int LINES_PER_NODE = 4;
 
   private static final int NODES_KEPT = 6;
 
@@ -65,10 +66,13 @@ public final class Story implements Observer {
 
   private static final Pattern ERROR = Pattern.compile("(Exception|Error|ERROR|SEVERE|FATAL)\\b");
 
+  /// One line of the timeline.
+  ///
   /// @param number the line's position in the run
   /// @param node the node that the line concerns; for a fault, the victim
+  /// @param message the event's description, without the time and the node
   /// @param text the formatted line, including its time
-  private record Line(long number, String node, String what, String text) {}
+  private record Line(long number, String node, String message, String text) {}
 
   private final Simulation simulation;
   private final Deque<Line> events = new ArrayDeque<>();
@@ -94,8 +98,8 @@ public final class Story implements Observer {
   }
 
   /// Like [#excerpt(String, int)], with the default number of the user's lines.
-  public List<String> excerpt(String why) {
-    return excerpt(why, 0);
+  public List<String> excerpt(String failureMessage) {
+    return excerpt(failureMessage, 0);
   }
 
   /// Like [#lately], but adds earlier lines that may explain a failure:
@@ -107,24 +111,24 @@ public final class Story implements Observer {
   ///
   /// A line that starts with `…` instead of a time marks each gap.
   ///
-  /// @param why the failure message; empty if the run passed
-  /// @param ownLines the minimum number of the user's most recent lines to include
-  public List<String> excerpt(String why, int ownLines) {
-    List<Line> relevant = why.isEmpty() ? List.copyOf(userLines) : withShortStackTraces();
-    List<Line> own = new ArrayList<>(last(userLines.stream(), ownLines));
-    own.addAll(last(relevant.stream(), EVENTS_KEPT));
-    if (!why.isEmpty()) {
+  /// @param failureMessage the failure message; empty if the run passed
+  /// @param minUserLines the minimum number of the user's most recent lines to include
+  public List<String> excerpt(String failureMessage, int minUserLines) {
+    List<Line> relevant = failureMessage.isEmpty() ? List.copyOf(userLines) : withShortStackTraces();
+    List<Line> selected = new ArrayList<>(last(userLines.stream(), minUserLines));
+    selected.addAll(last(relevant.stream(), EVENTS_KEPT));
+    if (!failureMessage.isEmpty()) {
       Stream.concat(faults.stream(), failures.stream())
-          .forEach(each -> own.addAll(before(each, relevant)));
-      own.addAll(mentioning(numbers(why), relevant));
-      own.addAll(lastOfEach(List.copyOf(diskFaults), LINES_OF_EACH));
-      own.addAll(lastOfEach(relevant, LINES_OF_EACH));
-      own.addAll(lastOfEach(relevant.stream().filter(Story::isError).toList(), 1));
+          .forEach(each -> selected.addAll(before(each, relevant)));
+      selected.addAll(mentioning(numbers(failureMessage), relevant));
+      selected.addAll(lastPerNode(List.copyOf(diskFaults), LINES_PER_NODE));
+      selected.addAll(lastPerNode(relevant, LINES_PER_NODE));
+      selected.addAll(lastPerNode(relevant.stream().filter(Story::isError).toList(), 1));
     }
     List<String> lines = new ArrayList<>();
-    Deque<Line> remainingPreemptions = new ArrayDeque<>(why.isEmpty() ? List.of() : preemptions);
+    Deque<Line> remainingPreemptions = new ArrayDeque<>(failureMessage.isEmpty() ? List.of() : preemptions);
     long next = 0;
-    for (Line line : mergeCategories(own)) {
+    for (Line line : mergeCategories(selected)) {
       long gap = line.number - next;
       if (gap > 0) {
         lines.add("       … " + gap + (gap == 1 ? " line is" : " lines are") + " left out");
@@ -146,7 +150,7 @@ public final class Story implements Observer {
     List<Line> lines = new ArrayList<>();
     Set<String> withinTrace = new TreeSet<>();
     for (Line line : userLines) {
-      if (!FRAME.matcher(line.what).matches()) {
+      if (!FRAME.matcher(line.message).matches()) {
         withinTrace.remove(line.node);
         lines.add(line);
       } else if (withinTrace.add(line.node)) {
@@ -157,10 +161,10 @@ public final class Story implements Observer {
   }
 
   /// Returns the last lines of each node, so that a verbose node does not crowd out the others.
-  private static List<Line> lastOfEach(List<Line> own, int maxLines) {
+  private static List<Line> lastPerNode(List<Line> candidates, int maxLines) {
     Map<String, Integer> counts = new TreeMap<>();
     List<Line> lines = new ArrayList<>();
-    for (Line line : own.reversed()) {
+    for (Line line : candidates.reversed()) {
       if (lines.size() < maxLines * NODES_KEPT
           && counts.merge(line.node, 1, Integer::sum) <= maxLines) {
         lines.add(line);
@@ -170,22 +174,22 @@ public final class Story implements Observer {
   }
 
   private static boolean isError(Line line) {
-    return ERROR.matcher(line.what).find() && !FRAME.matcher(line.what).matches();
+    return ERROR.matcher(line.message).find() && !FRAME.matcher(line.message).matches();
   }
 
   /// Returns the affected node's last lines before a fault or failure. A network fault affects all
   /// nodes.
-  private List<Line> before(Line fault, List<Line> own) {
-    boolean all = simulation.processes().stream().noneMatch(each -> each.name().equals(fault.node));
+  private List<Line> before(Line fault, List<Line> candidates) {
+    boolean affectsAllNodes = simulation.processes().stream().noneMatch(each -> each.name().equals(fault.node));
     return last(
-        own.stream()
-            .filter(each -> each.number < fault.number && (all || each.node.equals(fault.node))),
-        LEADING_LINES);
+        candidates.stream()
+            .filter(each -> each.number < fault.number && (affectsAllNodes || each.node.equals(fault.node))),
+        LINES_BEFORE_FAULT);
   }
 
-  private static List<Line> mentioning(List<String> numbers, List<Line> own) {
+  private static List<Line> mentioning(List<String> numbers, List<Line> candidates) {
     return last(
-        own.stream().filter(each -> !Collections.disjoint(numbers(each.what), numbers)),
+        candidates.stream().filter(each -> !Collections.disjoint(numbers(each.message), numbers)),
         EVENTS_KEPT);
   }
 
@@ -200,9 +204,9 @@ public final class Story implements Observer {
 
   /// Merges the given selection of the user's lines with all other categories, in order and without
   /// duplicates.
-  private Collection<Line> mergeCategories(List<Line> own) {
+  private Collection<Line> mergeCategories(List<Line> selected) {
     Collection<Line> lines = new TreeSet<>(Comparator.comparingLong(Line::number));
-    List.of(faults, failures, wakeUps, events, own).forEach(lines::addAll);
+    List.of(faults, failures, wakeUps, events, selected).forEach(lines::addAll);
     lines.addAll(last(diskFaults.stream(), EVENTS_KEPT));
     return lines;
   }
@@ -212,37 +216,37 @@ public final class Story implements Observer {
   }
 
   /// Formats the error message of a failed run.
-  public static String report(long seed, long nanos, String why, List<String> lately) {
+  public static String report(long seed, long nanos, String failureMessage, List<String> recentLines) {
     String when = String.format(Locale.ROOT, "seed %d, %.3f s: ", seed, nanos / 1e9);
-    return when + why + (lately.isEmpty() ? "" : "\n  before that:\n" + String.join("\n", lately));
+    return when + failureMessage + (recentLines.isEmpty() ? "" : "\n  before that:\n" + String.join("\n", recentLines));
   }
 
   @Override
   public void printed(String line) {
-    keep(userLines, USER_LINES_KEPT, "main", new Remark(line).name());
+    append(userLines, USER_LINES_KEPT, "main", new Remark(line).name());
   }
 
-  private void addEvent(String node, String what) {
-    keep(events, EVENTS_KEPT, node, what);
+  private void addEvent(String node, String message) {
+    append(events, EVENTS_KEPT, node, message);
   }
 
   /// Records a membership event. Consecutive equal reports from several nodes share one line.
-  private void addMemberEvent(String member, String what, String reporter) {
+  private void addMemberEvent(String member, String message, String reporter) {
     Line last = events.peekLast();
-    String end = " " + member + " " + what + " by ";
+    String end = " " + member + " " + message + " by ";
     if (last != null && last.text.contains(end)) {
       events.removeLast();
-      events.add(new Line(last.number, last.node, last.what, last.text + ", " + reporter));
+      events.add(new Line(last.number, last.node, last.message, last.text + ", " + reporter));
     } else {
-      addEvent(member, what + " by " + reporter);
+      addEvent(member, message + " by " + reporter);
     }
   }
 
-  private void keep(Deque<Line> lines, int maxLines, String node, String what) {
-    keep(lines, maxLines, new Line(lineCount++, node, what, simulation.line(node, what)));
+  private void append(Deque<Line> lines, int maxLines, String node, String message) {
+    append(lines, maxLines, new Line(lineCount++, node, message, simulation.line(node, message)));
   }
 
-  private static void keep(Deque<Line> lines, int maxLines, Line line) {
+  private static void append(Deque<Line> lines, int maxLines, Line line) {
     lines.add(line);
     if (lines.size() > maxLines) {
       lines.remove();
@@ -268,29 +272,29 @@ public final class Story implements Observer {
 
   @Override
   public void struck(Fault fault) {
-    String what = fault.toString();
-    keep(
+    String message = fault.toString();
+    append(
         faults,
         EVENTS_KEPT,
-        new Line(lineCount++, fault.victim(), what, simulation.line("fault:", what)));
+        new Line(lineCount++, fault.victim(), message, simulation.line("fault:", message)));
   }
 
   @Override
-  public void preempted(@Nullable SimProcess process, String words) {
+  public void preempted(@Nullable SimProcess process, String description) {
     String node = process == null ? "main" : process.name();
-    keep(
+    append(
         preemptions,
         PREEMPTIONS_KEPT,
-        new Line(lineCount, node, words, simulation.line(node, words)));
+        new Line(lineCount, node, description, simulation.line(node, description)));
   }
 
   @Override
-  public void wokeSpuriously(@Nullable SimProcess process, String words) {
-    keep(wakeUps, PREEMPTIONS_KEPT, process == null ? "main" : process.name(), words);
+  public void wokeSpuriously(@Nullable SimProcess process, String description) {
+    append(wakeUps, PREEMPTIONS_KEPT, process == null ? "main" : process.name(), description);
   }
 
-  private String describe(Traffic packet, SimProcess at) {
-    boolean sends = packet.from() == at.index() && packet.to() != at.index();
+  private String describe(Traffic packet, SimProcess process) {
+    boolean sends = packet.from() == process.index() && packet.to() != process.index();
     int index = sends ? packet.to() : packet.from();
     String peer = index < 0 ? "main" : simulation.processes().get(index).name();
     if (packet.lost()) {
@@ -316,22 +320,22 @@ public final class Story implements Observer {
       }
       case RaftTrace.RoleChanged(Role role, long term, NodeId _) ->
           addEvent(node, "is " + role.label() + " in term " + term);
-      case ApplicationFailure(String words) -> keep(failures, EVENTS_KEPT, node, words);
-      case DiskActivity(String words, Level level) when level == Level.WARNING ->
-          keep(diskFaults, USER_LINES_KEPT, node, words);
+      case ApplicationFailure(String description) -> append(failures, EVENTS_KEPT, node, description);
+      case DiskActivity(String description, Level level) when level == Level.WARNING ->
+          append(diskFaults, USER_LINES_KEPT, node, description);
       case Traffic packet -> {
         if (packet.level() == Level.NOTABLE) {
-          keep(userLines, USER_LINES_KEPT, node, describe(packet, process));
+          append(userLines, USER_LINES_KEPT, node, describe(packet, process));
         }
       }
       default -> {
         String type = event.getClass().getName();
-        boolean own = event instanceof Remark || PRODUCT.stream().noneMatch(type::startsWith);
-        Level minLevel = own ? Level.NOTABLE : Level.WARNING;
+        boolean isUserLine = event instanceof Remark || DCORE_PACKAGES.stream().noneMatch(type::startsWith);
+        Level minLevel = isUserLine ? Level.NOTABLE : Level.WARNING;
         if (event.level().compareTo(minLevel) >= 0) {
-          keep(
-              own ? userLines : events,
-              own ? USER_LINES_KEPT : EVENTS_KEPT,
+          append(
+              isUserLine ? userLines : events,
+              isUserLine ? USER_LINES_KEPT : EVENTS_KEPT,
               node,
               TraceText.of(event));
         }

@@ -68,14 +68,14 @@ final class RecordingTest {
 
   @Test
   void aProgramsOutputIsShownFirstAndMainHasALane() {
-    assertEquals("", recording.ownProtocol());
+    assertEquals("", recording.initialProtocol());
 
     simulation.observer().printed("order 1 is accepted");
     simulation.add("recorded", "n4", List.of("n1"));
     simulation.observer().traced(simulation.processes().get(1), new Remark("ships order 1"));
 
     assertEquals(List.of("n1", "n2", "n3", "n4", "main"), recording.nodes());
-    assertEquals("Output", recording.ownProtocol());
+    assertEquals("Output", recording.initialProtocol());
     assertEquals(
         List.of("main order 1 is accepted", "n2 ships order 1"),
         recording.moments().stream()

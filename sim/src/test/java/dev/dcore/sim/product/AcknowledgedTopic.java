@@ -40,13 +40,13 @@ final class AcknowledgedTopic implements FeatureWorkload {
     int index = published.size();
     Write write = new Write("payment " + index + " of " + load.incarnation);
     published.add(write);
-    long _ = write.make(() -> Dcore.await(topic.publish(index)));
+    long _ = write.perform(() -> Dcore.await(topic.publish(index)));
     return true;
   }
 
   private void handle(Load load, KeptTopic<Integer> topic, int index, KeptMessage message)
       throws DcoreException, IOException, InterruptedException {
-    published.get(index).observe();
+    published.get(index).markObserved();
     do {
       if (load.sometimes(0.03)) {
         throw new IOException("the handler fails on purpose");
@@ -70,7 +70,7 @@ final class AcknowledgedTopic implements FeatureWorkload {
   }
 
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations)
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
     SortedMap<String, String> booked = incarnations.getFirst().node().keyValues().list(BOOKED);
     for (int i = 0; i < published.size(); i++) {

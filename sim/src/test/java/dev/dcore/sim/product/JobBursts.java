@@ -59,11 +59,11 @@ final class JobBursts implements FeatureWorkload {
 
   private boolean put(Load load, JobQueue<Integer> queue)
       throws DcoreException, InterruptedException {
-    for (int left = 1 + load.draw.below(BURST_MAX); left > 0; left--) {
+    for (int left = 1 + load.random.below(BURST_MAX); left > 0; left--) {
       int number = puts.size();
       Write write = new Write("job " + number + " of " + load.incarnation);
       puts.add(write);
-      long _ = write.make(() -> Dcore.await(queue.put(number, OPTIONS)));
+      long _ = write.perform(() -> Dcore.await(queue.put(number, OPTIONS)));
     }
     return true;
   }
@@ -71,8 +71,8 @@ final class JobBursts implements FeatureWorkload {
   private void workBriefly(Load load, JobQueue<Integer> queue) throws InterruptedException {
     Handler handler = new Handler(load);
     try (Subscription _ = queue.work(handler, VISIBILITY)) {
-      handler.handled.acquire(1 + load.draw.below(BURST_MAX / 2));
-      Thread.sleep(Duration.ofNanos(load.draw.below(1_000_000)));
+      handler.handled.acquire(1 + load.random.below(BURST_MAX / 2));
+      Thread.sleep(Duration.ofNanos(load.random.below(1_000_000)));
     }
   }
 
@@ -85,10 +85,10 @@ final class JobBursts implements FeatureWorkload {
     Runnable rejoin =
         () -> {
           simulation.network().rejoin(side);
-          runState.disturb();
+          runState.recordDisturbance();
         };
     simulation.network().split(side);
-    runState.disturb();
+    runState.recordDisturbance();
     simulation.queue().in(OUTAGE.toNanos(), rejoin);
   }
 
@@ -107,7 +107,7 @@ final class JobBursts implements FeatureWorkload {
       Job<Integer> before = previous;
       previous = null; // An interrupt ends the attempt in another way.
       Write put = puts.get(number);
-      put.observe();
+      put.markObserved();
       boolean disturbed = runState.isDisturbedSince(put.calledNanos - AFTERMATH.toNanos());
       check(disturbed || job.attempt() == 1, "%s lost an attempt without a fault", put);
       check(before == null || !isHeld(before), "%s begins while its worker holds %s", put, before);
@@ -126,7 +126,7 @@ final class JobBursts implements FeatureWorkload {
   }
 
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations)
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
     JobQueue<Integer> queue = incarnations.getFirst().node().queue(QUEUE, Integer.class);
     var left = Dcore.await(queue.list(false, new byte[0], 1)).jobs();

@@ -66,7 +66,7 @@ final class PulledJobs implements FeatureWorkload {
       puts.add(new Put("job " + puts.size(), runState));
       return put(queue, puts.size() - 1);
     }
-    return put(queue, load.draw.below(puts.size()));
+    return put(queue, load.random.below(puts.size()));
   }
 
   private boolean put(JobQueue<Integer> queue, int index)
@@ -90,7 +90,7 @@ final class PulledJobs implements FeatureWorkload {
       throws DcoreException, IOException, InterruptedException {
     long sureUntil = Simulated.nanos() + SURE_NANOS;
     List<Job<Integer>> jobs =
-        Dcore.await(queue.take(1 + load.draw.below(3), VISIBILITY, Duration.ofSeconds(1)));
+        Dcore.await(queue.take(1 + load.random.below(3), VISIBILITY, Duration.ofSeconds(1)));
     for (Job<Integer> job : jobs) {
       taken(puts.get(job.body()), job);
     }
@@ -147,7 +147,7 @@ final class PulledJobs implements FeatureWorkload {
   }
 
   @Override
-  public Optional<String> pending(List<Incarnation> incarnations)
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
       throws DcoreException, InterruptedException {
     JobQueue<Integer> queue = incarnations.getFirst().node().queue(QUEUE, Integer.class);
     List<Put> known = puts.stream().filter(put -> put.number != 0).toList();

@@ -98,7 +98,7 @@ final class ScriptTest {
 
   @Test
   void unknownDirectiveIsNamed() {
-    assertSays("there is no directive \"explode n1\"", "explode n1\n----\n");
+    assertSays("unknown directive \"explode n1\"", "explode n1\n----\n");
   }
 
   @Test

@@ -126,7 +126,7 @@ final class ShrinkTest {
                 "chaos/swarm/pace")
             .map(label -> new RunChoices.Drawn(label, 0, 2_000_000, 0))
             .filter(drawn -> !Surprise.isOmitted(drawn))
-            .map(Surprise::words)
+            .map(Surprise::describe)
             .toList());
   }
 

@@ -108,7 +108,7 @@ class SimTcpTest {
     links.powerOff(1);
     server.end();
     sendOne();
-    assertTrue(client.isQuiet());
+    assertTrue(client.readWouldBlock());
     assertFalse(attempt(new SimTcp(network, IpNetwork.OUTSIDE, new OnQueue())).isEstablished());
 
     links.powerOn(1);
@@ -136,7 +136,7 @@ class SimTcpTest {
   void aCutDelaysNodesAndSparesTheProgram() throws IOException {
     links.cut(1, 0);
     sendOne();
-    assertTrue(client.isQuiet());
+    assertTrue(client.readWouldBlock());
     assertTrue(attempt(new SimTcp(network, IpNetwork.OUTSIDE, new OnQueue())).isEstablished());
 
     links.heal(1, 0);
