@@ -1,7 +1,7 @@
 import org.jspecify.annotations.NullMarked;
 
-/// The deterministic simulator: whole nodes in virtual time, on a network and disks that misbehave
-/// as a seed says, with checkers that hold them to their guarantees.
+/// The deterministic simulator. It runs complete nodes in virtual time, injects network and disk
+/// faults that a seed determines, and checks the nodes' guarantees.
 @NullMarked
 @SuppressWarnings("module") // The module that packages are exported to is compiled later.
 module dev.dcore.sim {

@@ -131,7 +131,7 @@ final class SimCampaignTest {
     "--shard=0/0, such as 3/20",
     "--shard=/2, such as 3/20",
     "--jobs=0, --jobs takes 1 to",
-    "--origin=25, an origin looks like"
+    "--origin=25, an origin must look like"
   })
   void aBadOptionIsRefused(String option, String sentence) {
     run(option).is(2, sentence);

@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 /// caller may read, and authorizes lease renewals and revocations. Futures fail like those of the
 /// [KvStore].
 public record AllowedKeys(KvStore store, Rights rights) {
-  /// The target size of a page, in bytes. Once a page exceeds it, [#scan] reads no further range,
-  /// so that a filtered page is about as large as an unfiltered one.
+  /// The target size of a page, in bytes. [#scan] stops adding ranges to a page that exceeds this
+  /// size, so that a filtered page is about as large as an unfiltered one.
   private static final int PAGE_BYTES = 256 << 10;
 
-  private static final Refusal FOREIGN_KEYS =
+  private static final Refusal KEYS_NOT_WRITABLE =
       new Refusal(
           ErrorCode.PERMISSION_DENIED,
-          "the lease has keys that this token may not write, so it expires at its deadline: grant a new lease");
+          "the lease has keys that this token may not write, so the token cannot renew or revoke" + " it: let it expire and grant a new lease");
 
-  /// Scans only the parts of the range that the caller may read. Neither the size of a page nor its
-  /// `more` flag can thus reveal other keys. If the store is linearizable, all parts are read at
-  /// one revision.
+  /// Scans only the parts of the range that the caller may read, so that neither the size of a page
+  /// nor its `more` flag reveals other keys. If the store is linearizable, all parts are read at
+  /// the same revision.
   public CompletableFuture<KvAnswer> scan(KvQuery.Scan scan, ReadLevel level) {
     List<KeyRange> parts = rights.readable(Kind.KEYS, scan.range());
     if (parts.isEmpty()) {
@@ -52,11 +52,12 @@ public record AllowedKeys(KvStore store, Rights rights) {
       List<KeyRange> parts,
       KvQuery.Scan fullScan,
       ReadLevel level,
-      KvAnswer.@Nullable Found before) {
-    List<KvItem> items = new ArrayList<>(before == null ? List.of() : before.items());
+      KvAnswer.@Nullable Found pageSoFar) {
+    List<KvItem> items = new ArrayList<>(pageSoFar == null ? List.of() : pageSoFar.items());
     boolean linearizable = store.guarantees().reads() == Guarantees.Reads.LINEARIZABLE;
+    // Revision 0 means the latest. Pin later parts to the revision of the first part.
     long at =
-        before != null && fullScan.at() == 0 && linearizable ? before.revision() : fullScan.at();
+        pageSoFar != null && fullScan.at() == 0 && linearizable ? pageSoFar.revision() : fullScan.at();
     int limit = fullScan.limit() - items.size();
     return store
         .ask(new KvQuery.Scan(parts.getFirst(), limit, fullScan.descending(), at), level)
@@ -66,7 +67,7 @@ public record AllowedKeys(KvStore store, Rights rights) {
                 return CompletableFuture.completedFuture(answer);
               }
               items.addAll(part.items());
-              long revision = before == null ? part.revision() : before.revision();
+              long revision = pageSoFar == null ? part.revision() : pageSoFar.revision();
               var found = new KvAnswer.Found(revision, items, part.more() || parts.size() > 1);
               return part.more() || parts.size() == 1 || isFull(items, fullScan.limit())
                   ? CompletableFuture.completedFuture(found)
@@ -87,10 +88,10 @@ public record AllowedKeys(KvStore store, Rights rights) {
         .ask(new KvQuery.Leases(after, query.limit()), ReadLevel.LINEARIZABLE)
         .thenApply(
             answer ->
-                answer instanceof KvAnswer.Leases all
+                answer instanceof KvAnswer.Leases page
                     ? new KvAnswer.Leases(
-                        all.revision(),
-                        all.leases().stream()
+                        page.revision(),
+                        page.leases().stream()
                             .filter(each -> rights.allowsLease(Action.READ, each.id()))
                             .toList())
                     : answer);
@@ -111,9 +112,10 @@ public record AllowedKeys(KvStore store, Rights rights) {
   /// @param keys the keys that are attached to the lease, or null if the store could not list them
   public record CheckedLease(Refusal refusal, @Nullable List<byte[]> keys) {}
 
-  /// Like [#leaseRefusal], but also returns the lease's keys for the audit log. If the caller may
-  /// write all keys, the lease's keys are needed only for that log. In that case this method blocks
-  /// while [LeaseKeys#read] fetches them, and the revocation is allowed even if the read fails.
+  /// Like [#leaseRefusal], but also returns the lease's keys for the audit log.
+  ///
+  /// A caller who may write all keys is always allowed to revoke the lease, even if its keys cannot
+  /// be read. For such a caller, this method blocks while [LeaseKeys#read] fetches the keys.
   public CompletableFuture<CheckedLease> checkRevocation(long lease, Scheduler scheduler) {
     return rights.allowsAll(Action.WRITE)
         ? CompletableFuture.completedFuture(
@@ -126,8 +128,8 @@ public record AllowedKeys(KvStore store, Rights rights) {
         .leaseKeys(lease)
         .thenApply(
             keys -> {
-              boolean own = keys.stream().allMatch(key -> rights.allows(Action.WRITE, key));
-              return new CheckedLease(own ? Refusal.NONE : FOREIGN_KEYS, keys);
+              boolean writable = keys.stream().allMatch(key -> rights.allows(Action.WRITE, key));
+              return new CheckedLease(writable ? Refusal.NONE : KEYS_NOT_WRITABLE, keys);
             })
         .exceptionallyCompose(
             failure ->
@@ -157,9 +159,9 @@ public record AllowedKeys(KvStore store, Rights rights) {
         || !(update instanceof KvUpdate.Changes(long revision, List<KvChange> changes))) {
       return update;
     }
-    List<KvChange> own =
+    List<KvChange> readable =
         changes.stream().filter(each -> rights.allows(Action.READ, each.item().key())).toList();
-    return own.isEmpty() ? null : new KvUpdate.Changes(revision, own);
+    return readable.isEmpty() ? null : new KvUpdate.Changes(revision, readable);
   }
 
   /// Wraps a watch so that each update is filtered with [#allowed]. If an update is filtered out
@@ -168,7 +170,8 @@ public record AllowedKeys(KvStore store, Rights rights) {
     return rights.allowsAll(Action.READ) ? watch : new Filtered(this, watch, clock);
   }
 
-  /// The watch that [#filtered] returns. It is public, like every implementation of an API handle.
+  /// The watch that [#filtered] returns. The class is public so that applications can call its
+  /// methods through reflection.
   public static final class Filtered extends UpdateWatch {
     private final AllowedKeys keys;
     private final UpdateWatch watch;
@@ -182,15 +185,15 @@ public record AllowedKeys(KvStore store, Rights rights) {
 
     @Override
     public @Nullable KvUpdate poll(Duration timeout) throws InterruptedException {
-      long begun = clock.nanoTime();
+      long startNanos = clock.nanoTime();
       Duration remaining = timeout;
       do {
         KvUpdate next = watch.poll(remaining);
-        KvUpdate own = next == null ? null : keys.allowed(next);
-        if (next == null || own != null) {
-          return own;
+        KvUpdate readable = next == null ? null : keys.allowed(next);
+        if (next == null || readable != null) {
+          return readable;
         }
-        remaining = timeout.minusNanos(clock.nanoTime() - begun);
+        remaining = timeout.minusNanos(clock.nanoTime() - startNanos);
       } while (remaining.isPositive());
       return null;
     }

@@ -54,6 +54,7 @@ public final class Backups {
     return permits;
   }
 
+  /// Notifies the observer that a backup has completed.
   public void onTaken() {
     observer.run();
   }
@@ -86,16 +87,16 @@ public final class Backups {
   /// @throws IOException if the node does not answer
   public BackupExtras extras() throws IOException, InterruptedException {
     try {
-      Secrets access = secrets();
-      Questions.Answer<Optional<StateReader>> keys =
+      Secrets accessState = secrets();
+      Questions.Answer<Optional<StateReader>> crdts =
           context.ask(new Questions.Snapshot(), ANSWER_TIMEOUT).get();
-      String lacking =
-          BackupExtras.lacking(BackupExtras.DATA_TYPES_LACKING, keys.refusal().sentence());
+      String missingNote =
+          BackupExtras.lacking(BackupExtras.DATA_TYPES_LACKING, crdts.refusal().sentence());
       return new BackupExtras(
           context.scheduler().now(),
-          access,
-          keys.ok() ? keys.get().orElse(null) : null,
-          keys.ok() ? List.of() : List.of(lacking));
+          accessState,
+          crdts.ok() ? crdts.get().orElse(null) : null,
+          crdts.ok() ? List.of() : List.of(missingNote));
     } catch (ExecutionException e) {
       throw new IOException(Failures.lineOf(Failures.causeOf(e)), e);
     }

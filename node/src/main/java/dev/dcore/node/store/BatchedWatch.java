@@ -62,17 +62,17 @@ public final class BatchedWatch extends UpdateWatch {
           return next;
         }
         long now = scheduler.nanoTime();
-        long left = TimeUnit.NANOSECONDS.convert(timeout) - (now - startNanos);
+        long remainingNanos = TimeUnit.NANOSECONDS.convert(timeout) - (now - startNanos);
         if (!requestInFlight && now - retryNanos >= 0) {
           requestInFlight = true;
           var _ = updates.next().whenComplete(this::onBatch); // It may fail at once.
-        } else if (left <= 0) {
+        } else if (remainingNanos <= 0) {
           return null;
         } else if (requestInFlight) {
           boolean _ =
-              scheduler.await(lock, left, () -> !requestInFlight || closed || !buffered.isEmpty());
+              scheduler.await(lock, remainingNanos, () -> !requestInFlight || closed || !buffered.isEmpty());
         } else {
-          boolean _ = scheduler.await(lock, Math.min(left, retryNanos - now), () -> closed);
+          boolean _ = scheduler.await(lock, Math.min(remainingNanos, retryNanos - now), () -> closed);
         }
       }
     }
@@ -108,12 +108,12 @@ public final class BatchedWatch extends UpdateWatch {
         buffered.addAll(batch);
         backoff.reset();
       }
-      Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
-      if (why instanceof TooManyRequests) {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      if (cause instanceof TooManyRequests) {
         // The pending updates stay at the replica, so a retry loses nothing.
         retryNanos = scheduler.nanoTime() + backoff.next().toNanos();
-      } else if (why != null && !closed) {
-        closedBy = why; // Set before `closed`, because both are read without the lock.
+      } else if (cause != null && !closed) {
+        closedBy = cause; // Set before `closed`, because both are read without the lock.
         closed = true;
       }
       lock.notifyAll();

@@ -16,9 +16,9 @@ public final class ChangeFeed {
   private final ReplicaClient replica;
   private final long id;
 
-  private ChangeFeed(ReplicaClient replica, GroupAnswer.Watching begun) {
+  private ChangeFeed(ReplicaClient replica, GroupAnswer.Watching opened) {
     this.replica = replica;
-    this.id = begun.watch();
+    this.id = opened.watch();
   }
 
   /// Opens a feed without watchers. The caller closes it.
@@ -33,19 +33,19 @@ public final class ChangeFeed {
   ///
   /// @param serial a number that increases with each adjustment. The feed echoes it in its progress
   ///   notices
-  /// @param awaited a revision at which the feed must report progress even if nothing has changed,
+  /// @param progressRevision a revision at which the feed reports progress even without changes,
   ///   or 0 for none
   public CompletableFuture<GroupAnswer> adjust(
-      long serial, List<Join> joins, List<Long> leaves, long awaited) {
-    return send(new FeedMessages.Adjust(id, serial, joins, leaves, awaited));
+      long serial, List<Join> joins, List<Long> leaves, long progressRevision) {
+    return send(new FeedMessages.Adjust(id, serial, joins, leaves, progressRevision));
   }
 
   /// Like `adjust`, for watchers of etcd's API; see [FeedMessages.AdjustEtcd].
   ///
   /// @param ignoringPuts the ids of the new watchers whose clients filter out puts
   public CompletableFuture<GroupAnswer> adjustEtcd(
-      long serial, List<Join> joins, List<Long> ignoringPuts, List<Long> leaves, long awaited) {
-    FeedMessages.Adjust adjust = new FeedMessages.Adjust(id, serial, joins, leaves, awaited);
+      long serial, List<Join> joins, List<Long> ignoringPuts, List<Long> leaves, long progressRevision) {
+    FeedMessages.Adjust adjust = new FeedMessages.Adjust(id, serial, joins, leaves, progressRevision);
     return send(new FeedMessages.AdjustEtcd(adjust, ignoringPuts));
   }
 

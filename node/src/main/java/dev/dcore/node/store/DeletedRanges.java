@@ -23,13 +23,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// A durable record of the key ranges in which a standalone store has deleted keys. When `dcore
-/// reconcile` merges several stores, it uses this record to avoid bringing back a deleted key. The
-/// store's history is not enough for that: it is compacted, and it does not distinguish the
-/// deletion of a leased key from an expiry. Thread-safe.
+/// A durable record of the key ranges in which a standalone store has deleted keys. When
+/// `dcore reconcile` merges several stores, it uses this record to avoid bringing back a deleted
+/// key. The store's history is not enough for that: it is compacted, and it does not distinguish
+/// the deletion of a leased key from an expiry. Thread-safe.
 ///
-/// Each line has the time in milliseconds since 1970, followed by the range's first key and its end
-/// in hexadecimal. An end of `-` means that the range is unbounded.
+/// Each line has the time in milliseconds since 1970, followed by the range's start and end keys in
+/// hexadecimal. An end of `-` means that the range is unbounded. The second line below has an empty
+/// start key, so it covers all keys.
 ///
 /// ```text
 /// 1767225600000 6162 616200;
@@ -78,15 +79,15 @@ public final class DeletedRanges {
     this.bytesMax = bytesMax;
   }
 
-  /// Called after a stopped node's store was restored from a backup. Records that any key may have
-  /// been deleted at the time of the backup. A backup has no record of deletions, so this is the
-  /// safe assumption for every key that it lacks.
+  /// Records that any key may have been deleted at the time of a backup. Call this after restoring
+  /// a stopped node's store from that backup. A backup has no record of deletions, so we must
+  /// assume that any key missing from it was deleted.
   public static void restored(Path directory, Path backup) throws IOException {
     long millis = Files.getLastModifiedTime(backup).toMillis();
     new DeletedRanges(directory, BYTES_MAX).add(millis, List.of(KeyRange.ALL));
   }
 
-  /// The ranges in which a command has deleted keys.
+  /// Returns the ranges in which a command has deleted keys.
   static List<KeyRange> of(KvMutation command, KvAnswer answer) {
     if (command instanceof KvMutation.Txn txn && answer instanceof KvAnswer.Decided decided) {
       List<KvOp> steps = decided.succeeded() ? txn.then() : txn.otherwise();
@@ -110,25 +111,26 @@ public final class DeletedRanges {
   /// Records deletions in these ranges at the given time, and blocks until the record is durable.
   void add(long millis, List<KeyRange> ranges) throws IOException {
     append(ranges.stream().map(range -> new Line(millis, range)).toList());
-    // Outside the lock, so that concurrent deletions share a sync.
+    // Sync outside the lock, so that concurrent deletions share one sync.
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(false);
     }
   }
 
-  /// For each key, the time of the last deletion that may have included it, or 0.
+  /// Returns, for each key, the time of the last deletion whose range includes the key, or 0 if
+  /// there is none. Times are in milliseconds since 1970.
   public List<Long> millis(List<byte[]> keys) throws IOException {
-    NavigableMap<byte[], Long> found = new TreeMap<>(Arrays::compareUnsigned);
-    keys.forEach(key -> found.put(key, 0L));
+    NavigableMap<byte[], Long> lastDeleted = new TreeMap<>(Arrays::compareUnsigned);
+    keys.forEach(key -> lastDeleted.put(key, 0L));
     for (Line line : read()) {
-      for (var each : found.tailMap(line.range().from(), true).entrySet()) {
+      for (var each : lastDeleted.tailMap(line.range().from(), true).entrySet()) {
         if (!line.range().contains(each.getKey())) {
           break;
         }
         each.setValue(Math.max(each.getValue(), line.millis()));
       }
     }
-    return keys.stream().map(key -> found.getOrDefault(key, 0L)).toList();
+    return keys.stream().map(key -> lastDeleted.getOrDefault(key, 0L)).toList();
   }
 
   private synchronized void append(List<Line> lines) throws IOException {
@@ -142,10 +144,10 @@ public final class DeletedRanges {
       FileDisk.syncDirectory(directory);
     }
     if (Files.size(file) > bytesMax) {
-      List<Line> all = read();
-      int older = Math.ceilDiv(all.size(), 2);
-      String newer = text(all.subList(older, all.size()));
-      PrivateFiles.replace(file, Line.covering(all.subList(0, older)).text() + newer);
+      List<Line> allLines = read();
+      int olderCount = Math.ceilDiv(allLines.size(), 2);
+      String newer = text(allLines.subList(olderCount, allLines.size()));
+      PrivateFiles.replace(file, Line.covering(allLines.subList(0, olderCount)).text() + newer);
     }
   }
 

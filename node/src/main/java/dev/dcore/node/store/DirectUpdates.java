@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 /// [FeedUpdates] takes three. The saving matters because every waiter for a lock opens a watch. Its
 /// futures fail with the same exceptions as those of [ReplicaClient]. Thread-safe.
 ///
-/// @param begun the replica's answer to opening the watch, with the watch's id and starting
+/// @param opened the replica's answer to opening the watch, with the watch's id and starting
 ///   position
-record DirectUpdates(ReplicaClient replica, GroupAnswer.Watching begun)
+record DirectUpdates(ReplicaClient replica, GroupAnswer.Watching opened)
     implements KvStore.Batches<KvUpdate> {
   static CompletableFuture<DirectUpdates> open(ReplicaClient replica, KvWatch watch) {
     return replica.request(
@@ -31,18 +31,18 @@ record DirectUpdates(ReplicaClient replica, GroupAnswer.Watching begun)
 
   @Override
   public long position() {
-    return begun.position();
+    return opened.position();
   }
 
   @Override
   public CompletableFuture<List<KvUpdate>> next() {
     return replica.request(
-        new GroupRequest.TakeNotices(begun.watch()), this::updates, failure -> failure);
+        new GroupRequest.TakeNotices(opened.watch()), this::updates, failure -> failure);
   }
 
   @Override
   public void end() {
-    replica.endWatch(begun.watch());
+    replica.endWatch(opened.watch());
   }
 
   private List<KvUpdate> updates(GroupAnswer answer) throws GroupFailed {

@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 /// [ChangeFeed]. It reports progress only when all changes up to that revision have been delivered.
 /// Futures fail like those of [ReplicaClient]. Thread-safe.
 final class FeedUpdates implements KvStore.Batches<KvUpdate> {
-  private static final long WATCHER = 1;
+  private static final long WATCHER_ID = 1;
 
   private final ChangeFeed feed;
   private final KvWatch watch;
@@ -52,7 +52,7 @@ final class FeedUpdates implements KvStore.Batches<KvUpdate> {
 
   static CompletableFuture<FeedUpdates> open(
       ReplicaClient replica, KvWatch watch, WatchOptions options) {
-    FeedMessages.Join join = new FeedMessages.Join(WATCHER, watch, options.previousValues(), 0);
+    FeedMessages.Join join = new FeedMessages.Join(WATCHER_ID, watch, options.previousValues(), 0);
     return ChangeFeed.open(replica)
         .thenCompose(
             feed ->
@@ -80,9 +80,9 @@ final class FeedUpdates implements KvStore.Batches<KvUpdate> {
   @Override
   public synchronized CompletableFuture<List<KvUpdate>> next() {
     if (!initialUpdates.isEmpty()) {
-      List<KvUpdate> taken = List.copyOf(initialUpdates);
+      List<KvUpdate> batch = List.copyOf(initialUpdates);
       initialUpdates.clear();
-      return CompletableFuture.completedFuture(taken);
+      return CompletableFuture.completedFuture(batch);
     }
     if (reportsProgress && !timerStarted) {
       timerStarted = true;
@@ -91,9 +91,9 @@ final class FeedUpdates implements KvStore.Batches<KvUpdate> {
     return feed.take().thenApply(this::updates);
   }
 
-  /// Requests a progress report. It sends the feed a request that adds and removes no watchers,
-  /// because the feed responds to that with its revision. If the node is overloaded, this is
-  /// retried after another interval.
+  /// Asks the feed for a progress report. The feed answers every adjustment with its current
+  /// revision, so an empty adjustment is enough. If the node is overloaded, the request is retried
+  /// after another interval.
   private synchronized void onInterval() {
     progressDue = true;
     if (!ended) {
@@ -119,8 +119,8 @@ final class FeedUpdates implements KvStore.Batches<KvUpdate> {
         case FeedMessages.Receivers _ -> {}
         case FeedMessages.Changed(KvUpdate.Changes changes) -> updates.add(changes);
         case FeedMessages.Missed missed -> updates.add(new KvUpdate.Resync(missed.revision()));
-        case FeedMessages.Reached(long revision, long _, List<Long> behind) -> {
-          if (progressDue && behind.isEmpty()) {
+        case FeedMessages.Reached(long revision, long _, List<Long> laggingWatchers) -> {
+          if (progressDue && laggingWatchers.isEmpty()) {
             progressDue = false;
             timerStarted = false;
             // Report no progress before the watch's start. A client that resumed from such a

@@ -62,7 +62,7 @@ public final class GroupApi {
 
   private GroupApi() {}
 
-  /// An answer that names the leader.
+  /// A response that includes the name of the current leader, or null if no leader is known.
   public interface Led {
     @Nullable String leader();
   }
@@ -86,8 +86,8 @@ public final class GroupApi {
       long bytes,
       long heldBytes,
       @Field("The store is full when `heldBytes` reaches this limit.") long heldBytesMax,
-      @Field("Anything unusual about the replica.") @Nullable String notes,
-      @Field(value = "Set if the cluster has a second store.", since = "0.3")
+      @Field("A description of anything unusual about the replica.") @Nullable String notes,
+      @Field(value = "Set if the cluster has a second, conflicting store.", since = "0.3")
           @Nullable String conflict,
       @Field("Why a newer checkpoint could not be written.") @Nullable String failing,
       @Field("Why the replica is not accepting requests.") @Nullable String stopped,

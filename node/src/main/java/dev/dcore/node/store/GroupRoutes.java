@@ -185,7 +185,7 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
     if (found.size() > 1) {
       throw new RequestRefused(
           409,
-          "%s knows several members named \"%s\": try again when the former one is declared dead, or give one of the ids %s"
+          "%s knows several members named \"%s\": try again when the replaced member is declared dead, or use one of the ids %s"
               .formatted(self, nameOrId, found));
     }
     return found.getFirst();

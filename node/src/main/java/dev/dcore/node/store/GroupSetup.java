@@ -59,7 +59,7 @@ public record GroupSetup(
               + "others: give each of them a name");
     }
     List<NodeId> storedVoters = votersIn(directory);
-    StagedRestore staged = staged(directory, storedVoters, hasSeeds);
+    StagedRestore staged = pendingRestore(directory, storedVoters, hasSeeds);
     if (staged != null) {
       // Prefer the directory's voters: the configured list may predate the restore.
       GroupConfig group = config(directory, kind, storedVoters);
@@ -105,8 +105,7 @@ public record GroupSetup(
 
   /// Returns the pending restore in the directory, with its voters filled in from these settings.
   /// Returns null if no restore is pending, or if this node has no replica.
-  private @Nullable StagedRestore staged(
-      Path directory, List<NodeId> storedVoters, boolean hasSeeds) throws NodeFailed {
+  private @Nullable StagedRestore pendingRestore(Path directory, List<NodeId> storedVoters, boolean hasSeeds) throws NodeFailed {
     try {
       StagedRestore staged = RestoreFiles.forStart(directory, !storedVoters.isEmpty()).orElse(null);
       if (staged == null || !replica) {
@@ -130,11 +129,11 @@ public record GroupSetup(
         return staged.startedWith(voters);
       }
       // An empty list of voters normally makes this node the only voter. But if a backup was
-      // restored separately on several machines, Node.findVoters returns an empty list on each of
-      // them, and each would start its own store. A node with seeds must therefore consult the
-      // other members before it starts the restored store.
-      StagedRestore alone = staged.startedWith(IdentityDirectory.find(directory).stream().toList());
-      return hasSeeds ? alone.unconfirmed() : alone;
+      // restored separately on several machines, Node.findVoters returns an empty list on each
+      // machine, and each would start its own store. So a node with seeds marks its voter list as
+      // unconfirmed, which makes it consult the other members before it starts the restored store.
+      StagedRestore asOnlyVoter = staged.startedWith(IdentityDirectory.find(directory).stream().toList());
+      return hasSeeds ? asOnlyVoter.unconfirmed() : asOnlyVoter;
     } catch (IOException e) {
       throw new NodeFailed(String.valueOf(e.getMessage()), e);
     }
@@ -161,10 +160,11 @@ public record GroupSetup(
         kind.inMemory()
             ? StoreLimits.DEFAULT.withStateBytes(budget.storeBytes())
             : StoreLimits.ofDisk(diskBytes(directory));
-    // A small heap has no room for the history's default minimum size.
-    boolean small = kind.inMemory() && budget.historyBytes() < HistoryLimits.SHARE_BYTES_MIN;
+    // A small heap has no room for the history's default minimum size. Unless the user set a size
+    // (0 means unset), use the size from the memory budget.
+    boolean smallHeap = kind.inMemory() && budget.historyBytes() < HistoryLimits.SHARE_BYTES_MIN;
     HistoryLimits effectiveHistory =
-        small && history.bytes() == 0
+        smallHeap && history.bytes() == 0
             ? new HistoryLimits(history.nanos(), budget.historyBytes())
             : history;
     return GroupConfig.everyStore(
@@ -196,8 +196,8 @@ public record GroupSetup(
   /// before other nodes count this node as a voter. A log indicates a standalone store only if
   /// there is no bootstrap file; otherwise the log is left over from an interrupted bootstrap.
   private static void requireNoStore(Path directory) throws NodeFailed {
-    boolean log = Files.exists(directory.resolve(LogConfig.DEFAULT.directory()));
-    if (log && !Files.exists(directory.resolve(Founding.FILE))) {
+    boolean hasLog = Files.exists(directory.resolve(LogConfig.DEFAULT.directory()));
+    if (hasLog && !Files.exists(directory.resolve(Founding.FILE))) {
       throw new NodeFailed(
           directory
               + " holds a standalone store, which cannot be shared: start the node as before to "

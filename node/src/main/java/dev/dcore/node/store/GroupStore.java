@@ -42,7 +42,7 @@ public final class GroupStore implements KvStore {
           Guarantees.Durability.MAJORITY);
 
   private final ReplicaClient replica;
-  private final Set<OpenWatch> open = new OrderedSet<>();
+  private final Set<OpenWatch> openWatches = new OrderedSet<>();
   private volatile boolean closed;
 
   public GroupStore(ReplicaClient replica) {
@@ -56,7 +56,8 @@ public final class GroupStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
-    // A standalone store delays the answer until it has recorded what the command deleted.
+    // In a standalone store, `recorded` delays the answer until the key ranges that the command
+    // deleted have been written to disk.
     return replica.recorded(command, submit(KvMessages.MUTATIONS.encode(command)));
   }
 
@@ -73,19 +74,19 @@ public final class GroupStore implements KvStore {
 
   private CompletableFuture<KvAnswer> submit(byte[] body) {
     if (closed) {
-      return refuse();
+      return closedFailure();
     }
     LongConsumer onCommit = replica.beginWrite();
     return replica.submit(
         body,
         replica.timeout(),
-        response -> written(read(response), onCommit),
+        response -> reportCommit(decodeAnswer(response), onCommit),
         GroupStore::toStoreFailure);
   }
 
   /// Reports the revision of a committed write to the replica client and to `onCommit`. Returns the
   /// answer unchanged.
-  private KvAnswer written(KvAnswer answer, LongConsumer onCommit) {
+  private KvAnswer reportCommit(KvAnswer answer, LongConsumer onCommit) {
     if (answer instanceof KvAnswer.Stored
         || answer instanceof KvAnswer.Deleted
         || answer instanceof KvAnswer.Decided) {
@@ -102,16 +103,16 @@ public final class GroupStore implements KvStore {
 
   private CompletableFuture<KvAnswer> ask(byte[] body, ReadLevel level) {
     return closed
-        ? refuse()
-        : replica.ask(body, level, replica.timeout(), GroupStore::read, GroupStore::toStoreFailure);
+        ? closedFailure()
+        : replica.ask(body, level, replica.timeout(), GroupStore::decodeAnswer, GroupStore::toStoreFailure);
   }
 
   @Override
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
     byte[] body = KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease));
     return closed
-        ? refuse()
-        : replica.askLeader(body, GroupStore::read, GroupStore::toStoreFailure);
+        ? closedFailure()
+        : replica.askLeader(body, GroupStore::decodeAnswer, GroupStore::toStoreFailure);
   }
 
   /// Lists the keys that are attached to a lease. A leader of release 0.4 does not support this
@@ -157,7 +158,7 @@ public final class GroupStore implements KvStore {
   @Override
   public CompletableFuture<Batches<KvUpdate>> watch(KvWatch watch, WatchOptions options) {
     if (closed) {
-      return refuse();
+      return closedFailure();
     }
     CompletableFuture<? extends Batches<KvUpdate>> opened =
         options.equals(WatchOptions.NONE)
@@ -168,24 +169,24 @@ public final class GroupStore implements KvStore {
 
   private Batches<KvUpdate> register(Batches<KvUpdate> opened) {
     OpenWatch watch = new OpenWatch(opened);
-    open.add(watch);
+    openWatches.add(watch);
     return watch;
   }
 
   private static <T> CompletableFuture<T> mapFailure(
-      CompletableFuture<T> answer, UnaryOperator<Throwable> failure) {
+      CompletableFuture<T> answer, UnaryOperator<Throwable> mapper) {
     return answer.exceptionallyCompose(
-        why -> CompletableFuture.failedFuture(failure.apply(Failures.causeOf(why))));
+        cause -> CompletableFuture.failedFuture(mapper.apply(Failures.causeOf(cause))));
   }
 
   /// Ends the watches that were opened through this object. The replica keeps running.
   @Override
   public void close() {
     closed = true;
-    open.forEach(OpenWatch::end);
+    openWatches.forEach(OpenWatch::end);
   }
 
-  private static <T> CompletableFuture<T> refuse() {
+  private static <T> CompletableFuture<T> closedFailure() {
     return CompletableFuture.failedFuture(new IllegalStateException("the store is closed"));
   }
 
@@ -208,9 +209,9 @@ public final class GroupStore implements KvStore {
       // If the watch is ended while this request is pending, the replica fails the request. Report
       // that as the end of the watch rather than as a store failure.
       CompletableFuture<List<KvUpdate>> next =
-          open.contains(this)
+          openWatches.contains(this)
               ? mapFailure(
-                  updates.next(), why -> open.contains(this) ? toStoreFailure(why) : watchEnded())
+                  updates.next(), cause -> openWatches.contains(this) ? toStoreFailure(cause) : watchEnded())
               : CompletableFuture.failedFuture(watchEnded());
       pendingNext = next;
       return next;
@@ -218,7 +219,7 @@ public final class GroupStore implements KvStore {
 
     @Override
     public void end() {
-      if (open.remove(this)) {
+      if (openWatches.remove(this)) {
         pendingNext.completeExceptionally(watchEnded());
         updates.end();
       }
@@ -229,7 +230,7 @@ public final class GroupStore implements KvStore {
     return new IllegalStateException("the watch has ended");
   }
 
-  private static KvAnswer read(byte[] body) throws KvStoreFailed {
+  private static KvAnswer decodeAnswer(byte[] body) throws KvStoreFailed {
     try {
       return KvMessages.ANSWERS.decode(body);
     } catch (MalformedFrame e) {

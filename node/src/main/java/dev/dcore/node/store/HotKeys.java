@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// transaction runs without them if a queue stalls, or if it is nested in a transaction that holds
 /// turns.
 public final class HotKeys {
-  /// The maximum number of consecutive commits on one key before this program pauses. Without the
-  /// pause, a program with a higher latency to the leader would lose every race for that key.
+  /// The maximum number of consecutive commits on one key before this process pauses. Without the
+  /// pause, a process with a higher latency to the leader would lose every race for that key.
   private static final int COMMITS_IN_A_ROW_MAX = 32;
 
   /// The length of that pause, as a multiple of the commit latency. It leaves time for another
-  /// program's retry, which takes two commit latencies.
-  private static final int PAUSE_COMMITS = 3;
+  /// process's retry, which takes two commit latencies.
+  private static final int PAUSE_LATENCIES = 3;
 
   private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
@@ -61,21 +61,24 @@ public final class HotKeys {
     /// The commits since the last pause.
     private int commits;
 
-    /// The key's value after the last commit, if it is known.
+    /// A single entry with the key's value after the last commit, or an empty map if the value is
+    /// unknown.
     private Map<String, Optional<KvItem>> latest = Map.of();
 
     /// If the transaction at the head of this queue is waiting for another key, that key's queue;
     /// otherwise null.
-    private @Nullable KeyQueue awaited;
+    private @Nullable KeyQueue blockedOn;
 
-    long progressNanos() {
-      return awaited == null ? lastCommitNanos : Math.max(lastCommitNanos, awaited.progressNanos());
+    /// Returns the time of the last commit in this queue or in any queue that it is blocked on.
+    long lastProgressNanos() {
+      return blockedOn == null ? lastCommitNanos : Math.max(lastCommitNanos, blockedOn.lastProgressNanos());
     }
   }
 
+  /// A transaction's place in a queue. The latch opens when the transaction reaches the head.
   private record Place(KeyQueue queue, CountDownLatch turn) {}
 
-  /// Returns those of the given keys that are contended, that is, currently have a queue.
+  /// Returns the subset of `keys` that are contended. A key is contended while it has a queue.
   public synchronized Collection<String> among(Collection<String> keys) {
     return keys.stream().filter(queues::containsKey).toList();
   }
@@ -84,6 +87,7 @@ public final class HotKeys {
   public final class Turns implements AutoCloseable {
     private final SortedMap<String, Place> places = new TreeMap<>();
 
+    /// Returns whether this transaction holds the turn on every given key.
     public boolean covers(Collection<String> keys) {
       return places.keySet().containsAll(keys);
     }
@@ -124,7 +128,7 @@ public final class HotKeys {
         KeyQueue queue = queues.computeIfAbsent(key, _ -> new KeyQueue());
         Place place = new Place(queue, new CountDownLatch(queue.turns.isEmpty() ? 0 : 1));
         queue.turns.add(place.turn);
-        places.values().forEach(held -> held.queue.awaited = queue);
+        places.values().forEach(held -> held.queue.blockedOn = queue);
         places.put(key, place);
         return place;
       }
@@ -132,32 +136,32 @@ public final class HotKeys {
 
     private boolean await(Place place) throws InterruptedException {
       while (true) {
-        long left;
+        long remainingNanos;
         synchronized (HotKeys.this) {
-          left = place.queue.progressNanos() + stallTimeout.toNanos() - scheduler.nanoTime();
+          remainingNanos = place.queue.lastProgressNanos() + stallTimeout.toNanos() - scheduler.nanoTime();
         }
-        boolean granted = place.turn.await(left, TimeUnit.NANOSECONDS);
-        if (granted || left <= 0) {
+        boolean granted = place.turn.await(remainingNanos, TimeUnit.NANOSECONDS);
+        if (granted || remainingNanos <= 0) {
           return granted;
         }
       }
     }
 
-    /// Starts using the acquired turns, and copies the values that the predecessors passed on into
-    /// `cachedValues`.
+    /// Starts using the acquired turns, and copies the values that earlier transactions passed on
+    /// into `cachedValues`.
     ///
-    /// @return how long to pause first, to give other programs a chance; usually zero
+    /// @return how long to pause first, to give other processes a chance; usually zero
     private Duration begin(Map<String, Optional<KvItem>> cachedValues) {
       long pauseNanos = 0;
       synchronized (HotKeys.this) {
         for (Place place : places.values()) {
           KeyQueue queue = place.queue;
-          queue.lastCommitNanos = queue.progressNanos();
-          queue.awaited = null;
+          queue.lastCommitNanos = queue.lastProgressNanos();
+          queue.blockedOn = null;
           cachedValues.putAll(queue.latest);
           if (queue.commits >= COMMITS_IN_A_ROW_MAX) {
             queue.commits = 0;
-            pauseNanos = Math.min(PAUSE_COMMITS * queue.commitLatencyNanos, PAUSE_MAX.toNanos());
+            pauseNanos = Math.min(PAUSE_LATENCIES * queue.commitLatencyNanos, PAUSE_MAX.toNanos());
           }
         }
       }
@@ -190,7 +194,7 @@ public final class HotKeys {
         places.forEach(
             (key, place) -> {
               if (place.queue.turns.getFirst().equals(place.turn)) {
-                place.queue.awaited = null;
+                place.queue.blockedOn = null;
               }
               place.queue.turns.remove(place.turn);
               if (place.queue.turns.isEmpty()) {

@@ -34,27 +34,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Prevents a restore from backup from bringing back access rights that were revoked after the
-/// backup was taken. After a restore, this class writes back the access state that this node had
-/// before: etcd's users and roles (the *accounts*, see [KeptAccounts]) and the versions of access
-/// grants. It writes through the Raft log, so all replicas stay identical. Thread-safe.
+/// Reapplies access revocations after a restore, so that restoring an old backup does not bring
+/// back rights that were revoked since. Thread-safe.
 ///
-/// Every member does this, in any order, and a member that was offline does it late. Each member's
-/// saved accounts have a number, their *rank*, and those with the highest rank win. A restore is
-/// identified by its *era*, the revision at which the store resumed afterwards.
+/// Before a restore, each member saves etcd's users and roles (the *accounts*, see [KeptAccounts])
+/// to a local file. Afterwards, it writes those accounts and the versions of its access grants back
+/// to the store. It writes through the Raft log, so all replicas stay identical.
 ///
-/// The members coordinate through *floors*, which are named counters in the [AccessMachine] that
-/// can only increase. The following floors exist only in a restored store:
+/// Members write back in any order, and a member that was offline does so when it returns. They
+/// coordinate as follows:
+///
+/// - A restore is identified by its *era*, the revision at which the restored store resumed. The
+///   era is 0 if the store was never restored.
+/// - Each member's saved accounts have a *rank*, which is their priority. The highest rank
+///   wins.
+/// - Progress is recorded in *floors*, which are named counters in the [AccessMachine] that can
+///   only increase.
+///
+/// These floors exist only in a restored store:
 ///
 /// ```text
-/// etcd/rank/ERA       2 * the highest rank offered so far; + 1 once those accounts are stored
+/// etcd/rank/ERA       2 * R while the accounts of rank R are being written back,
+///                     and 2 * R + 1 once they are stored
 /// etcd/changed/ITEM   the last era in which a client changed this item of the accounts
 /// etcd/gathered       the last era in which all running members were asked for their accounts
 /// ```
 ///
-/// Invariant: a writer raises a floor before it replaces the accounts, and checks the floors after
-/// it has read the accounts. So of two concurrent writers, the later one either sees the other's
-/// floor, or fails its compare-and-set.
+/// Invariant: a writer first reads the accounts, then checks and raises the floors, and only then
+/// replaces the accounts by compare-and-set. If two writers race, the later writer therefore either
+/// sees the floor that the other raised, or fails its compare-and-set.
 public final class KeptAccess implements Feature {
   private static final Logger LOG = LoggerFactory.getLogger(KeptAccess.class);
 
@@ -76,10 +84,13 @@ public final class KeptAccess implements Feature {
   private final boolean shared;
   private volatile @Nullable Messages messages;
 
-  // The saved accounts that have yet to be written back. Guarded by this, as is their file.
+  // The saved accounts that have yet to be written back. This field and the file of saved accounts
+  // are guarded by `this`.
   private @Nullable KeptAccounts pending;
   private @Nullable CompletableFuture<?> gathering;
 
+  /// Creates the feature.
+  ///
   /// @param shared whether the node has a replica of a store that runs the built-in state machines.
   ///   If not, there is no access state to save
   KeptAccess(ReplicaClient replica, KeyValues keys, boolean shared) {
@@ -126,29 +137,29 @@ public final class KeptAccess implements Feature {
   }
 
   private synchronized void resume() throws IOException {
-    KeptAccounts kept = KeptAccounts.read(context.dataDirectory()).orElse(null);
-    pending = kept;
-    if (kept != null) {
-      var _ = context.scheduler().start(REQUEST, () -> deliver(kept));
+    KeptAccounts saved = KeptAccounts.read(context.dataDirectory()).orElse(null);
+    pending = saved;
+    if (saved != null) {
+      var _ = context.scheduler().start(REQUEST, () -> writeBackWithRetries(saved));
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Each reading of the file has its own thread.
-  private synchronized boolean isPending(KeptAccounts kept) {
-    return pending == kept;
+  @SuppressWarnings("ReferenceEquality") // Each loaded instance has its own thread.
+  private synchronized boolean isPending(KeptAccounts saved) {
+    return pending == saved;
   }
 
-  private void deliver(KeptAccounts kept) {
+  private void writeBackWithRetries(KeptAccounts saved) {
     Backoff backoff = context.scheduler().backoff(PAUSE_MIN, PAUSE_MAX);
-    while (isPending(kept) && !context.isStopped() && !Thread.currentThread().isInterrupted()) {
+    while (isPending(saved) && !context.isStopped() && !Thread.currentThread().isInterrupted()) {
       try {
         long era = era(ReadLevel.LINEARIZABLE);
-        if (era > kept.position()) {
-          offer(kept, era);
+        if (era > saved.position()) {
+          writeBack(saved, era);
           for (var grant : replica.backups().secrets().accessVersions().entrySet()) {
-            refuseBelow(grant.getKey(), grant.getValue());
+            rejectVersionsBelow(grant.getKey(), grant.getValue());
           }
-          finish(kept);
+          finish(saved);
           return;
         }
       } catch (DcoreException | IOException | IllegalStateException e) {
@@ -158,74 +169,73 @@ public final class KeptAccess implements Feature {
     }
   }
 
-  private synchronized void finish(KeptAccounts kept) throws IOException {
-    if (isPending(kept)) {
+  private synchronized void finish(KeptAccounts saved) throws IOException {
+    if (isPending(saved)) {
       KeptAccounts.delete(context.dataDirectory());
       pending = null;
     }
   }
 
   /// Makes the store reject versions of an access grant below `known`. `subject` is the grant's
-  /// name in the store.
+  /// name in the store, and contains one slash.
   ///
-  /// A subject with two slashes does not name a grant. It names a *mark*, a record that restricts a
-  /// holder's certificates. The store only needs to know that a mark exists, so a mark's floor is
-  /// always 1.
-  private void refuseBelow(String subject, long known) throws DcoreException {
+  /// A subject with two slashes instead names a restriction on a holder's certificates. The store
+  /// only needs to know that such a restriction exists, so its floor is always 1.
+  private void rejectVersionsBelow(String subject, long known) throws DcoreException {
     long version = subject.indexOf('/') == subject.lastIndexOf('/') ? known : 1;
     if (holds(new Premise(subject, version - 1))) {
-      raise(subject, version);
+      raiseFloor(subject, version);
     }
   }
 
   // ------------------------------------------------------------------------------- etcd's accounts
 
   /// Writes back saved accounts, and returns once the store has them or newer ones.
-  private void offer(KeptAccounts kept, long era) throws DcoreException, IOException {
-    String rank = RANK + era;
-    while (kept.rank() > 0) {
+  private void writeBack(KeptAccounts saved, long era) throws DcoreException, IOException {
+    String rankFloor = RANK + era;
+    while (saved.rank() > 0) {
       Stored current = accounts();
       boolean unchangedSinceRestore = current.version() < era;
-      if ((unchangedSinceRestore && kept.rank() <= current.version())
-          || reached(rank, 2 * kept.rank() + 1)) {
+      if ((unchangedSinceRestore && saved.rank() <= current.version())
+          || floorAtLeast(rankFloor, 2 * saved.rank() + 1)) {
         return;
       }
-      SortedSet<String> different = AccountMerge.differences(kept.wanted(), current.accounts());
-      if (!unchangedSinceRestore && !reached(rank, 1)) {
-        // An agent of release 0.4 has changed the accounts since the restore, without recording
-        // which items it changed. Merging could undo that change, so discard the saved accounts.
-        report(new TreeSet<>(), different);
+      SortedSet<String> differingItems = AccountMerge.differences(saved.wanted(), current.accounts());
+      if (!unchangedSinceRestore && !floorAtLeast(rankFloor, 1)) {
+        // The accounts changed after the restore, but the rank floor was never raised. So the
+        // change came from an agent of release 0.4, which does not record the items that it
+        // changes. Merging could undo that change, so discard the saved accounts.
+        report(new TreeSet<>(), differingItems);
         return;
       }
-      raise(rank, 2 * kept.rank());
-      SortedSet<String> changed = new TreeSet<>();
-      for (String item : different) {
-        if (!unchangedSinceRestore && reached(CHANGED + item, era)) {
-          changed.add(item);
+      raiseFloor(rankFloor, 2 * saved.rank());
+      SortedSet<String> changedByClients = new TreeSet<>();
+      for (String item : differingItems) {
+        if (!unchangedSinceRestore && floorAtLeast(CHANGED + item, era)) {
+          changedByClients.add(item);
         }
       }
-      different.removeAll(changed);
-      Accounts next = AccountMerge.withChanges(kept.wanted(), current.accounts(), changed);
+      differingItems.removeAll(changedByClients);
+      Accounts next = AccountMerge.withChanges(saved.wanted(), current.accounts(), changedByClients);
       // The replacement is a compare-and-set. An empty answer means that it failed.
-      if ((!unchangedSinceRestore && different.isEmpty())
+      if ((!unchangedSinceRestore && differingItems.isEmpty())
           || submit(AccessMachine.replace(current.version(), next)).length > 0) {
-        raise(rank, 2 * kept.rank() + 1);
-        report(different, changed);
+        raiseFloor(rankFloor, 2 * saved.rank() + 1);
+        report(differingItems, changedByClients);
         return;
       }
     }
   }
 
-  private static void report(SortedSet<String> kept, SortedSet<String> leftOut) {
-    if (!kept.isEmpty()) {
+  private static void report(SortedSet<String> reinstated, SortedSet<String> discarded) {
+    if (!reinstated.isEmpty()) {
       LOG.info(
-          "Reinstated etcd's accounts from before the restore: {}", ShownText.of(kept.toString()));
+          "Reinstated etcd's accounts from before the restore: {}", ShownText.of(reinstated.toString()));
     }
-    if (!leftOut.isEmpty()) {
+    if (!discarded.isEmpty()) {
       LOG.warn(
-          "etcd's accounts were changed after the restore, so this node's saved state of these is"
-              + " discarded: {}",
-          ShownText.of(leftOut.toString()));
+          "etcd's accounts were changed after the restore, so this node's saved copy of these" + " items is discarded: {}",
+          ShownText.of(discarded.toString()));
     }
   }
 
@@ -240,11 +250,14 @@ public final class KeptAccess implements Feature {
             () -> {
               long era = era(ReadLevel.LOCAL);
               if (old.version() < era) {
-                raise(RANK + era, 2 * old.version() + 1);
+                // This is the first change since the restore. Record the backup's accounts as
+                // stored, with their version as the rank, so that older saved accounts cannot
+                // replace them.
+                raiseFloor(RANK + era, 2 * old.version() + 1);
               }
               if (era > 0) {
                 for (String item : AccountMerge.differences(old.accounts(), next)) {
-                  raise(CHANGED + item, era);
+                  raiseFloor(CHANGED + item, era);
                 }
               }
               return era;
@@ -264,9 +277,9 @@ public final class KeptAccess implements Feature {
   }
 
   private long gather() throws DcoreException, IOException {
-    long era = offerOwn();
+    long era = writeBackIfRestored();
     Messages messaging = messages;
-    if (era > 0 && messaging != null && !reached(GATHERED, era)) {
+    if (era > 0 && messaging != null && !floorAtLeast(GATHERED, era)) {
       // Ignore failures: a member of release 0.4, or a member without a replica, refuses the
       // request.
       messaging
@@ -274,7 +287,7 @@ public final class KeptAccess implements Feature {
           .values()
           .forEach(answer -> answer.exceptionally(_ -> new byte[0]).join());
       try {
-        raise(GATHERED, era);
+        raiseFloor(GATHERED, era);
       } catch (DcoreException e) {
         LOG.debug("The store accepts no writes, so the next start asks the members again", e);
       }
@@ -286,11 +299,11 @@ public final class KeptAccess implements Feature {
     long deadline = context.scheduler().nanoTime() + GATHER_TIMEOUT.toNanos();
     while (era.length == Long.BYTES && context.scheduler().nanoTime() - deadline < 0) {
       try {
-        if (offerOwn() >= Bytes.getLong(era, 0)) {
+        if (writeBackIfRestored() >= Bytes.getLong(era, 0)) {
           break;
         }
       } catch (DcoreException | IOException e) {
-        LOG.debug("This node has not reached the restored store yet", e);
+        LOG.debug("This node has not switched to the restored store yet", e);
       }
       context.scheduler().sleep(PAUSE_MIN);
     }
@@ -300,14 +313,14 @@ public final class KeptAccess implements Feature {
   /// Writes back this node's saved accounts, if they predate the last restore.
   ///
   /// @return the store's era
-  private long offerOwn() throws DcoreException, IOException {
+  private long writeBackIfRestored() throws DcoreException, IOException {
     long era = era(ReadLevel.LINEARIZABLE);
-    KeptAccounts kept;
+    KeptAccounts saved;
     synchronized (this) {
-      kept = KeptAccounts.read(context.dataDirectory()).orElse(null);
+      saved = KeptAccounts.read(context.dataDirectory()).orElse(null);
     }
-    if (kept != null && era > kept.position()) {
-      offer(kept, era);
+    if (saved != null && era > saved.position()) {
+      writeBack(saved, era);
     }
     return era;
   }
@@ -327,18 +340,18 @@ public final class KeptAccess implements Feature {
     }
   }
 
-  private void raise(String subject, long floor) throws DcoreException {
-    if (!reached(subject, floor)) {
+  private void raiseFloor(String subject, long floor) throws DcoreException {
+    if (!floorAtLeast(subject, floor)) {
       var _ = submit(AccessMachine.raiseFloor(subject, floor));
     }
   }
 
-  private boolean reached(String subject, long floor) throws DcoreException {
+  private boolean floorAtLeast(String subject, long floor) throws DcoreException {
     return !holds(AccessMachine.floorBelow(subject, floor));
   }
 
-  /// Returns whether a condition on the store's access state is true. An empty answer means that it
-  /// is.
+  /// Returns whether a condition on the store's access state is true. The store signals true with
+  /// an empty answer.
   private boolean holds(Premise premise) throws DcoreException {
     return ask(AccessMachine.guard(List.of(premise))).length == 0;
   }

@@ -82,11 +82,11 @@ public final class KeyTimes {
     loaded = true;
     try {
       Matcher lines = LINE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-      boolean full = false;
+      boolean droppedEntries = false;
       while (lines.find()) {
-        full |= times.put(Long.parseLong(lines.group(1)), Long.parseLong(lines.group(2)));
+        droppedEntries |= times.put(Long.parseLong(lines.group(1)), Long.parseLong(lines.group(2)));
       }
-      if (full) {
+      if (droppedEntries) {
         rewrite();
       }
     } catch (NoSuchFileException _) {

@@ -49,19 +49,19 @@ public final class KvApi {
               Need.of(
                   Action.READ,
                   Kind.KEYS,
-                  (pass, request) -> pass.refusal(Action.READ, request.key())));
+                  (caller, request) -> caller.refusal(Action.READ, request.key())));
 
   public static final Endpoint<Put, Stored> PUT =
       Endpoint.put("/v1/kv", "Stores a value durably.")
           .takes(Put.class)
           .returns(Stored.class)
-          .needs(writes(Put::key, Put::expiry));
+          .needs(requiresWrite(Put::key, Put::expiry));
 
   public static final Endpoint<Delete, Deleted> DELETE =
       Endpoint.delete("/v1/kv", "Deletes a key.")
           .takes(Delete.class)
           .returns(Deleted.class)
-          .needs(writes(Delete::key, _ -> Expiry.NONE));
+          .needs(requiresWrite(Delete::key, _ -> Expiry.NONE));
 
   public static final Endpoint<CompareAndSet, Compared> COMPARE_AND_SET =
       Endpoint.put(
@@ -70,14 +70,14 @@ public final class KvApi {
                   + "Without an expected value, the key must not exist.")
           .takes(CompareAndSet.class)
           .returns(Compared.class)
-          .needs(writes(CompareAndSet::key, CompareAndSet::expiry));
+          .needs(requiresWrite(CompareAndSet::key, CompareAndSet::expiry));
 
   public static final Endpoint<ListKeys, Page> LIST =
       Endpoint.get(
               "/v1/kv/list", "Returns a page of keys in order, up to 1,000 keys and about 1 MiB.")
           .takes(ListKeys.class)
           .returns(Page.class)
-          .needs(readsSome(ListKeys::prefix));
+          .needs(requiresPartialRead(ListKeys::prefix));
 
   public static final Endpoint<DeleteAll, DeletedAll> DELETE_ALL =
       Endpoint.delete("/v1/kv/list", "Deletes up to 10,000 keys with a prefix.")
@@ -87,20 +87,20 @@ public final class KvApi {
               Need.of(
                   Action.WRITE,
                   Kind.KEYS,
-                  (pass, request) ->
-                      pass.refusal(Action.WRITE, KeyRange.ofPrefix(request.prefix()))));
+                  (caller, request) ->
+                      caller.refusal(Action.WRITE, KeyRange.ofPrefix(request.prefix()))));
 
   public static final Endpoint<WatchKeys, Events<Notice>> WATCH =
       Endpoint.get("/v1/kv/watch", "Streams changes to keys in order, and reports any gap.")
           .takes(WatchKeys.class)
           .streams(Notice.class)
-          .needs(readsSome(WatchKeys::prefix));
+          .needs(requiresPartialRead(WatchKeys::prefix));
 
   public static final Endpoint<Grant, Granted> GRANT_LEASE =
       Endpoint.post("/v1/lease", "Grants a lease.")
           .takes(Grant.class)
           .returns(Granted.class)
-          .needs(Need.ownLeases((pass, _) -> pass.newLeaseRefusal()));
+          .needs(Need.ownLeases((caller, _) -> caller.newLeaseRefusal()));
 
   public static final Endpoint<ListLeases, Leases> LEASES =
       Endpoint.get("/v1/lease", "Returns a page of leases, ordered by ID.")
@@ -115,37 +115,37 @@ public final class KvApi {
           .idempotent()
           .refuses(409, NO_LEASE)
           .audited(false)
-          .needs(Need.ownLeases((pass, request) -> pass.leaseRefusal(request.lease())));
+          .needs(Need.ownLeases((caller, request) -> caller.leaseRefusal(request.lease())));
 
   public static final Endpoint<OfLease, Revoked> REVOKE_LEASE =
       Endpoint.post("/v1/lease/revoke", "Revokes a lease and deletes its keys.")
           .takes(OfLease.class)
           .returns(Revoked.class)
           .refuses(409, NO_LEASE)
-          .needs(Need.ownLeases((pass, request) -> pass.leaseRefusal(request.lease())));
+          .needs(Need.ownLeases((caller, request) -> caller.leaseRefusal(request.lease())));
 
   private KvApi() {}
 
-  private static <Q> Need<Q> writes(Function<Q, byte[]> key, Function<Q, Expiry> expiry) {
+  private static <Q> Need<Q> requiresWrite(Function<Q, byte[]> key, Function<Q, Expiry> expiry) {
     return Need.of(
         Action.WRITE,
         Kind.KEYS,
-        (pass, request) -> {
+        (caller, request) -> {
           Long lease = expiry.apply(request).lease();
-          return pass.refusal(Action.WRITE, key.apply(request))
-              .or(lease == null ? Refusal.NONE : pass.leaseRefusal(lease));
+          return caller.refusal(Action.WRITE, key.apply(request))
+              .or(lease == null ? Refusal.NONE : caller.leaseRefusal(lease));
         });
   }
 
   /// Requires that the caller may read at least some keys with the prefix. The handler filters out
   /// the keys that the caller may not read.
-  private static <Q> Need<Q> readsSome(Function<Q, byte @Nullable []> prefix) {
+  private static <Q> Need<Q> requiresPartialRead(Function<Q, byte @Nullable []> prefix) {
     return Need.of(
         Action.READ,
         Kind.KEYS,
-        (pass, request) ->
-            pass.rights().readable(Kind.KEYS, range(prefix.apply(request))).isEmpty()
-                ? pass.lacksAny(range(prefix.apply(request)))
+        (caller, request) ->
+            caller.rights().readable(Kind.KEYS, range(prefix.apply(request))).isEmpty()
+                ? caller.lacksAny(range(prefix.apply(request)))
                 : Refusal.NONE);
   }
 
@@ -245,16 +245,14 @@ public final class KvApi {
               body = 2 * VALUE_BYTES_MAX)
           byte[] values) {
     static final String WRONG_SPLIT =
-        "expectedBytes must be the number of bytes at the start of the body that are the expected"
-            + " value";
+        "expectedBytes must be the length of the expected value at the start of the body";
   }
 
   public record Compared(
       @Field(flat = true) Origin origin,
       @Field(encoding = "keyEncoding") byte[] key,
       @Field(
-              "Whether the value was stored. If not, the other fields describe the key, if it"
-                  + " exists.")
+              "Whether the value was stored. If it was not and the key exists, the other fields" + " describe the key's current state.")
           boolean swapped,
       @Field(alias = "position") long revision,
       @Field(optional = true) byte @Nullable [] value,
@@ -294,10 +292,10 @@ public final class KvApi {
 
   /// The query parameters that correspond to [WatchOptions].
   public record Reports(
-      @Param(value = "Whether events include what the key held before.", orElse = "false")
+      @Param(value = "Whether events include the key's previous value.", orElse = "false")
           boolean previous,
       @Param(
-              value = "Reports the revision that the watch has reached, at this interval.",
+              value = "How often to report the revision that the watch has reached.",
               min = WatchOptions.PROGRESS_MILLIS_MIN,
               max = WatchOptions.PROGRESS_MILLIS_MAX)
           @Nullable Duration progress) {
@@ -313,8 +311,7 @@ public final class KvApi {
 
   public record Notice(
       @Field(
-              "`begin` comes first. After `resync`, list the keys and resume after the "
-                  + "revision of that list.")
+              "The first notice is `begin`. A `resync` means that changes were missed: list the " + "keys again, and resume after the revision of that list.")
           Type type,
       @Field(value = "For `begin`: the agent's name.", optional = true) String name,
       @Field(value = "For `begin`: whether other agents share the same keys.", optional = true)
@@ -356,7 +353,7 @@ public final class KvApi {
       @Field(alias = "position") long revision,
       @Field(flat = true) @Nullable Lifespan lifespan,
       @Field(
-              value = "With `previous`: what the key held before, if it existed.",
+              value = "The key's previous value, if it had one and the watch set `previous`.",
               optional = true,
               since = "0.3")
           @Nullable Item previous) {

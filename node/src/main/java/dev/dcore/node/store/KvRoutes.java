@@ -43,11 +43,11 @@ record KvRoutes(StoreFeature store) {
     server.serve(KvApi.DELETE, this::delete);
     // A compare-and-set can have both a large request and a large response, so limit how many run
     // at once.
-    LargeAnswers comparisons = new LargeAnswers();
+    LargeAnswers limiter = new LargeAnswers();
     server.respond(
         KvApi.COMPARE_AND_SET,
         (params, _) ->
-            comparisons.inTurn(() -> KvApi.COMPARE_AND_SET.answer(compareAndSet(params))));
+            limiter.inTurn(() -> KvApi.COMPARE_AND_SET.answer(compareAndSet(params))));
     server.serve(KvApi.LIST, this::list);
     server.serve(KvApi.DELETE_ALL, this::deleteAll);
     server.stream(KvApi.WATCH, this::watch, this::initialNotices, Notice::of);
@@ -73,7 +73,8 @@ record KvRoutes(StoreFeature store) {
   private KvApi.Found get(KvApi.Get params, Request request)
       throws RequestRefused, InterruptedException {
     byte[] key = requireKey(params.key());
-    request.expectAnswer(EtcdRules.REQUEST_BYTES_MAX); // The largest value that any API writes.
+    // Reserve memory for the largest possible value, which is one written through etcd's API.
+    request.expectAnswer(EtcdRules.REQUEST_BYTES_MAX);
     KvItem found = await(keys().get(key, params.read())).orElseThrow(() -> noKey(key));
     return new KvApi.Found(store.origin(), Item.of(found));
   }
@@ -122,7 +123,7 @@ record KvRoutes(StoreFeature store) {
     if (params.expectedBytes() != null) {
       if (expected != null) {
         throw new RequestRefused(
-            400, "give the expected value in the parameter expected or in the body, not in both");
+            400, "pass the expected value either in the `expected` parameter or in the body, not both");
       }
       expected = Arrays.copyOf(values, split);
     }
@@ -163,20 +164,20 @@ record KvRoutes(StoreFeature store) {
       case KvAnswer.Found found when found.items().isEmpty() ->
           new Compared(origin, key, false, decided.revision(), null, null, null);
       case KvAnswer.Found found -> {
-        Item held = Item.of(found.items().getFirst());
+        Item current = Item.of(found.items().getFirst());
         yield new Compared(
-            origin, key, false, held.revision(), held.value(), held.version(), held.lifespan());
+            origin, key, false, current.revision(), current.value(), current.version(), current.lifespan());
       }
-      case KvAnswer.Deleted _ -> throw new IllegalStateException("a comparison cannot delete");
+      case KvAnswer.Deleted _ -> throw new IllegalStateException("unexpected deletion in a compare-and-set");
     };
   }
 
   private KvApi.Page list(KvApi.ListKeys params, Request request)
       throws RequestRefused, InterruptedException {
     request.expectAnswer(KvApi.PAGE_BYTES);
-    KeyRange all = KvApi.range(params.prefix());
+    KeyRange range = KvApi.range(params.prefix());
     byte[] after = params.after();
-    var scan = new KvQuery.Scan(after == null ? all : all.after(after), params.limit(), false, 0);
+    var scan = new KvQuery.Scan(after == null ? range : range.after(after), params.limit(), false, 0);
     KvAnswer.Found found =
         await(StoredKeyValues.read(allowed().scan(scan, params.read()), KvAnswer.Found.class));
     return new KvApi.Page(

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 /// with a body cannot do that: their bodies already hold part of the budget, so they could deadlock
 /// waiting for each other.
 public final class LargeAnswers {
-  /// The maximum number of concurrent requests. This many responses fit into the server's memory
-  /// budget, even if each has a value of the maximum size in Base64.
+  /// The maximum number of concurrent requests. It is chosen so that their responses fit into the
+  /// server's memory budget, even if each holds a maximum-size value in Base64.
   private static final int RUNNING_MAX = 40;
 
   /// The maximum size of a response that the server does not charge to its memory budget.

@@ -43,7 +43,7 @@ public final class LastBackup implements Feature {
 
   private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
 
-  /// Both times are in milliseconds since 1970.
+  /// The times from which the backup's age is computed, in milliseconds since 1970.
   ///
   /// @param taken the time of the last backup, or 0 if there was none
   /// @param since when the first member began to track backups
@@ -72,16 +72,16 @@ public final class LastBackup implements Feature {
   private final boolean replicated;
   private final Object saveLock = new Object();
 
-  // Guarded by this.
+  // Null until first used. This field and those below are guarded by `this`.
   private @Nullable Times times;
-  private @Nullable Long exchangedNanos;
+  private @Nullable Long lastExchangeNanos;
   private int nextPartner;
 
   public LastBackup(NodeContext context, StoreFeature store, Messages messages) {
     this.context = context;
     this.messages = messages;
     this.replicated = store.group().isPresent();
-    store.homeReplica().backups().observe(this::onTaken);
+    store.homeReplica().backups().observe(this::onBackup);
     if (replicated) {
       messages.onUnordered(NAME, (theirs, _) -> encode(onReceived(theirs)));
     }
@@ -90,23 +90,23 @@ public final class LastBackup implements Feature {
   /// Returns the times that this node knows. If an exchange with other members is due, it starts in
   /// the background.
   public Times read() {
-    Times known = update(same -> same);
+    Times known = update(UnaryOperator.identity());
     if (isExchangeDue()) {
       exchange(known);
     }
     return known;
   }
 
-  private void onTaken() {
+  private void onBackup() {
     exchange(update(known -> new Times(nowMillis(), known.since())));
   }
 
   private synchronized boolean isExchangeDue() {
     long nowNanos = context.scheduler().nanoTime();
-    if (exchangedNanos != null && nowNanos - exchangedNanos < PERIOD_NANOS) {
+    if (lastExchangeNanos != null && nowNanos - lastExchangeNanos < PERIOD_NANOS) {
       return false;
     }
-    exchangedNanos = nowNanos;
+    lastExchangeNanos = nowNanos;
     return true;
   }
 
@@ -144,7 +144,7 @@ public final class LastBackup implements Feature {
 
   private Times onReceived(byte[] message) {
     if (message.length < 2 * Long.BYTES) {
-      return update(same -> same);
+      return update(UnaryOperator.identity());
     }
     ByteBuffer ages = ByteBuffer.wrap(message);
     long now = nowMillis();

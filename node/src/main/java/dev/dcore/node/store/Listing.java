@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.LoggerFactory;
 
-/// All keys with a given prefix. They are read in pages, normally all at the same revision. The
-/// listing starts over if that revision is compacted before the last page. After several such
-/// failures, each page is read at the latest revision instead.
+/// A copy of all keys with a given prefix, and their values. The keys are read in pages, normally
+/// all at the same revision. The listing starts over if that revision is compacted before the last
+/// page. After several such failures, each page is read at the latest revision instead.
 ///
-/// @param revisions the revision at which each page was read. A page is identified by the last key
-///   of the previous page, and the first page by the empty key. If all pages were read at one
-///   revision, there is a single entry
+/// @param revisions maps the exclusive lower bound of each page to the revision at which the page
+///   was read. The first page's bound is the empty key. If all pages were read at one revision,
+///   there is a single entry
 public record Listing(SortedMap<String, String> keys, NavigableMap<byte[], Long> revisions) {
   private static final int PAGE_KEYS = 1_000;
 
@@ -46,21 +46,21 @@ public record Listing(SortedMap<String, String> keys, NavigableMap<byte[], Long>
 
   private static Listing read(KeyValues store, byte[] prefix, boolean atOneRevision)
       throws ExecutionException, InterruptedException {
-    Listing all = new Listing(new TreeMap<>(), new TreeMap<>(Arrays::compareUnsigned));
+    Listing listing = new Listing(new TreeMap<>(), new TreeMap<>(Arrays::compareUnsigned));
     KvAnswer.Found page = store.list(prefix, null, PAGE_KEYS, ReadLevel.LINEARIZABLE).get();
     long revision = page.revision();
-    all.revisions.put(new byte[0], revision);
+    listing.revisions.put(new byte[0], revision);
     while (true) {
-      page.items().forEach(item -> all.keys.put(Texts.of(item.key()), Texts.of(item.value())));
+      page.items().forEach(item -> listing.keys.put(Texts.of(item.key()), Texts.of(item.value())));
       if (!page.more()) {
-        return all;
+        return listing;
       }
       byte[] after = page.items().getLast().key();
       if (atOneRevision) {
         page = store.listAt(prefix, after, PAGE_KEYS, revision).get();
       } else {
         page = store.list(prefix, after, PAGE_KEYS, ReadLevel.LINEARIZABLE).get();
-        all.revisions.put(after, page.revision());
+        listing.revisions.put(after, page.revision());
       }
     }
   }

@@ -17,8 +17,8 @@ import java.util.function.Function;
 /// Gives a cluster member access to the store's state machines. This [StorePort] tags each request
 /// with the name of its state machine, and passes it to this node's [ReplicaClient].
 ///
-/// It can also [#watch] a state machine, which a remote client cannot. When a remote client must
-/// wait, for example for a job, it therefore asks a member to wait on its behalf.
+/// Only a member can [#watch] a state machine. A remote client that must wait, for example for a
+/// job, asks a member to wait on its behalf.
 public final class LocalStorePort implements StorePort {
   /// Reverts a command that took effect after its caller had timed out. For example, a job that was
   /// taken too late reaches no worker, and must be returned to its queue.
@@ -31,7 +31,7 @@ public final class LocalStorePort implements StorePort {
   }
 
   private final ReplicaClient replica;
-  private final boolean replicates;
+  private final boolean hasSharedReplica;
   private final UndoableCommands undoable;
   private final Map<String, Undo> undos = new ConcurrentHashMap<>();
   private final Map<String, Function<byte[], Refusal>> guards = new ConcurrentHashMap<>();
@@ -40,9 +40,9 @@ public final class LocalStorePort implements StorePort {
 
   /// Creates the port.
   ///
-  /// @param replicates whether this node has a replica of a shared store
-  LocalStorePort(ReplicaClient replica, boolean replicates) {
-    this.replicates = replicates;
+  /// @param hasSharedReplica whether this node has a replica of a shared store
+  LocalStorePort(ReplicaClient replica, boolean hasSharedReplica) {
+    this.hasSharedReplica = hasSharedReplica;
     this.replica = replica;
     this.undoable = new UndoableCommands(replica);
   }
@@ -123,7 +123,7 @@ public final class LocalStorePort implements StorePort {
           .thenCompose(
               id -> replica.request(new GroupRequest.TakeNotices(id), GroupAnswer.Noticed.class))
           .thenApply(GroupAnswer.Noticed::notices)
-          .whenComplete((_, why) -> frozen = replicates && meansNoReplica(ErrorCode.of(why)));
+          .whenComplete((_, failure) -> frozen = hasSharedReplica && meansNoReplica(ErrorCode.of(failure)));
     }
 
     @Override

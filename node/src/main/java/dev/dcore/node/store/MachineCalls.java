@@ -24,17 +24,17 @@ public record MachineCalls<C, Q, A>(
     MessageTable.Typed<A> answers) {
 
   public <T extends A> CompletableFuture<T> submit(C command, Class<T> type) {
-    return read(store.submit(machine, commands.encode(command)), type);
+    return decode(store.submit(machine, commands.encode(command)), type);
   }
 
   public <T extends A> CompletableFuture<T> ask(Q query, ReadLevel level, Class<T> type) {
-    return read(store.ask(machine, queries.encode(query), level), type);
+    return decode(store.ask(machine, queries.encode(query), level), type);
   }
 
   /// Sends a query to the leader. Use it if the answer depends on the current time, because only
   /// the leader knows how much time has passed since the last write.
   public <T extends A> CompletableFuture<T> askLeader(Q query, Class<T> type) {
-    return read(store.askLeader(machine, queries.encode(query)), type);
+    return decode(store.askLeader(machine, queries.encode(query)), type);
   }
 
   /// Returns a copy that calls the same state machine with another type of command.
@@ -42,22 +42,22 @@ public record MachineCalls<C, Q, A>(
     return new MachineCalls<>(store, machine, otherCommands, queries, answers);
   }
 
-  private <T extends A> CompletableFuture<T> read(
+  private <T extends A> CompletableFuture<T> decode(
       CompletableFuture<byte[]> response, Class<T> type) {
     return response.thenCompose(
         answer -> {
           try {
             return CompletableFuture.completedFuture(type.cast(answers.decode(answer)));
           } catch (MalformedFrame e) {
-            String why = "the answer of the store cannot be read: " + e.reason();
-            return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.INDETERMINATE, why));
+            String message = "the answer of the store cannot be read: " + e.reason();
+            return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.INDETERMINATE, message));
           }
         });
   }
 
-  /// Makes the node reject commands of type `kind` where users would wrongly expect other members
-  /// to see their effects. That happens if the node has no replicated store but shares its keys
-  /// through a coordinator: the commands would then reach only the node's own standalone store. See
+  /// Makes the node reject commands of type `kind` if it keeps its keys in an external coordinator
+  /// and has no replicated store. On such a node, the commands would reach only its standalone
+  /// store, while users would expect all members to see their effects. See
   /// [StoreFeature#unsharedRefusal].
   public void refuseUnlessShared(StoreFeature node, Class<? extends C> kind) {
     if (node.group().isEmpty()) {

@@ -93,7 +93,7 @@ public final class MachineSteps {
                 ErrorCode.of(failure) == ErrorCode.UNSUPPORTED && !upgrades.isEmpty()
                     ? upgrade().thenCompose(_ -> store.submit(StorePort.KEYS, command))
                     : CompletableFuture.failedFuture(failure))
-        .thenCompose(MachineSteps::read);
+        .thenCompose(MachineSteps::decodeAnswer);
   }
 
   /// Submits the upgrade commands. Their failures are ignored, because the retried commit
@@ -106,19 +106,18 @@ public final class MachineSteps {
         .exceptionally(_ -> null);
   }
 
-  private static CompletableFuture<KvAnswer.Decided> read(byte[] answer) {
+  private static CompletableFuture<KvAnswer.Decided> decodeAnswer(byte[] answer) {
+    // An empty answer means that a command did not return its required answer.
     if (answer.length == 0) {
       return failed(
           ErrorCode.CONFLICT,
-          "the transaction wrote nothing, because its job or message is already acknowledged, was"
-              + " deleted or went to another handler, or because the subscriber was moved or the"
-              + " store restored");
+          "the transaction wrote nothing, because its job or message is already acknowledged, was" + " deleted or went to another handler. This also happens after the subscriber is" + " repositioned or the store is restored");
     }
     try {
-      KvAnswer read = KvMessages.ANSWERS.decode(answer);
-      return read instanceof KvAnswer.Failed failed
+      KvAnswer decoded = KvMessages.ANSWERS.decode(answer);
+      return decoded instanceof KvAnswer.Failed failed
           ? failed(failed.failure().code(), failed.message())
-          : CompletableFuture.completedFuture((KvAnswer.Decided) read);
+          : CompletableFuture.completedFuture((KvAnswer.Decided) decoded);
     } catch (MalformedFrame e) {
       return failed(ErrorCode.INDETERMINATE, "the store's answer cannot be read: " + e.reason());
     }

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Restores a backup into the data directories of stopped nodes. It also resets the auxiliary files
-/// that still describe the old store. [KeyTimes] records when keys were written. For a standalone
-/// store, [DeletedRanges] records when keys were deleted.
+/// Restores a backup into the data directories of stopped nodes. It also resets two auxiliary files
+/// that would otherwise still describe the old store: the write times ([KeyTimes]) and, for a
+/// standalone store, the deletion times ([DeletedRanges]).
 public final class OfflineRestore {
   private OfflineRestore() {}
 

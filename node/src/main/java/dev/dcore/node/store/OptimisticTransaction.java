@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// once, for example to initialize a missing key. If the same key is overwritten again in a later
 /// attempt, the retries would never end, so the nested commit throws.
 public final class OptimisticTransaction extends TextTransaction {
-  /// The number of conflicts after which the deadline is enforced. From then on, the transaction
-  /// also queues for keys that it only reads. Queueing for those earlier would let one rare write
-  /// serialize many readers.
+  /// The number of conflicts that are always retried, even past the deadline. After this many
+  /// conflicts, the transaction also queues for keys that it only reads. It does not do so from the
+  /// start, because one rare write would then make many readers run one at a time.
   private static final int CONFLICTS_TOLERATED = 3;
 
   /// The innermost transaction of this thread, in any store.
@@ -66,8 +66,9 @@ public final class OptimisticTransaction extends TextTransaction {
   /// The write set of this attempt. An empty value means that the key is deleted.
   private final Map<String, Optional<String>> writeSet = new TreeMap<>();
 
-  /// Tracks the keys that this transaction read and a nested transaction then overwrote. Maps each
-  /// key to the attempt in which that first happened, identified by its value of [#conflicts].
+  /// Tracks the keys that this transaction read and a nested transaction then overwrote. Each key
+  /// maps to the number of the attempt in which that first happened. Attempts are numbered by
+  /// [#conflicts].
   private final Map<String, Integer> overwritten = new TreeMap<>();
 
   private int conflicts;
@@ -87,9 +88,9 @@ public final class OptimisticTransaction extends TextTransaction {
   @Override
   public Optional<String> get(String key) throws GroupFailed, InterruptedException {
     requireRunning();
-    Optional<String> own = writeSet.get(key);
-    if (own != null) {
-      return own;
+    Optional<String> buffered = writeSet.get(key);
+    if (buffered != null) {
+      return buffered;
     }
     Optional<KvItem> found = cache.get(key);
     if (found == null) {
@@ -118,18 +119,18 @@ public final class OptimisticTransaction extends TextTransaction {
   ///
   /// @throws IllegalArgumentException if the transaction is a mock or a fake
   public static MachineSteps stepsOf(TextTransaction transaction) {
-    if (!(transaction instanceof OptimisticTransaction own)) {
+    if (!(transaction instanceof OptimisticTransaction optimistic)) {
       throw new IllegalArgumentException(
-          "this needs the transaction that transact passes to its work, not " + transaction);
+          "expected the transaction that transact() passes to its callback, but got " + transaction);
     }
-    own.requireRunning();
-    return own.steps;
+    optimistic.requireRunning();
+    return optimistic.steps;
   }
 
   private void requireRunning() {
     if (ended) {
       throw new IllegalStateException(
-          "the transaction has ended: read and write keys inside the work that transact runs");
+          "the transaction has ended: use it only inside the callback passed to transact()");
     }
   }
 
@@ -145,7 +146,8 @@ public final class OptimisticTransaction extends TextTransaction {
     }
     enclosing().forEach(each -> writeSet.keySet().forEach(each::requireNotOverwrittenAgain));
     if (conflicts == 0) {
-      // Committing now would overtake the queued transactions and make them conflict.
+      // If other transactions are queued for a key that this one updates, give up this attempt and
+      // join the queue. Committing now would make them conflict.
       contended.addAll(
           store.hotKeys().among(readSet.stream().filter(writeSet::containsKey).toList()));
       if (!contended.isEmpty()) {
@@ -159,12 +161,12 @@ public final class OptimisticTransaction extends TextTransaction {
       reads.add(new KvOp.Get(Texts.utf8(key)));
     }
     List<KvOp> writes = new ArrayList<>();
-    writeSet.forEach((key, value) -> writes.add(step(Texts.utf8(key), value)));
+    writeSet.forEach((key, value) -> writes.add(toWriteOp(Texts.utf8(key), value)));
     if (compares.isEmpty() && writes.isEmpty() && steps.isEmpty()) {
       return true;
     }
     long startNanos = store.scheduler().nanoTime();
-    KvAnswer.Decided decided = decide(compares, writes, reads);
+    KvAnswer.Decided decided = sendCommit(compares, writes, reads);
     if (decided.succeeded()) {
       writeSet.forEach((key, value) -> cache.put(key, item(key, value, decided.revision())));
       enclosing().forEach(each -> writeSet.keySet().forEach(key -> each.onNestedWrite(key, this)));
@@ -192,7 +194,7 @@ public final class OptimisticTransaction extends TextTransaction {
       throw new IllegalStateException(
           "a nested transact keeps writing the key \""
               + key
-              + "\", which the enclosing transaction has read, so that one can never commit; pass"
+              + "\", so the enclosing transaction, which has read it, can never commit; pass"
               + " the enclosing transaction instead of calling transact again");
     }
   }
@@ -211,9 +213,9 @@ public final class OptimisticTransaction extends TextTransaction {
   ///
   /// @param reads the reads that fetch the current values if the commit conflicts. They only save a
   ///   round trip, so the commit is resent without them if it exceeds a size limit
-  private KvAnswer.Decided decide(List<KvCompare> compares, List<KvOp> writes, List<KvOp> reads)
+  private KvAnswer.Decided sendCommit(List<KvCompare> compares, List<KvOp> writes, List<KvOp> reads)
       throws GroupFailed, InterruptedException {
-    List<KvCompare> values = sameValues();
+    List<KvCompare> values = valueComparisons();
     List<KvCompare> all = new ArrayList<>(compares);
     all.addAll(values);
     try {
@@ -223,8 +225,8 @@ public final class OptimisticTransaction extends TextTransaction {
         throw e;
       }
     }
-    // Sending the expected values may make the command too large, so compare them on the client
-    // instead.
+    // The command exceeded a size limit. Resend it without the reads and the value comparisons, and
+    // compare the values on the client instead.
     for (KvCompare value : values) {
       if (!value.holds(Utf8KeyValues.await(store.get(value.key())).orElse(null))) {
         return new KvAnswer.Decided(0, false, List.of());
@@ -236,7 +238,7 @@ public final class OptimisticTransaction extends TextTransaction {
   /// Returns comparisons that check that the keys still have the values that were read. The list is
   /// empty if the client cannot fail over to a different store, because comparing revisions is then
   /// enough.
-  private List<KvCompare> sameValues() {
+  private List<KvCompare> valueComparisons() {
     if (readSet.isEmpty() || !mayChangeStores.getAsBoolean()) {
       return List.of();
     }
@@ -304,7 +306,7 @@ public final class OptimisticTransaction extends TextTransaction {
         .orElseGet(() -> KvCompare.absent(Texts.utf8(key)));
   }
 
-  private static KvOp step(byte[] key, Optional<String> value) {
+  private static KvOp toWriteOp(byte[] key, Optional<String> value) {
     return value
         .<KvOp>map(text -> new KvOp.Put(key, Texts.utf8(text)))
         .orElseGet(() -> KvOp.Delete.of(key));

@@ -19,7 +19,7 @@ public record PlainNotices(KvStore.Batches<KvUpdate> updates) implements KvStore
 
   @Override
   public CompletableFuture<List<WatchNotice>> next() {
-    return updates.next().thenApply(all -> all.stream().map(PlainNotices::notice).toList());
+    return updates.next().thenApply(batch -> batch.stream().map(PlainNotices::notice).toList());
   }
 
   @Override
@@ -34,7 +34,7 @@ public record PlainNotices(KvStore.Batches<KvUpdate> updates) implements KvStore
               revision, changes.stream().map(each -> new KvEvent(each.item())).toList());
       case KvUpdate.Resync(long revision) -> new WatchNotice.Resync(revision);
       case KvUpdate.Progress _ ->
-          throw new IllegalStateException("a watch without options reports no progress");
+          throw new IllegalStateException("unexpected progress report in a watch without options");
     };
   }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 /// failures the store would survive. The other sets the quorum policy.
 record QuorumRoutes(GroupRoutes groups, StoreFeature store) {
   void serve(Server server) {
-    server.serve(GroupApi.QUORUM, request -> show(request.lose()));
+    server.serve(GroupApi.QUORUM, request -> status(request.lose()));
     server.serve(GroupApi.SET_POLICY, this::set);
   }
 
@@ -27,7 +27,7 @@ record QuorumRoutes(GroupRoutes groups, StoreFeature store) {
           409,
           "a quorum policy applies only to the built-in store, and the keys are in "
               + store.coordinator()
-              + ", whose servers decide what a write needs");
+              + ", which has its own quorum rules");
     }
     return groups.group();
   }
@@ -35,14 +35,15 @@ record QuorumRoutes(GroupRoutes groups, StoreFeature store) {
   /// Returns the status of the quorum, optionally under the assumption that some voters have
   /// failed.
   ///
-  /// @param lose the names or tags of the voters to treat as failed
-  private QuorumStatus show(List<String> lose) throws RequestRefused {
+  /// @param assumedFailed the names or tags of the voters to treat as failed
+  private QuorumStatus status(List<String> assumedFailed) throws RequestRefused {
     Group group = group();
     RaftStatus raft = await(group.status()).raft();
     Quorum actual = await(group.quorum());
-    Quorum assumed = lose.isEmpty() ? actual : actual.without(lose);
-    boolean hasLeader = !lose.isEmpty() || raft.leader() != null;
-    String obstacle =
+    Quorum assumed = assumedFailed.isEmpty() ? actual : actual.without(assumedFailed);
+    // In a what-if query, assume that the remaining voters elect a leader.
+    boolean hasLeader = !assumedFailed.isEmpty() || raft.leader() != null;
+    String blockedReason =
         hasLeader || !assumed.writes() ? assumed.obstacle() : "no leader has been elected yet";
     List<String> tolerableLosses = new ArrayList<>();
     List<String> fatalLosses = new ArrayList<>();
@@ -59,15 +60,15 @@ record QuorumRoutes(GroupRoutes groups, StoreFeature store) {
         store.origin(),
         raft.leader() == null ? null : name(actual, raft.leader()),
         actual.policy().toString(),
-        obstacle.isEmpty(),
-        obstacle.isEmpty() ? reason(assumed) : obstacle,
+        blockedReason.isEmpty(),
+        blockedReason.isEmpty() ? describeQuorum(assumed) : blockedReason,
         lost,
         tolerableLosses,
         fatalLosses,
         assumed.voters().stream().map(GroupApi.Voter::of).toList());
   }
 
-  private static String reason(Quorum quorum) {
+  private static String describeQuorum(Quorum quorum) {
     return quorum.majority()
         + (quorum.policy().isNone() ? "" : "; they meet the policy " + quorum.policy());
   }
@@ -82,6 +83,6 @@ record QuorumRoutes(GroupRoutes groups, StoreFeature store) {
 
   private QuorumStatus set(GroupApi.SetPolicy request) throws RequestRefused {
     await(group().setPolicy(QuorumPolicy.parse(request.policy()), request.force()));
-    return show(List.of());
+    return status(List.of());
   }
 }

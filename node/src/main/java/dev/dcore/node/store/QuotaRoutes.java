@@ -49,22 +49,26 @@ public record QuotaRoutes(StoreFeature store) {
 
   private QuotaApi.Quotas list(List<String> holders) throws RequestRefused {
     requireQuotas();
-    List<Quota> all = await(read(ReadLevel.LINEARIZABLE));
+    List<Quota> quotas = await(read(ReadLevel.LINEARIZABLE));
     Rights rights = Pass.current().rights();
     return new QuotaApi.Quotas(
         store.origin(),
-        all.stream()
+        quotas.stream()
             .filter(each -> isVisible(each.prefix(), rights))
             .map(QuotaRoutes::usage)
             .toList(),
-        all.isEmpty() ? List.of() : allowances(holders));
+        quotas.isEmpty() ? List.of() : allowances(holders));
   }
 
-  /// Returns whether a caller may see the quota of a prefix. The caller needs either read access to
-  /// every kind of object under the prefix, or write access to at least one kind under the whole
-  /// prefix. Write access that is not limited to any prefix, such as `services:`, does not qualify,
-  /// because it would reveal every team's usage.
+  /// Returns whether a caller may see the quota of a prefix. The caller needs one of these rights
+  /// on the whole prefix:
+  ///
+  /// - Read access to every kind of object.
+  /// - Write access to at least one kind. A right that covers all names of its kind, such as
+  ///   `services:`, does not count, because it would reveal every team's usage.
   private static boolean isVisible(String prefix, Rights rights) {
+    // Probe the rights with a dummy name under the prefix. The name "\0" has no prefix, so only a
+    // right to all names covers it.
     String anyName = prefix + '\0';
     return Stream.of(Kind.values()).allMatch(kind -> rights.allows(Action.READ, kind, anyName))
         || Stream.of(Kind.values())
@@ -72,8 +76,8 @@ public record QuotaRoutes(StoreFeature store) {
             .anyMatch(kind -> rights.allows(Action.WRITE, kind, anyName));
   }
 
-  /// Returns how much space each user's leases use and may use. A caller without a role sees only
-  /// its own entry.
+  /// Returns each user's lease allowance: how much space the user's leases may take up, and how
+  /// much they do. A caller without a cluster-wide role sees only its own entry.
   private List<Allowance> allowances(List<String> holders) throws RequestRefused {
     Map<String, String> names = new TreeMap<>();
     holders.forEach(each -> names.put(LeaseUsage.nativeOwner(Rights.firstLeaseOf(each)), each));
@@ -107,28 +111,28 @@ public record QuotaRoutes(StoreFeature store) {
 
   private Changed set(QuotaApi.SetQuota request) throws RequestRefused {
     AuditEntry.CURRENT.get().detail("bytes", request.bytes());
-    String prefix = request.prefix().isBlank() ? request.prefix() : prefixIn(request.prefix());
-    List<Quota> set = submit(new QuotaMachine.SetLimit(prefix, request.bytes()));
-    if (set.isEmpty()) {
-      String why = "a store can have at most " + QuotaMachine.QUOTAS_MAX + " quotas: remove some";
-      throw RequestRefused.of(new DcoreException(ErrorCode.LIMIT_EXCEEDED, why));
+    String prefix = request.prefix().isBlank() ? request.prefix() : parsePrefix(request.prefix());
+    List<Quota> updated = submit(new QuotaMachine.SetLimit(prefix, request.bytes()));
+    if (updated.isEmpty()) {
+      String message = "a store can have at most " + QuotaMachine.QUOTAS_MAX + " quotas: remove some";
+      throw RequestRefused.of(new DcoreException(ErrorCode.LIMIT_EXCEEDED, message));
     }
-    // Add up the size of the data that already exists under the prefix, one batch per command.
-    // Concurrent writes cannot keep this loop running forever, because they can add no data once
-    // the total reaches the limit.
-    while (!set.isEmpty() && set.getFirst().counting()) {
-      set = submit(new QuotaMachine.Count(prefix));
+    // Count the data that already exists under the prefix, one batch per command. The loop ends
+    // despite concurrent writes, because those are rejected once the total reaches the limit.
+    while (!updated.isEmpty() && updated.getFirst().counting()) {
+      updated = submit(new QuotaMachine.Count(prefix));
     }
-    return changed(set, Scope.warning(request.prefix()).stream().toList());
+    return changed(updated, Scope.warning(request.prefix()).stream().toList());
   }
 
-  /// Extracts the prefix from user input, which has the same syntax as an access right. Without
-  /// this parsing, `billing/*` or `queues:billing/` would be a literal prefix that matches nothing.
-  private static String prefixIn(String typed) {
-    Scope scope = Scope.parse(typed);
+  /// Extracts the prefix from user input, which has the same syntax as an access right. For
+  /// example, `billing/*` means `billing/`. Input that names a kind, such as `queues:billing/`, is
+  /// rejected. Taken literally, neither would match any name.
+  private static String parsePrefix(String input) {
+    Scope scope = Scope.parse(input);
     if (scope.kind() != null) {
       throw new IllegalArgumentException(
-          "a quota counts all kinds of names: remove \"%s:\", or put all: before it"
+          "a quota covers all kinds of objects: remove \"%s:\", or prepend \"all:\""
               .formatted(scope.kind()));
     }
     return scope.prefix();
@@ -151,8 +155,7 @@ public record QuotaRoutes(StoreFeature store) {
     if (!store.hasQuotas()) {
       throw new RequestRefused(
           409,
-          "quotas need the keys in the built-in store, and here a coordinator or a program's state"
-              + " machine has replaced it");
+          "quotas require the built-in store, but this node uses an external coordinator or a" + " custom state machine instead");
     }
   }
 

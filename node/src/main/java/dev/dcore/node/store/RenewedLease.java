@@ -33,7 +33,7 @@ public final class RenewedLease extends KeptLease {
     long id = lease.id();
     if (id == 0) {
       throw new IllegalArgumentException(
-          "this needs a lease that the store has granted, not a " + lease.getClass().getName());
+          "expected a lease that the store has granted, but got a " + lease.getClass().getName());
     }
     return id;
   }

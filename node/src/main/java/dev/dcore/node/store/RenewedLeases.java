@@ -20,9 +20,8 @@ public final class RenewedLeases {
   /// expiring.
   private static final int RENEWALS_PER_TTL = 3;
 
-  /// The time to live is divided by this number to get a safety margin. The holder considers the
-  /// lease lost that much earlier, because the store's clock may run faster than the holder's.
-  /// Locks use the same margin.
+  /// The holder considers its lease lost one fifth of the time to live before the expiry, because
+  /// the store's clock may run faster than the holder's. Locks use the same safety margin.
   private static final int SAFETY_MARGIN_DIVISOR = 5;
 
   private final Scheduler scheduler;

@@ -149,8 +149,8 @@ public final class ReplicaClient {
     return ask(query, level, timeout, body -> body, UnaryOperator.identity()).copy();
   }
 
-  /// Queries the state machine's companion (its unreplicated state on the leader), for example to
-  /// renew a lease.
+  /// Sends a request to the state machine's unreplicated state on the leader, for example to renew
+  /// a lease.
   public CompletableFuture<byte[]> askLeader(byte[] question) {
     return askLeader(question, body -> body, UnaryOperator.identity()).copy();
   }
@@ -207,7 +207,7 @@ public final class ReplicaClient {
         notifyingListeners(true, reader),
         cause ->
             mapFailure.apply(
-                Failures.ofWrite(cause, why -> new GroupFailed(ErrorCode.INDETERMINATE, why))));
+                Failures.ofWrite(cause, reason -> new GroupFailed(ErrorCode.INDETERMINATE, reason))));
   }
 
   public <T> CompletableFuture<T> ask(
@@ -259,12 +259,12 @@ public final class ReplicaClient {
   /// listeners. The latency is measured from this call.
   private <T> Reader<Delivery, T> notifyingListeners(boolean write, Reader<byte[], T> reader) {
     Scheduler clock = context.scheduler();
-    long began = clock.nanoTime();
+    long startNanos = clock.nanoTime();
     return delivery -> {
       Outcome outcome = ((Delivery.Completed) delivery).outcome();
       for (RequestListener each : listeners) {
         try {
-          each.answered(write, outcome, clock.nanoTime() - began);
+          each.answered(write, outcome, clock.nanoTime() - startNanos);
         } catch (RuntimeException e) {
           LOG.warn("a request listener failed", e); // The request keeps its outcome.
         }

@@ -172,6 +172,7 @@ public final class ReplicaGroup extends Group {
 
   @Override
   public CompletableFuture<CheckpointEffect.Completed> compact() {
+    // The log is retained back to the oldest checkpoint, so replace all retained checkpoints.
     return checkpoint(CheckpointConfig.KEPT_MIN);
   }
 

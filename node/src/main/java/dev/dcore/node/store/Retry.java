@@ -30,14 +30,14 @@ public record Retry(Scheduler scheduler, Consumer<String> onFailure, @Nullable D
   public static Retry logged(Scheduler scheduler) {
     return new Retry(
         scheduler,
-        why -> LoggerFactory.getLogger(Retry.class).warn("A worker or reader is retrying: {}", why),
+        reason -> LoggerFactory.getLogger(Retry.class).warn("A worker or reader is retrying: {}", reason),
         null);
   }
 
   /// Repeats the call, with backoff, until it succeeds.
   ///
-  /// @return null when the node or client is closed
-  /// @throws DcoreException when the request can never succeed, or the limit has passed
+  /// @return the call's result, or null if the node or client has been closed
+  /// @throws DcoreException if the request is invalid, or has kept failing for longer than `limit`
   public <R> @Nullable R run(Call<R> call) throws DcoreException, InterruptedException {
     Backoff backoff = scheduler.backoff(BACKOFF_FIRST, BACKOFF_MAX);
     long firstFailureNanos = 0;

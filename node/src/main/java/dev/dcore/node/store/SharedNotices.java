@@ -21,33 +21,33 @@ final class SharedNotices<T> {
 
   /// Maps each encoded notice, by array identity, to its decoded form. The keys are weak, so an
   /// entry disappears once no watcher can receive its array any more.
-  @SuppressWarnings("UndefinedEquals") // Identity is what it needs.
+  @SuppressWarnings("UndefinedEquals") // The arrays are meant to be compared by identity.
   private final Map<byte[], T> decoded = new WeakHashMap<>();
 
-  private final LastResult<Take<T>> last = new LastResult<>(new Take<>(List.of(), List.of()));
+  private final LastResult<Batch<T>> lastBatch = new LastResult<>(new Batch<>(List.of(), List.of()));
 
-  private record Take<T>(List<byte[]> encoded, List<T> notices) {}
+  private record Batch<T>(List<byte[]> encoded, List<T> notices) {}
 
   SharedNotices(MessageTable.Typed<T> table) {
     this.table = table;
   }
 
-  /// Decodes one batch (a *take*) of notices. If a notice equals the notice at the same index in
-  /// the previous batch, the decoded object is reused. That is common, because one write sends
-  /// equal batches to all watchers of its key.
+  /// Decodes one batch of notices. If a notice equals the notice at the same index in the previous
+  /// batch, the decoded object is reused. That is common, because one write sends equal batches to
+  /// all watchers of its key.
   List<T> decodeAll(List<byte[]> encoded) throws MalformedFrame {
-    Take<T> previous = last.get();
+    Batch<T> previous = lastBatch.get();
     List<T> notices = new ArrayList<>(encoded.size());
     long bytes = 0;
     boolean differs = false;
     for (byte[] each : encoded) {
       int i = notices.size();
-      boolean known = i < previous.encoded.size() && Arrays.equals(each, previous.encoded.get(i));
-      notices.add(known ? previous.notices.get(i) : decode(each));
-      differs |= !known;
+      boolean reusable = i < previous.encoded.size() && Arrays.equals(each, previous.encoded.get(i));
+      notices.add(reusable ? previous.notices.get(i) : decode(each));
+      differs |= !reusable;
       bytes += each.length;
     }
-    return differs ? last.offer(new Take<>(encoded, List.copyOf(notices)), bytes).notices : notices;
+    return differs ? lastBatch.offer(new Batch<>(encoded, List.copyOf(notices)), bytes).notices : notices;
   }
 
   T decode(byte[] encoded) throws MalformedFrame {

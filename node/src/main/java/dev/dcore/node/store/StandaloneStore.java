@@ -90,6 +90,7 @@ public final class StandaloneStore extends NodeStore {
         item.revision(),
         item.createRevision(),
         item.version(),
+        // A leased key has no fixed expiry time, so 0 only indicates that the key expires.
         item.lease() == 0 ? StateStore.NEVER : 0);
   }
 
@@ -137,9 +138,9 @@ public final class StandaloneStore extends NodeStore {
                             : CompletableFuture.failedFuture(failure)));
   }
 
-  private static <T> CompletableFuture<T> withStoreFailures(Supplier<CompletableFuture<T>> ask) {
+  private static <T> CompletableFuture<T> withStoreFailures(Supplier<CompletableFuture<T>> operation) {
     try {
-      return ask.get()
+      return operation.get()
           .exceptionallyCompose(
               failure ->
                   CompletableFuture.failedFuture(

@@ -44,7 +44,7 @@ public final class StoreApi {
   public static final Endpoint<None, Origin> RECORD_BACKUP =
       Endpoint.post(
               "/v1/store/backup",
-              "Records that a backup has been saved, for the metric of its age.")
+              "Records that a backup was saved, which resets the backup age metric.")
           .returns(Origin.class)
           .needs(Role.READ)
           .idempotent();
@@ -66,7 +66,7 @@ public final class StoreApi {
       @Field(alias = "checkpointPosition") long checkpointRevision,
       long logFirst,
       long logLast,
-      @Field("Why the store is read-only.") @Nullable String readOnly,
+      @Field("Why the store is read-only; null if it is writable.") @Nullable String readOnly,
       @Field("Anything unusual found when the store was opened.") List<String> notes) {}
 
   public record Checkpoint(
@@ -85,12 +85,11 @@ public final class StoreApi {
           ReadLevel read,
       @Param(
               value =
-                  "2 adds revocations, grants and the replicated data types. 1 holds only the"
-                      + " store, and every release reads it.",
+                  "Format 1 holds only the store, and every release can read it. Format 2 adds" + " revocations, access grants and the replicated data types.",
               min = BackupFormat.STORE_ONLY,
               max = BackupFormat.COMPLETE,
               orElse = "1")
           int format,
-      @Param("Whether the caller records the backup itself, once it has saved it.")
+      @Param("If true, this request does not reset the backup age metric. The caller" + " resets it with a `POST` after saving the backup.")
           boolean unrecorded) {}
 }

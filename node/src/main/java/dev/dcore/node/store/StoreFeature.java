@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
 /// That is the node's Raft group or, if it has none, its [standalone store][#own], which is a group
 /// with a single member. Only the users' keys ([#sharedKeyValues]) can be stored elsewhere:
 ///
-/// | if the node has | the users' keys are in |
+/// | configuration | the users' keys are in |
 /// |---|---|
 /// | an external [coordinator][#useCoordinator] that stores keys, such as etcd | the coordinator |
-/// | been configured to share keys by gossip | the [GossipStore] |
+/// | keys shared by gossip | the [GossipStore] |
 /// | neither | the home store |
 ///
 /// Service registrations and settings are stored with the users' keys. But if those keys are in the
@@ -64,7 +64,7 @@ public final class StoreFeature implements Feature, Served {
   private final OwnWrites ownWrites;
   private final ReplicaClient replica;
   private final ReplicaGroup home;
-  private final NodeStore own;
+  private final NodeStore standalone;
   private final LocalStorePort port;
   private final RenewedLeases leases;
 
@@ -86,7 +86,8 @@ public final class StoreFeature implements Feature, Served {
 
   private volatile String coordinator;
 
-  /// The keys in an external coordinator, or null if they are in [#home].
+  /// The users' keys if an external coordinator or the gossip store holds them, or null if they are
+  /// in [#home].
   private volatile @Nullable StoredKeyValues externalKeys;
 
   /// What [#keyValues] does if it would have to fall back to the standalone store. The user may not
@@ -98,7 +99,7 @@ public final class StoreFeature implements Feature, Served {
     WARN,
     /// Warns as soon as the node has other members.
     WARN_UNLESS_ALONE,
-    /// Nothing: the node has a group or a coordinator, or has already warned.
+    /// Does nothing, because the node has a group or a coordinator, or has already warned.
     NONE;
 
     static Fallback atStart(boolean hasGroup, boolean coordinated, SeedSources seeds) {
@@ -112,6 +113,8 @@ public final class StoreFeature implements Feature, Served {
     }
   }
 
+  /// Creates the node's stores.
+  ///
   /// @param storageEngine the name of the replica's storage engine
   /// @param coordinated whether the node was started with a coordinator
   /// @param gossipsKeys whether gossip replicates the users' keys too
@@ -144,7 +147,7 @@ public final class StoreFeature implements Feature, Served {
             ? new ReplicaGroup(
                 new ReplicaClient(context, backups, NO_STANDALONE_STORE, null, timing))
             : home;
-    this.own = new StandaloneStore(context, standaloneGroup);
+    this.standalone = new StandaloneStore(context, standaloneGroup);
     this.port = new LocalStorePort(replica, hasReplica);
     this.leases = new RenewedLeases(context.scheduler());
     this.gossipsKeys = gossipsKeys;
@@ -164,15 +167,17 @@ public final class StoreFeature implements Feature, Served {
 
   /// Returns [Refusal#NONE] if a transaction may combine keys with jobs or messages, and otherwise
   /// the reason why not. Such a transaction can be atomic only if the keys are in the replicated
-  /// store too. The check applies to every key-value command that goes through [#port()], because
-  /// only these transactions take that path.
+  /// store too.
+  ///
+  /// These transactions are the only key-value commands that go through [#port()], so the check
+  /// need not inspect the command.
   private Refusal transactionRefusal() {
     return hasGroup && externalKeys == null
         ? Refusal.NONE
         : new Refusal(
             ErrorCode.FAILED_PRECONDITION,
             "a transaction with jobs or messages needs the keys in the replicated store, and the"
-                + " coordinator is %s: use raft, or put them after the transaction"
+                + " coordinator is %s: use raft, or send the jobs and messages after the transaction"
                     .formatted(coordinator));
   }
 
@@ -207,7 +212,7 @@ public final class StoreFeature implements Feature, Served {
     return externalKeys == null && !hasUserMachine;
   }
 
-  /// The quotas as this node's replica knows them.
+  /// Returns the quotas from this node's replica, which may be stale.
   public CompletableFuture<List<Quota>> localQuotas() {
     return hasQuotas()
         ? new QuotaRoutes(this).read(ReadLevel.LOCAL)
@@ -232,7 +237,8 @@ public final class StoreFeature implements Feature, Served {
     return new StoreApi.Origin(context.name(), sharesKeyValues());
   }
 
-  /// Returns the node's group, or else its standalone group of one.
+  /// Returns the node's Raft group or, if it has none, the single-member group of its standalone
+  /// store.
   public Group home() {
     return home;
   }
@@ -284,7 +290,7 @@ public final class StoreFeature implements Feature, Served {
 
   /// Returns the standalone store. On a node with a group, it refuses all requests.
   public NodeStore own() {
-    return own;
+    return standalone;
   }
 
   /// Returns the record of the standalone store's write times and deletions.
@@ -357,20 +363,20 @@ public final class StoreFeature implements Feature, Served {
   ///   with it
   /// @throws IllegalStateException if the node has no such replica
   public void requireReplicaOfKeys(String featureName) {
-    String needs = featureName + " needs a replica of the Raft store, ";
+    String messagePrefix = featureName + " needs a replica of the Raft store, ";
     if (!hasGroup || externalKeys != null) {
       throw new IllegalStateException(
-          needs
+          messagePrefix
               + "and the coordinator is %s: use raft (--expect, NodeBuilder.expect)"
                   .formatted(coordinator));
     }
     if (hasUserMachine) {
       throw new IllegalStateException(
-          needs + "but a state machine has replaced its keys: give that state machine a name");
+          messagePrefix + "but an unnamed state machine has replaced it: give that state machine a name");
     }
     if (!hasReplica) {
       throw new IllegalStateException(
-          needs + "and %s has none: use a node with a replica".formatted(context.name()));
+          messagePrefix + "and %s has none: use a node with a replica".formatted(context.name()));
     }
   }
 
@@ -457,8 +463,7 @@ public final class StoreFeature implements Feature, Served {
     }
     return new Refusal(
         ErrorCode.FAILED_PRECONDITION,
-        ("%s keeps no queues and topics, so other members would never get this from %s: let"
-                + " workers and subscribers finish, then start all agents with empty directories"
+        ("%s does not store queues or topics, so only %s would see this job or message: let" + " workers and subscribers finish, then start all agents with empty directories"
                 + " and both --expect and --coordinator (NodeBuilder.expect); for `dcore up`, delete"
                 + " the folders n1, n2, … after `dcore down`")
             .formatted(coordinator, context.name()));

@@ -22,7 +22,7 @@ public interface StorePort {
   /// Reads the machine's state.
   CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level);
 
-  /// Queries the state that the leader keeps for this state machine without replicating it (the
-  /// machine's *companion*). The query may be delivered more than once.
+  /// Queries the unreplicated state that the leader keeps for this state machine, such as lease
+  /// timers. The query may be delivered more than once.
   CompletableFuture<byte[]> askLeader(String machine, byte[] question);
 }

@@ -59,20 +59,22 @@ final class StoreRoutes {
         status.notes());
   }
 
+  /// Writes a checkpoint.
+  ///
   /// @param compact whether to write enough checkpoints to truncate the whole current log
   private StoreApi.Checkpoint checkpoint(boolean compact) throws RequestRefused {
     Optional<Group> replicated = store.group();
     if (replicated.isEmpty()) {
       StoreAnswer.Checkpointed done =
           await(compact ? standalone.compact() : standalone.checkpoint());
-      return checkpointed(done.checkpoint(), await(standalone.status()).logFirst());
+      return toResponse(done.checkpoint(), await(standalone.status()).logFirst());
     }
     Group group = replicated.get();
     CheckpointEffect.Completed done = await(compact ? group.compact() : group.checkpoint());
-    return checkpointed(done, await(group.status()).raft().boundary());
+    return toResponse(done, await(group.status()).raft().boundary());
   }
 
-  private StoreApi.Checkpoint checkpointed(CheckpointEffect.Completed done, long logFirst) {
+  private StoreApi.Checkpoint toResponse(CheckpointEffect.Completed done, long logFirst) {
     return new StoreApi.Checkpoint(
         store.origin(),
         done.ordinal(),
@@ -98,7 +100,8 @@ final class StoreRoutes {
     to.write(trailer.bytes());
   }
 
-  /// Streams a snapshot while writes continue. A truncated backup is detected when it is read.
+  /// Returns a writer that streams a backup while the store keeps accepting writes. The writer
+  /// holds one of the backup permits until it finishes.
   private Answer.Writer backup(StoreApi.Backup request) throws RequestRefused {
     if (!backupPermits.tryAcquire()) {
       throw new RequestRefused(
@@ -190,11 +193,11 @@ final class StoreRoutes {
     return store.homeReplica().snapshot();
   }
 
-  private RequestRefused withLocalBackupHint(RequestRefused why) {
+  private RequestRefused withLocalBackupHint(RequestRefused cause) {
     return new RequestRefused(
-        why.status(),
-        why.code(),
-        why.getMessage()
+        cause.status(),
+        cause.code(),
+        cause.getMessage()
             + "; if a majority of the voters is gone for good, `dcore backup FILE --read local"
             + " --agent "
             + store.origin().name()

@@ -6,8 +6,8 @@ import java.time.Duration;
 
 /// The election timeout of a replicated store, from which request timeouts are derived.
 public record StoreTiming(Duration election) {
-  /// The minimum election timeout. It covers two heartbeat intervals, even if the leader is
-  /// configured with a longer election timeout.
+  /// The minimum election timeout. It is longer than two heartbeat intervals, whatever timeout the
+  /// leader itself is configured with.
   private static final Duration ELECTION_MIN = Duration.ofMillis(250);
 
   /// The maximum election timeout. A failover takes up to two election timeouts, and must finish

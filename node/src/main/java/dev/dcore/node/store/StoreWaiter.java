@@ -35,11 +35,11 @@ public record StoreWaiter(
   ///   available; 0 if that is unknown
   public record Answer<A>(A answer, boolean found, long nowNanos, long nextNanos) {}
 
-  /// Repeats `ask` until it finds an item or the wait ends.
+  /// Repeats the request `ask` until it finds an item or the wait ends.
   ///
   /// @param watched the name of the object to watch, such as a queue
-  /// @param isDue a read-only check of whether `ask` may find an item; used by a node that cannot
-  ///   watch
+  /// @param isDue a read-only check of whether an item may be available. A node that cannot watch
+  ///   polls this check instead
   /// @return the last answer, which is empty if the wait timed out or the node began to stop
   /// @throws IllegalStateException if the node was already stopping and no item is found. Returning
   ///   an empty answer would make the caller retry in a busy loop
@@ -50,16 +50,16 @@ public record StoreWaiter(
       Duration wait)
       throws DcoreException, InterruptedException {
     long startNanos = scheduler.nanoTime();
-    boolean stopping = stop.hasBegun();
+    boolean wasStopping = stop.hasBegun();
     try (LocalStorePort.Notices notices = store.watch(machine, watched)) {
       Wait waiting = new Wait(notices, isDue);
       while (true) {
         Answer<A> answer = Failures.join(ask.get());
-        long left = TimeUnit.NANOSECONDS.convert(wait) - (scheduler.nanoTime() - startNanos);
-        if (stopping && !answer.found() && left > 0) {
+        long remainingNanos = TimeUnit.NANOSECONDS.convert(wait) - (scheduler.nanoTime() - startNanos);
+        if (wasStopping && !answer.found() && remainingNanos > 0) {
           throw stop.refusal();
         }
-        if (answer.found() || !waiting.untilDue(answer, left)) {
+        if (answer.found() || !waiting.untilDue(answer, remainingNanos)) {
           return answer.answer();
         }
       }
@@ -95,6 +95,7 @@ public record StoreWaiter(
         long wait = Math.min(Math.min(nanos, due) - elapsedNanos, POLL_NANOS);
         try {
           for (byte[] notice : next.get(wait, TimeUnit.NANOSECONDS)) {
+            // Each notice holds the logical time at which an item becomes available.
             due = Math.min(due, delayUntil(Bytes.getLong(notice, 0), last));
           }
           next = notices.next();

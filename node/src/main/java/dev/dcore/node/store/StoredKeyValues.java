@@ -169,9 +169,12 @@ public final class StoredKeyValues extends KeyValues {
     }
 
     /// Returns whether a refused write may succeed if it compares the key's revision instead of its
-    /// value. There are two cases. A write that was too large becomes smaller, because it omits the
-    /// expected value. A write that named another caller's lease is allowed, because the revision
-    /// proves that the key already has that lease.
+    /// value. There are two cases:
+    ///
+    /// - The write was too large. The retry is smaller, because it omits the expected value.
+    /// - The write was denied because its lease belongs to another caller, but the key already has
+    ///   that lease. The retry is allowed, because the revision proves that the lease stays the
+    ///   same.
     private boolean canRetryByRevision(ErrorCode refusal, KvAnswer.Found found) {
       return refusal == ErrorCode.LIMIT_EXCEEDED
           || (refusal == ErrorCode.PERMISSION_DENIED
@@ -335,7 +338,7 @@ public final class StoredKeyValues extends KeyValues {
                     new GroupFailed(
                         ErrorCode.INDETERMINATE,
                         before
-                            + " keys were deleted, and then: "
+                            + " keys were deleted before this failure: "
                             + Failures.causeOf(failure).getMessage())));
   }
 

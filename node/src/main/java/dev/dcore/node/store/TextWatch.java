@@ -50,9 +50,12 @@ public final class TextWatch implements Watch<KeyChange> {
   private final Backoff backoff;
   private final Deque<KeyChange> ready = new ArrayDeque<>();
 
-  /// The revisions at which the last snapshot was read, or null while a snapshot is being read.
+  /// The last snapshot with only its revisions retained, or null while a new snapshot is being
+  /// read.
   private @Nullable Listing lastSnapshot;
 
+  /// Starts reading the first snapshot in the background.
+  ///
   /// @param updates a watch of the prefix that has already started
   public TextWatch(KeyValues store, byte[] prefix, Watch<KvUpdate> updates, Scheduler scheduler) {
     this.store = store;
@@ -68,7 +71,8 @@ public final class TextWatch implements Watch<KeyChange> {
     return store.watch(new KvWatch(KeyRange.ofPrefix(prefix), 0), WatchOptions.NONE);
   }
 
-  /// Completes when the first snapshot is read. Call it before the first poll.
+  /// Returns a future that completes when the first snapshot has been read. Call this method before
+  /// the first poll.
   public CompletableFuture<?> firstRead() {
     return snapshotFuture;
   }
@@ -82,8 +86,8 @@ public final class TextWatch implements Watch<KeyChange> {
     }
     try {
       while (ready.isEmpty()) {
-        long left = Math.max(0, nanos - (scheduler.nanoTime() - startNanos));
-        if (!(lastSnapshot == null ? awaitListing(left) : awaitUpdate(lastSnapshot, left))) {
+        long remainingNanos = Math.max(0, nanos - (scheduler.nanoTime() - startNanos));
+        if (!(lastSnapshot == null ? awaitListing(remainingNanos) : awaitUpdate(lastSnapshot, remainingNanos))) {
           return null;
         }
       }
@@ -105,6 +109,9 @@ public final class TextWatch implements Watch<KeyChange> {
     snapshotFuture.cancel(false);
   }
 
+  /// Waits for the next update, and queues the changes that the snapshot lacks. Starts a new
+  /// snapshot if changes were missed.
+  ///
   /// @return false on timeout, or if the watch has ended
   private boolean awaitUpdate(Listing snapshot, long nanos) throws InterruptedException {
     switch (updates.poll(Duration.ofNanos(nanos))) {
@@ -112,7 +119,7 @@ public final class TextWatch implements Watch<KeyChange> {
         if (closed || !updates.isClosed()) {
           return false;
         }
-        readAfter(backoff.next());
+        reloadSnapshotAfter(backoff.next());
       }
       case KvUpdate.Changes(long _, List<KvChange> changes) ->
           changes.stream()
@@ -122,20 +129,23 @@ public final class TextWatch implements Watch<KeyChange> {
       case KvUpdate.Progress _ -> {}
       case KvUpdate.Resync(long revision) -> {
         if (!snapshot.containsAllUpTo(revision)) {
-          readAfter(Duration.ZERO);
+          reloadSnapshotAfter(Duration.ZERO);
         }
       }
     }
     return true;
   }
 
+  /// Waits for the snapshot that is being read, and queues it. After a transient failure, schedules
+  /// another read.
+  ///
   /// @return false on timeout, or if the watch has ended
   private boolean awaitListing(long nanos) throws InterruptedException {
     try {
-      Listing read = snapshotFuture.get(nanos, TimeUnit.NANOSECONDS);
-      ready.add(new KeyChange.Snapshot(read.keys()));
+      Listing listing = snapshotFuture.get(nanos, TimeUnit.NANOSECONDS);
+      ready.add(new KeyChange.Snapshot(listing.keys()));
       lastSnapshot =
-          new Listing(new TreeMap<>(), read.revisions()); // The values are not needed again.
+          new Listing(new TreeMap<>(), listing.revisions()); // The values are not needed again.
       backoff.reset();
       return true;
     } catch (TimeoutException | CancellationException _) {
@@ -143,7 +153,7 @@ public final class TextWatch implements Watch<KeyChange> {
     } catch (ExecutionException e) {
       if (Failures.causeOf(e) instanceof Coded failed
           && (failed.code().retryable() || failed.code().indeterminate())) {
-        readAfter(backoff.next());
+        reloadSnapshotAfter(backoff.next());
         return true;
       }
       if (!closed && !(Failures.causeOf(e) instanceof IllegalStateException)) {
@@ -155,7 +165,7 @@ public final class TextWatch implements Watch<KeyChange> {
     }
   }
 
-  private void readAfter(Duration pause) {
+  private void reloadSnapshotAfter(Duration pause) {
     lastSnapshot = null;
     snapshotFuture =
         scheduler.supply(

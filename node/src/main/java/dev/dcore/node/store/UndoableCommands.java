@@ -35,17 +35,17 @@ final class UndoableCommands {
     final ScopedValue.CallableOp<CompletableFuture<byte[]>, RuntimeException> submit;
 
     final Consumer<byte[]> undo;
-    final long sinceNanos;
+    final long startNanos;
     final CompletableFuture<byte[]> answer = new CompletableFuture<>();
     boolean sent;
 
     Call(
         ScopedValue.CallableOp<CompletableFuture<byte[]>, RuntimeException> submit,
         Consumer<byte[]> undo,
-        long sinceNanos) {
+        long startNanos) {
       this.submit = submit;
       this.undo = undo;
-      this.sinceNanos = sinceNanos;
+      this.startNanos = startNanos;
     }
   }
 
@@ -121,10 +121,10 @@ final class UndoableCommands {
   /// calls, which must now be sent.
   private synchronized List<Call> endOverdue() {
     overdueCount--;
-    List<Call> held =
+    List<Call> heldBack =
         pendingCalls.stream().filter(each -> overdueCount == 0 && !each.sent).toList();
-    held.forEach(each -> each.sent = true);
-    return held;
+    heldBack.forEach(each -> each.sent = true);
+    return heldBack;
   }
 
   private void onTimer() {
@@ -138,7 +138,7 @@ final class UndoableCommands {
     List<Call> expired = new ArrayList<>();
     while (!pendingCalls.isEmpty()) {
       Duration left =
-          replica.timeout().minusNanos(scheduler.nanoTime() - pendingCalls.getFirst().sinceNanos);
+          replica.timeout().minusNanos(scheduler.nanoTime() - pendingCalls.getFirst().startNanos);
       if (left.isPositive()) {
         scheduler.after(left).execute(this::onTimer);
         return expired;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// encodes keys and values in UTF-8, and waits for each call to complete. It also retries
 /// transactions until they commit without a conflict. Thread-safe.
 public final class Utf8KeyValues extends TextKeyValues {
-  private final StoredKeyValues bytes;
+  private final StoredKeyValues store;
   private final RenewedLeases leases;
   private final StorePort machines;
   private final BooleanSupplier mayChangeStores;
@@ -29,56 +29,56 @@ public final class Utf8KeyValues extends TextKeyValues {
   /// Creates an instance whose calls always reach the same store.
   ///
   /// @param leases the component that renews the leases of this node or client
-  public Utf8KeyValues(StoredKeyValues bytes, RenewedLeases leases, StorePort machines) {
-    this(bytes, leases, machines, () -> false);
+  public Utf8KeyValues(StoredKeyValues store, RenewedLeases leases, StorePort machines) {
+    this(store, leases, machines, () -> false);
   }
 
   /// Creates an instance whose calls may reach different stores.
   ///
-  /// @param mayChangeStores a check for whether successive calls may go to different nodes that
-  ///   each have their own, unreplicated store
+  /// @param mayChangeStores returns true if the agents have separate standalone stores, so that a
+  ///   failover would change the store
   public Utf8KeyValues(
-      StoredKeyValues bytes,
+      StoredKeyValues store,
       RenewedLeases leases,
       StorePort machines,
       BooleanSupplier mayChangeStores) {
     this.mayChangeStores = mayChangeStores;
     this.machines = machines;
     this.leases = leases;
-    this.bytes = bytes;
+    this.store = store;
   }
 
   @Override
   public KeyValues bytes() {
-    return bytes;
+    return store;
   }
 
   @Override
   public void put(String key, String value) throws GroupFailed, InterruptedException {
-    await(bytes.put(Texts.utf8(key), Texts.utf8(value)));
+    await(store.put(Texts.utf8(key), Texts.utf8(value)));
   }
 
   @Override
   public void put(String key, String value, KeptLease lease)
       throws GroupFailed, InterruptedException {
     RenewedLease.await(
-        lease, bytes.put(Texts.utf8(key), Texts.utf8(value), RenewedLease.idOf(lease)));
+        lease, store.put(Texts.utf8(key), Texts.utf8(value), RenewedLease.idOf(lease)));
   }
 
   @Override
   public Optional<String> get(String key) throws GroupFailed, InterruptedException {
-    return await(bytes.get(Texts.utf8(key))).map(item -> Texts.of(item.value()));
+    return await(store.get(Texts.utf8(key))).map(item -> Texts.of(item.value()));
   }
 
   @Override
   public boolean delete(String key) throws GroupFailed, InterruptedException {
-    return await(bytes.delete(Texts.utf8(key))).keys() > 0;
+    return await(store.delete(Texts.utf8(key))).keys() > 0;
   }
 
   @Override
   public SortedMap<String, String> list(String prefix) throws GroupFailed, InterruptedException {
     try {
-      return Listing.read(bytes, Texts.utf8(prefix)).keys();
+      return Listing.read(store, Texts.utf8(prefix)).keys();
     } catch (ExecutionException e) {
       throw failure(e);
     }
@@ -87,7 +87,7 @@ public final class Utf8KeyValues extends TextKeyValues {
   @Override
   public Compared putIfAbsent(String key, String value) throws GroupFailed, InterruptedException {
     return toCompareResult(
-        await(bytes.compareAndSet(Texts.utf8(key), null, Texts.utf8(value))), Optional.empty());
+        await(store.compareAndSet(Texts.utf8(key), null, Texts.utf8(value))), Optional.empty());
   }
 
   @Override
@@ -96,7 +96,7 @@ public final class Utf8KeyValues extends TextKeyValues {
     return toCompareResult(
         RenewedLease.await(
             lease,
-            bytes.compareAndSet(
+            store.compareAndSet(
                 Texts.utf8(key), null, Texts.utf8(value), RenewedLease.idOf(lease))),
         Optional.empty());
   }
@@ -105,14 +105,14 @@ public final class Utf8KeyValues extends TextKeyValues {
   public Compared compareAndSet(String key, String expected, String value)
       throws GroupFailed, InterruptedException {
     return toCompareResult(
-        await(bytes.compareAndSet(Texts.utf8(key), Texts.utf8(expected), Texts.utf8(value))),
+        await(store.compareAndSet(Texts.utf8(key), Texts.utf8(expected), Texts.utf8(value))),
         Optional.of(expected));
   }
 
   @Override
   public <T, X extends Exception> T transact(Work<T, X> work)
       throws GroupFailed, InterruptedException, X {
-    OptimisticTransaction transaction = new OptimisticTransaction(bytes, machines, mayChangeStores);
+    OptimisticTransaction transaction = new OptimisticTransaction(store, machines, mayChangeStores);
     try {
       while (true) {
         Supplier<T> done = attempt(transaction, work);
@@ -152,16 +152,16 @@ public final class Utf8KeyValues extends TextKeyValues {
 
   @Override
   public KeptLease lease(Duration timeToLive) throws GroupFailed, InterruptedException {
-    long requestedNanos = bytes.scheduler().nanoTime();
-    long id = await(bytes.grantLease(timeToLive)).lease();
-    return new RenewedLease(leases.renew(bytes, id, timeToLive, requestedNanos));
+    long requestedNanos = store.scheduler().nanoTime();
+    long id = await(store.grantLease(timeToLive)).lease();
+    return new RenewedLease(leases.renew(store, id, timeToLive, requestedNanos));
   }
 
   @Override
   public Watch<KeyChange> watch(String prefix) throws GroupFailed, InterruptedException {
-    byte[] start = Texts.utf8(prefix);
+    byte[] prefixBytes = Texts.utf8(prefix);
     TextWatch watch =
-        new TextWatch(bytes, start, await(TextWatch.subscribe(bytes, start)), bytes.scheduler());
+        new TextWatch(store, prefixBytes, await(TextWatch.subscribe(store, prefixBytes)), store.scheduler());
     try {
       await(watch.firstRead());
       return watch;
@@ -191,7 +191,7 @@ public final class Utf8KeyValues extends TextKeyValues {
   private static GroupFailed failure(ExecutionException e) {
     return switch (e.getCause()) {
       case GroupFailed failed -> failed;
-      case RuntimeException stopped -> throw stopped;
+      case RuntimeException unchecked -> throw unchecked;
       case null, default -> throw new IllegalStateException(e.getCause());
     };
   }

@@ -44,8 +44,8 @@ public record AgentTopics(StoreAgents agents) implements TopicPort {
   public Page scan(Cursor cursor, Duration wait) throws DcoreException, InterruptedException {
     TopicApi.ScanPage page = scan(cursor, cursor.next(), bounded(wait));
     // `born` identifies the topic's incarnation, or is 0 if that is unknown. If it has changed, the
-    // topic was recreated and its message numbers have restarted, so scan again without the old
-    // number.
+    // topic was recreated and its message numbers have restarted. Scan again from the start time
+    // instead of the old message number.
     if (cursor.born() != 0 && page.born() != 0 && page.born() != cursor.born()) {
       page = scan(cursor, null, Duration.ZERO);
     }
@@ -91,6 +91,7 @@ public record AgentTopics(StoreAgents agents) implements TopicPort {
 
   @Override
   public Duration waitMax(Duration lease) {
+    // Each read renews the lease, so a read must return well before the lease expires.
     return lease.dividedBy(3);
   }
 

@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 /// handler can acknowledge its message in a transaction. Thread-safe.
 ///
 /// A transaction may commit without this class learning of it, for example if the reply is lost.
-/// Its writes still happen exactly once: after a failure the reader gets its position from the
-/// store, and the store refuses a second acknowledgement.
+/// The transaction's writes still happen exactly once. After a failure, the reader reloads its
+/// position from the store, and the store rejects any transaction that acknowledges the same
+/// message again.
 final class Deliveries {
   private static final Logger LOG = LoggerFactory.getLogger(Deliveries.class);
 
@@ -40,7 +41,7 @@ final class Deliveries {
 
   /// The deliveries in progress, by message. Keys never collide, because a message's body array is
   /// compared by identity and each reader has its own copy.
-  private final Map<KeptMessage, Delivery> open = new ConcurrentHashMap<>();
+  private final Map<KeptMessage, Delivery> inProgress = new ConcurrentHashMap<>();
 
   /// Calls the handler, and tracks the message while the handler runs.
   ///
@@ -58,7 +59,7 @@ final class Deliveries {
         new Delivery(
             new TopicCommand.Ack(
                 progress.topic(), progress.subscriber(), progress.reader(), number));
-    open.put(message, delivery);
+    inProgress.put(message, delivery);
     try {
       handler.handle(message);
     } catch (Throwable e) {
@@ -71,14 +72,14 @@ final class Deliveries {
           number,
           e);
     } finally {
-      open.remove(message);
+      inProgress.remove(message);
     }
   }
 
   /// Adds the message's acknowledgement to a transaction, which then commits only if the
   /// acknowledgement succeeds.
   void ack(MachineSteps steps, String topic, KeptMessage message) {
-    Delivery delivery = open.get(message);
+    Delivery delivery = inProgress.get(message);
     if (delivery == null || !delivery.ack.topic().equals(topic)) {
       throw new IllegalStateException(
           "no named subscriber of \"%s\" is handling this message: call ackIn inside its handler"

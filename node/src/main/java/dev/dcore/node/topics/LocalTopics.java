@@ -12,7 +12,8 @@ record LocalTopics(TopicCalls calls, StoreWaiter waiter) implements TopicPort {
   /// waits, and so writes nothing. It renews the lease when messages arrive, before handling them.
   private static final Duration WAIT_MAX = Duration.ofHours(1);
 
-  /// How often progress is saved. After a crash, messages handled since then are redelivered.
+  /// How often progress is saved. After a crash, the messages handled since the last save are
+  /// redelivered.
   private static final Duration SAVE_PERIOD = Duration.ofMillis(20);
 
   @Override

@@ -21,7 +21,7 @@ public final class TopicApi {
 
   static final long NUMBER_MAX = Long.MAX_VALUE - 1;
   static final String AFTER_RESTORE =
-      "If a restore made the numbers jump, the first message number after the jump. Otherwise 0.";
+      "Message numbers skip ahead when the store is restored from a backup. This is the first" + " number after such a gap, or 0 if there is none.";
 
   static final String FROM = "The time to start reading from; 0 for the oldest message.";
 
@@ -38,7 +38,7 @@ public final class TopicApi {
           .takes(Read.class)
           .returns(ReadPage.class)
           .idempotent()
-          .needs(Need.write(Kind.TOPICS, asked -> asked.reader().topic()));
+          .needs(Need.write(Kind.TOPICS, request -> request.reader().topic()));
 
   public static final Endpoint<Reader, Changed> RELEASE =
       Endpoint.post(
@@ -114,8 +114,7 @@ public final class TopicApi {
       Reader reader,
       @Param(
               value =
-                  "A reader that does not read again within this time may lose the "
-                      + "subscriber to another reader.",
+                  "The reader's lease. If it does not read again within this time, " + "another reader may take over the subscriber.",
               min = 1,
               orElse = "30000")
           Duration time,
@@ -123,7 +122,7 @@ public final class TopicApi {
               name = "wait",
               value =
                   "How long to wait for a message. Pass 0 while you are still processing "
-                      + "messages, so that no other reader starts before you stop.",
+                      + "messages, because another reader may take over from a waiting reader.",
               max = WAIT_MILLIS_MAX,
               orElse = "0")
           Duration waitTime) {}
@@ -134,9 +133,7 @@ public final class TopicApi {
       @Field("A reader's first response may be empty, even if it asked to wait.")
           List<Message> messages,
       @Field(
-              "Pass this to the next `read`. It is 0 while another reader holds the "
-                  + "subscriber, and when this reader must start over, such as after a move or "
-                  + "a restore.")
+              "The reader's ID, to pass to the next `read`. It is 0 if another reader holds the " + "subscriber, or if this reader must start over, as after a move or a restore.")
           long reader,
       @Field(value = AFTER_RESTORE, since = "0.3") long afterRestore) {}
 
@@ -144,7 +141,7 @@ public final class TopicApi {
       long number,
       Instant time,
       byte[] body,
-      @Field("The number of unread messages before this one that the topic no longer retains.")
+      @Field("How many messages before this one were discarded without being read.")
           long lost) {
     public static Message of(KeptMessage message) {
       return new Message(message.number(), message.time(), message.bytes(), message.lost());
@@ -192,8 +189,7 @@ public final class TopicApi {
       List<Message> messages,
       @Field(
               value =
-                  "Changes when the topic is deleted and recreated, which restarts its "
-                      + "numbering at 1.",
+                  "Identifies the topic's incarnation. It changes when the topic is deleted and " + "recreated, which restarts the message numbers at 1.",
               since = "0.3")
           long born,
       @Field(value = AFTER_RESTORE, since = "0.3") long afterRestore) {}

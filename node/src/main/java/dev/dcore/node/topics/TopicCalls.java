@@ -52,7 +52,7 @@ public record TopicCalls(MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> 
                     : CompletableFuture.completedFuture(done.changed()));
   }
 
-  /// The number of the first message that was published at this time or later.
+  /// Returns the number of the first message that was published at or after `time`.
   public CompletableFuture<Long> find(String topic, Instant time) {
     TopicQuestion find = new TopicQuestion.Find(topic, Math.max(0, time.toEpochMilli()));
     return machine

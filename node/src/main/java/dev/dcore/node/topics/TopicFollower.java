@@ -43,7 +43,7 @@ public final class TopicFollower {
   private static final int DEADLINE_TICK = 25;
 
   /// Time for an interrupted handler to end and for the progress to be saved.
-  private static final Duration CLEANUP = Duration.ofSeconds(3);
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(3);
 
   /// Specifies what to read.
   ///
@@ -87,16 +87,18 @@ public final class TopicFollower {
   private final long tickNanos;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  // Confined to the thread that calls run().
+  // The number of consecutive handler failures. This field and the next four are confined to the
+  // thread that calls run().
   private int failures;
   private long lastNumber;
-  private long activeNanos;
+  private long lastActiveNanos;
   private boolean standby;
 
   /// The position of a reader without a subscriber.
   private Cursor cursor;
 
-  // Guarded by this, except that requireOpen() takes no lock.
+  // The thread that calls run(). This field and those below are guarded by `this`, except that
+  // requireOpen() reads `closed` without the lock.
   private @Nullable Thread thread;
   private Activity activity = Activity.NONE;
   private volatile boolean closed;
@@ -104,17 +106,21 @@ public final class TopicFollower {
   /// The reader id that the store assigned, or 0 if this follower holds no subscriber.
   private long reader;
 
+  /// The number of the last message handled from the current page, or 0 if there is none.
   private long handled;
 
-  /// When the last request that confirmed the lease was sent. The deadline counts from here.
-  private long askedNanos;
+  /// The send time of the last request that confirmed the lease. The local deadline is measured
+  /// from this time.
+  private long confirmedNanos;
 
-  private long renewalNanos;
+  private long lastRenewalNanos;
   private boolean renewing;
-  private boolean dismissed;
+  private boolean renewalRejected;
 
+  /// Creates a follower, which reads nothing until it is run.
+  ///
   /// @param backoff maps the number of consecutive failures to the delay before a retry
-  /// @param stopping whether no further handler call may begin
+  /// @param stopping returns true once the follower must stop calling the handler
   public TopicFollower(
       TopicPort port,
       Reading reading,
@@ -143,15 +149,15 @@ public final class TopicFollower {
   /// Reads on the calling thread until this follower, or its node or client, is closed. It then
   /// saves its progress and releases the subscriber.
   ///
-  /// @param idle how long to wait for a message before returning, or null to run until closed
+  /// @param idleTimeout how long to wait for a message before returning, or null for no limit
   /// @throws DcoreException if a request keeps failing until the [Retry] gives up
-  public void run(@Nullable Duration idle) throws DcoreException {
+  public void run(@Nullable Duration idleTimeout) throws DcoreException {
     synchronized (this) {
       thread = Thread.currentThread();
     }
-    activeNanos = scheduler.nanoTime();
+    lastActiveNanos = scheduler.nanoTime();
     try {
-      for (Page page = read(idle); page != null; page = read(idle)) {
+      for (Page page = read(idleTimeout); page != null; page = read(idleTimeout)) {
         handle(page);
       }
     } catch (InterruptedException _) {
@@ -192,7 +198,7 @@ public final class TopicFollower {
     interrupted |= !awaitEnd(time);
     if (ended.getCount() > 0) {
       interrupt(Activity.HANDLING);
-      interrupted |= !awaitEnd(CLEANUP);
+      interrupted |= !awaitEnd(CLEANUP_TIMEOUT);
     }
     if (interrupted) {
       Thread.currentThread().interrupt();
@@ -204,7 +210,7 @@ public final class TopicFollower {
     ended.await();
   }
 
-  /// @return false when the caller was interrupted
+  /// Waits up to `time` for `run` to return. Returns false if the caller was interrupted.
   private boolean awaitEnd(Duration time) {
     try {
       boolean _ = ended.await(TimeUnit.NANOSECONDS.convert(time), TimeUnit.NANOSECONDS);
@@ -217,7 +223,7 @@ public final class TopicFollower {
   // -------------------------------------------------------------------------------------- messages
 
   /// Returns the next page, or null if the follower should end.
-  private @Nullable Page read(@Nullable Duration idle) throws DcoreException, InterruptedException {
+  private @Nullable Page read(@Nullable Duration idleTimeout) throws DcoreException, InterruptedException {
     if (!begin(Activity.READING)) {
       return null;
     }
@@ -225,9 +231,9 @@ public final class TopicFollower {
     boolean acquiring = hasSubscriber() && progress.reader() == 0;
     long waitMaxMillis = port.waitMax(reading.lease()).toMillis();
     long left =
-        idle == null || acquiring
+        idleTimeout == null || acquiring
             ? waitMaxMillis
-            : idle.minusNanos(scheduler.nanoTime() - activeNanos).toMillis();
+            : idleTimeout.minusNanos(scheduler.nanoTime() - lastActiveNanos).toMillis();
     Duration wait = Duration.ofMillis(Math.clamp(left, 1, waitMaxMillis));
     Page page;
     try {
@@ -235,7 +241,7 @@ public final class TopicFollower {
           retry.run(
               () ->
                   hasSubscriber()
-                      ? port.follow(progress, reading.lease(), hasLapsed() ? Duration.ZERO : wait)
+                      ? port.follow(progress, reading.lease(), isPastDeadline() ? Duration.ZERO : wait)
                       : port.scan(cursor, wait));
     } finally {
       end();
@@ -260,12 +266,12 @@ public final class TopicFollower {
     return new Progress(topic, reading.subscriber(), reader, handled);
   }
 
-  private void onAcquireResult(boolean holds) {
-    if (!holds && !standby) {
+  private void onAcquireResult(boolean acquired) {
+    if (!acquired && !standby) {
       handler.onStandby();
     }
-    standby = !holds;
-    activeNanos = scheduler.nanoTime();
+    standby = !acquired;
+    lastActiveNanos = scheduler.nanoTime();
   }
 
   private synchronized void onPage(Page page) {
@@ -274,9 +280,9 @@ public final class TopicFollower {
     }
     reader = page.reader();
     handled = 0;
-    dismissed = false;
-    askedNanos = page.confirmedNanos();
-    renewalNanos = askedNanos;
+    renewalRejected = false;
+    confirmedNanos = page.confirmedNanos();
+    lastRenewalNanos = confirmedNanos;
     // `born` identifies the topic's incarnation, and is 0 if unknown. If it has changed, the topic
     // was deleted and recreated, so the old position is discarded.
     if (page.born() != 0 && page.born() != cursor.born()) {
@@ -287,7 +293,7 @@ public final class TopicFollower {
 
   private void handle(Page page) throws InterruptedException {
     boolean leased = page.reader() != 0 && !page.messages().isEmpty();
-    Thread watchdog = leased ? scheduler.start("dcore-reader", this::watch) : null;
+    Thread watchdog = leased ? scheduler.start("dcore-reader", this::runWatchdog) : null;
     try {
       for (KeptMessage message : page.messages()) {
         if (!handle(message, page.afterRestore())) {
@@ -318,7 +324,7 @@ public final class TopicFollower {
     Throwable failure = call(message);
     if (failure == null) {
       failures = 0;
-      activeNanos = scheduler.nanoTime();
+      lastActiveNanos = scheduler.nanoTime();
       cursor = new Cursor(topic, reading.from(), number + 1, cursor.born());
       onHandled(number);
     } else if (mayHandle()) {
@@ -354,11 +360,11 @@ public final class TopicFollower {
   }
 
   private synchronized boolean begin(Activity next) {
-    boolean may = next == Activity.HANDLING ? mayHandle() : isOpen();
-    if (may) {
+    boolean allowed = next == Activity.HANDLING ? mayHandle() : isOpen();
+    if (allowed) {
       activity = next;
     }
-    return may;
+    return allowed;
   }
 
   /// Ends the current activity, and clears any interrupt that was aimed at it.
@@ -367,8 +373,8 @@ public final class TopicFollower {
     boolean _ = Thread.interrupted();
   }
 
-  private synchronized void interrupt(Activity only) {
-    if (activity == only && thread != null) {
+  private synchronized void interrupt(Activity target) {
+    if (activity == target && thread != null) {
       thread.interrupt();
     }
   }
@@ -378,22 +384,23 @@ public final class TopicFollower {
   }
 
   private synchronized boolean mayHandle() {
-    return isOpen() && holds();
+    return isOpen() && hasValidLease();
   }
 
   // ------------------------------------------------------------------------------------- the lease
 
-  private synchronized boolean holds() {
-    return reader == 0 || (!dismissed && !hasLapsed());
+  /// Returns false if the lease was lost. A reader without a subscriber needs no lease.
+  private synchronized boolean hasValidLease() {
+    return reader == 0 || (!renewalRejected && !isPastDeadline());
   }
 
-  private synchronized boolean hasLapsed() {
-    return reader != 0 && scheduler.nanoTime() - askedNanos >= DEADLINE_TICK * tickNanos;
+  private synchronized boolean isPastDeadline() {
+    return reader != 0 && scheduler.nanoTime() - confirmedNanos >= DEADLINE_TICK * tickNanos;
   }
 
   /// The watchdog, which runs while a page is handled. It never blocks on the store, which may be
   /// unreachable.
-  private void watch() {
+  private void runWatchdog() {
     try {
       do {
         scheduler.sleep(Duration.ofNanos(tickNanos));
@@ -403,16 +410,18 @@ public final class TopicFollower {
     }
   }
 
+  /// Interrupts the handler if the lease is lost, and otherwise renews the lease when that is due.
+  ///
   /// @return whether the reader still holds the subscriber
   private synchronized boolean tick() {
-    if (!holds()) {
+    if (!hasValidLease()) {
       if (activity == Activity.HANDLING) {
-        LOG.warn("A reader of \"{}\" has lost its subscriber: its handler is interrupted", topic);
+        LOG.warn("A reader of \"{}\" lost its lease, so its handler is interrupted", topic);
       }
       interrupt(Activity.HANDLING);
       return false;
     }
-    if (scheduler.nanoTime() - askedNanos >= RENEW_TICK * tickNanos) {
+    if (scheduler.nanoTime() - confirmedNanos >= RENEW_TICK * tickNanos) {
       renewAfter(0);
     }
     return true;
@@ -421,9 +430,9 @@ public final class TopicFollower {
   /// Starts a renewal, unless one is in flight or began less than `nanos` ago.
   private synchronized void renewAfter(long nanos) {
     long now = scheduler.nanoTime();
-    if (reader != 0 && !renewing && now - renewalNanos >= nanos) {
+    if (reader != 0 && !renewing && now - lastRenewalNanos >= nanos) {
       renewing = true;
-      renewalNanos = now;
+      lastRenewalNanos = now;
       Progress progress = progress();
       scheduler.start("dcore-reader", () -> renew(progress, now));
     }
@@ -443,9 +452,9 @@ public final class TopicFollower {
 
   private synchronized void onRenewed(long readerId, long sentNanos, boolean held) {
     if (reader == readerId && !held) {
-      dismissed = true;
-    } else if (reader == readerId && sentNanos - askedNanos > 0) {
-      askedNanos = sentNanos;
+      renewalRejected = true;
+    } else if (reader == readerId && sentNanos - confirmedNanos > 0) {
+      confirmedNanos = sentNanos;
     }
   }
 
@@ -454,12 +463,12 @@ public final class TopicFollower {
     try {
       // If the lease may have expired, renew it first, and release only if that succeeds. Otherwise
       // this could free a subscriber that another reader has taken over.
-      if (progress.reader() != 0 && (!hasLapsed() || port.renew(progress, reading.lease()))) {
-        port.release(progress, CLEANUP);
+      if (progress.reader() != 0 && (!isPastDeadline() || port.renew(progress, reading.lease()))) {
+        port.release(progress, CLEANUP_TIMEOUT);
       }
     } catch (DcoreException | InterruptedException | RuntimeException e) {
       LOG.warn(
-          "A reader of \"{}\" could not save its progress, so some messages may come again: {}",
+          "A reader of \"{}\" could not save its progress, so some messages may be redelivered: {}",
           topic,
           e.getMessage());
     }

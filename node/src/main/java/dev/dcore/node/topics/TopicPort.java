@@ -42,17 +42,19 @@ public interface TopicPort {
   ///   confirmed the lease
   /// @param born the topic's incarnation, as reported by [#scan]. It is 0 if the topic does not
   ///   exist or the agent runs release 0.2.
-  /// @param afterRestore normally 0. Message numbers jump ahead when the store is restored from a
-  ///   backup. If this page contains such a jump, this is the first number after the latest jump.
+  /// @param afterRestore the number of the first message after the latest restore within this page,
+  ///   or 0 if the page spans no restore. Restoring a backup leaves a gap in the message numbers.
   record Page(
       long reader, long confirmedNanos, long born, List<KeptMessage> messages, long afterRestore) {}
 
   /// Saves the progress, and waits for messages. A new reader waits only until it gets the lease.
   ///
-  /// A positive `wait` also tells the store that this reader is idle, so that if it has lost the
-  /// lease, another reader may start at once. Therefore pass zero while a handler may still be
-  /// running. Also pass zero if the lease may have expired. In that case another reader may have
-  /// taken over, and a store restored from a backup would not know that.
+  /// A positive `wait` also declares that this reader is idle. If the reader has lost its lease,
+  /// the store then lets another reader start at once. That is unsafe in two cases, so pass zero:
+  ///
+  /// - A message handler may still be running.
+  /// - The lease may have expired. Another reader may already be active, and a store that was
+  ///   restored from a backup would have no record of it.
   ///
   /// @param lease how long the store waits for this reader's next call before it gives the
   ///   subscriber to another reader

@@ -18,12 +18,12 @@ import java.util.concurrent.CompletableFuture;
 public final class TopicPublisher {
   /// The queue's capacity, which is about what the store can write in a few seconds. Publishing
   /// fails while the queue is full.
-  private static final long WAITING_BYTES_MAX = 64L << 20;
+  private static final long QUEUE_BYTES_MAX = 64L << 20;
 
   /// The memory that a queued message needs in addition to its body.
   private static final int MESSAGE_OVERHEAD_BYTES = 128;
 
-  private record Waiting(byte[] body, CompletableFuture<Long> number) {
+  private record PendingMessage(byte[] body, CompletableFuture<Long> number) {
     long size() {
       return (long) body.length + MESSAGE_OVERHEAD_BYTES;
     }
@@ -34,8 +34,8 @@ public final class TopicPublisher {
   private final Scheduler scheduler;
 
   // The messages that have not been sent yet. Guarded by this.
-  private final Deque<Waiting> waiting = new ArrayDeque<>();
-  private long waitingBytes;
+  private final Deque<PendingMessage> queue = new ArrayDeque<>();
+  private long queuedBytes;
   private boolean batchInFlight;
 
   TopicPublisher(TopicCalls calls, String topic, Scheduler scheduler) {
@@ -48,18 +48,18 @@ public final class TopicPublisher {
   ///
   /// @param body the message, which must be small enough for a single publish command
   public CompletableFuture<Long> publish(byte[] body) {
-    Waiting message = new Waiting(body, new CompletableFuture<>());
+    PendingMessage message = new PendingMessage(body, new CompletableFuture<>());
     synchronized (this) {
-      if (waitingBytes + message.size() > WAITING_BYTES_MAX) {
+      if (queuedBytes + message.size() > QUEUE_BYTES_MAX) {
         return CompletableFuture.failedFuture(
             new GroupFailed(
                 ErrorCode.OVERLOADED,
-                "messages of "
-                    + (WAITING_BYTES_MAX >> 20)
-                    + " MiB are waiting to be stored, which is a publisher's limit: slow down"));
+                "the publisher's queue is full, with "
+                    + (QUEUE_BYTES_MAX >> 20)
+                    + " MiB waiting to be stored: slow down"));
       }
-      waiting.add(message);
-      waitingBytes += message.size();
+      queue.add(message);
+      queuedBytes += message.size();
       if (batchInFlight) {
         return message.number();
       }
@@ -70,11 +70,11 @@ public final class TopicPublisher {
   }
 
   private void sendNextBatch() {
-    List<Waiting> batch = takeBatch();
+    List<PendingMessage> batch = takeBatch();
     if (batch.isEmpty()) {
       return;
     }
-    List<byte[]> bodies = batch.stream().map(Waiting::body).toList();
+    List<byte[]> bodies = batch.stream().map(PendingMessage::body).toList();
     var _ =
         calls
             .submit(
@@ -100,17 +100,17 @@ public final class TopicPublisher {
                 });
   }
 
-  private synchronized List<Waiting> takeBatch() {
-    List<Waiting> batch = new ArrayList<>();
+  private synchronized List<PendingMessage> takeBatch() {
+    List<PendingMessage> batch = new ArrayList<>();
     long bytes = 0;
-    while (!waiting.isEmpty() && batch.size() < TopicMachine.BODIES_MAX) {
-      Waiting first = waiting.getFirst();
+    while (!queue.isEmpty() && batch.size() < TopicMachine.BODIES_MAX) {
+      PendingMessage first = queue.getFirst();
       bytes += first.body().length;
       if (bytes > TopicMachine.BODIES_BYTES_MAX) {
         break;
       }
-      waitingBytes -= first.size();
-      batch.add(waiting.removeFirst());
+      queuedBytes -= first.size();
+      batch.add(queue.removeFirst());
     }
     batchInFlight = !batch.isEmpty();
     return batch;

@@ -37,12 +37,13 @@ final class TopicReader {
   private final String subscriber;
   private final long leaseNanos;
 
-  // Guarded by this.
+  // The fields below are guarded by `this`.
 
   /// The id that the store gave this reader along with the lease. It is 0 if there is no
   /// subscriber, or if this reader does not hold the lease.
   private long reader;
 
+  /// The number of the next message to read.
   private long next;
 
   /// The position that the store last confirmed, in reply to a request sent at `savedNanos`.
@@ -56,8 +57,10 @@ final class TopicReader {
 
   /// Distinguishes the topic from earlier and later topics with the same name, or is 0 if not known
   /// yet. A reader without a subscriber uses it to detect that the topic was deleted.
-  private long born;
+  private long incarnation;
 
+  /// Creates a reader that continues from `progress`.
+  ///
   /// @param lease how long this reader may be silent before another can take over
   TopicReader(TopicCalls calls, StoreWaiter waiter, Progress progress, Duration lease) {
     this.calls = calls;
@@ -71,10 +74,10 @@ final class TopicReader {
     this.leaseRenewedNanos = scheduler.nanoTime();
   }
 
-  /// A reader without a subscriber.
-  TopicReader(TopicCalls calls, StoreWaiter waiter, String topic, long next, long born) {
+  /// Creates a reader without a subscriber, which starts at message number `next`.
+  TopicReader(TopicCalls calls, StoreWaiter waiter, String topic, long next, long incarnation) {
     this(calls, waiter, new Progress(topic, "", 0, next - 1), Duration.ZERO);
-    this.born = born;
+    this.incarnation = incarnation;
   }
 
   private synchronized long reader() {
@@ -93,14 +96,16 @@ final class TopicReader {
       return await(subscriber, () -> CompletableFuture.completedFuture(false), wait);
     }
     Page page = await("", this::hasMessages, wait);
-    if (page.reader() != readerId && wait.isPositive() && !hasLapsed()) {
-      var _ = Failures.join(follow(readerId, 0)); // Report that the dismissed reader has stopped.
+    if (page.reader() != readerId && wait.isPositive() && !leaseMayHaveExpired()) {
+      // The store has taken the lease from this reader. Confirm that the reader has stopped, so
+      // that the next reader need not wait for the lease to expire.
+      var _ = Failures.join(follow(readerId, 0));
     }
     return page;
   }
 
   /// Returns whether the lease may have expired, so that another reader may have taken over.
-  private synchronized boolean hasLapsed() {
+  private synchronized boolean leaseMayHaveExpired() {
     return scheduler.nanoTime() - leaseRenewedNanos >= leaseNanos;
   }
 
@@ -126,17 +131,18 @@ final class TopicReader {
             .thenCompose(
                 page ->
                     page.messages().isEmpty()
-                        ? place(acquiring)
+                        ? saveAndRead(acquiring)
                         : CompletableFuture.completedFuture(answer(page)))
-        : place(acquiring);
+        : saveAndRead(acquiring);
   }
 
   private static StoreWaiter.Answer<Page> answer(Page page) {
     return new StoreWaiter.Answer<>(page, !page.messages().isEmpty(), 0, 0);
   }
 
-  /// Whether the position is saved and the lease is so fresh that no other reader can have taken
-  /// over. New messages can then be handled without a write.
+  /// Returns whether the position is saved and less than a third of the lease has elapsed. If so,
+  /// no other reader can have taken over, and messages can be read without first writing to the
+  /// store.
   private synchronized boolean hasFreshLease() {
     return reader != 0 && next == savedNext && scheduler.nanoTime() - savedNanos < leaseNanos / 3;
   }
@@ -144,36 +150,36 @@ final class TopicReader {
   /// Saves the position and requests the lease, and then reads messages if this reader has the
   /// lease. The wait is over if there are messages, if a waiting reader has acquired the lease, or
   /// if the holder has lost it.
-  private CompletableFuture<StoreWaiter.Answer<Page>> place(boolean acquiring) {
+  private CompletableFuture<StoreWaiter.Answer<Page>> saveAndRead(boolean acquiring) {
     return save()
         .thenCompose(
-            place -> {
-              boolean noLease = place.reader() == 0;
+            saved -> {
+              boolean noLease = saved.reader() == 0; boolean leaseChanged = acquiring ? !noLease : noLease;
               CompletableFuture<Page> found =
                   noLease ? CompletableFuture.completedFuture(page(List.of(), 0)) : messages();
               return found.thenApply(
                   page ->
                       new StoreWaiter.Answer<>(
                           page,
-                          noLease != acquiring || !page.messages().isEmpty(),
-                          place.nowNanos(),
-                          noLease ? place.untilNanos() : 0));
+                          leaseChanged || !page.messages().isEmpty(),
+                          saved.nowNanos(),
+                          noLease ? saved.untilNanos() : 0));
             });
   }
 
   /// Saves the position, and acquires or renews the lease.
   synchronized CompletableFuture<TopicAnswer.Place> save() {
     long sentNanos = scheduler.nanoTime();
-    return follow(reader, leaseNanos).thenApply(place -> onSaved(sentNanos, place));
+    return follow(reader, leaseNanos).thenApply(saved -> onSaved(sentNanos, saved));
   }
 
-  private synchronized TopicAnswer.Place onSaved(long sentNanos, TopicAnswer.Place place) {
-    savedNext = place.next();
+  private synchronized TopicAnswer.Place onSaved(long sentNanos, TopicAnswer.Place saved) {
+    savedNext = saved.next();
     savedNanos = sentNanos;
-    leaseRenewedNanos = place.reader() == 0 ? leaseRenewedNanos : sentNanos;
-    next = place.next();
-    reader = place.reader();
-    return place;
+    leaseRenewedNanos = saved.reader() == 0 ? leaseRenewedNanos : sentNanos;
+    next = saved.next();
+    reader = saved.reader();
+    return saved;
   }
 
   /// Releases the lease, so that another reader can take over at once.
@@ -216,18 +222,18 @@ final class TopicReader {
   /// and it either has no new messages or has a different incarnation of the topic.
   private synchronized boolean isOutdated(TopicAnswer.Messages local) {
     return waiter.store().isFrozen()
-        && (page(local).messages().isEmpty() || (born != 0 && local.born() != born));
+        && (page(local).messages().isEmpty() || (incarnation != 0 && local.born() != incarnation));
   }
 
-  /// Whether the topic was deleted or recreated. If so, this moves to the new topic's first
-  /// message.
+  /// Returns whether the topic was deleted or recreated. If so, moves the position to the new
+  /// topic's first message.
   private synchronized boolean restartIfRecreated(TopicAnswer.Messages found) {
-    if (!subscriber.isEmpty() || found.born() == born) {
+    if (!subscriber.isEmpty() || found.born() == incarnation) {
       return false;
     }
-    boolean deleted = born != 0;
+    boolean deleted = incarnation != 0;
     next = deleted ? found.first() : next;
-    born = found.born();
+    incarnation = found.born();
     return deleted;
   }
 
@@ -235,15 +241,17 @@ final class TopicReader {
     List<KeptMessage> messages = new ArrayList<>();
     long expected = next;
     long afterRestore = 0;
-    boolean skipped = false;
+    boolean followsGap = false;
     for (TopicBatch batch : found.batches()) {
       long number = batch.first();
       if (batch.bodies().isEmpty()) {
-        expected = number; // Numbers that a restore has skipped do not count as lost.
-      } else if (skipped) {
+        // An empty batch marks a gap that a restore left in the numbers. The skipped numbers do not
+        // count as lost messages.
+        expected = number;
+      } else if (followsGap) {
         afterRestore = number;
       }
-      skipped = batch.bodies().isEmpty();
+      followsGap = batch.bodies().isEmpty();
       for (byte[] body : batch.bodies()) {
         if (number >= expected) {
           Instant time = Instant.ofEpochMilli(batch.atMillis());
@@ -257,6 +265,6 @@ final class TopicReader {
   }
 
   private synchronized Page page(List<KeptMessage> messages, long afterRestore) {
-    return new Page(reader, savedNanos, born, messages, afterRestore);
+    return new Page(reader, savedNanos, incarnation, messages, afterRestore);
   }
 }

@@ -63,17 +63,17 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
     server.serve(TopicApi.DELETE, this::delete);
   }
 
-  private static String name(String topic) {
+  private static String requireName(String topic) {
     return Names.require("a topic's name", topic);
   }
 
   private KeptTopic<byte[]> topic(String name) {
-    return feature.topic(name(name), byte[].class);
+    return feature.topic(requireName(name), byte[].class);
   }
 
   private static Progress progress(Reader reader) {
     String subscriber = Topics.subscriber(reader.subscriber());
-    return new Progress(name(reader.topic()), subscriber, reader.reader(), reader.handled());
+    return new Progress(requireName(reader.topic()), subscriber, reader.reader(), reader.handled());
   }
 
   private Published publish(Publish publish) throws RequestRefused {
@@ -88,14 +88,14 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
     request.onAbandoned(
         read.waitTime().isPositive(),
         () -> {
-          // If the page is already here, the client will never receive it. Release any reader lease
-          // that this call has newly acquired.
+          // The client has disconnected. If the read has already finished, nobody will receive its
+          // page, so release any lease that the read acquired.
           if (!pendingPage.complete(NO_PAGE)) {
             var _ = pendingPage.thenCompose(page -> topics.discard(progress, page));
           }
         });
-    Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler());
-    try {
+    // The wait ends early if the caller's access is revoked.
+    Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler()); try {
       return new ReadPage(
           store.origin(),
           progress.topic(),
@@ -134,7 +134,7 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
   }
 
   private ScanPage scan(Scan scan, Request request) throws RequestRefused, InterruptedException {
-    Cursor cursor = new Cursor(name(scan.topic()), scan.from(), scan.number(), 0);
+    Cursor cursor = new Cursor(requireName(scan.topic()), scan.from(), scan.number(), 0);
     CompletableFuture<Page> pendingPage = topics.scan(cursor, scan.waitTime(), page -> page);
     request.onAbandoned(scan.waitTime().isPositive(), () -> pendingPage.complete(NO_PAGE));
     Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler());
@@ -180,8 +180,8 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
   }
 
   private static Subscriber subscriber(TopicRecord topic, TopicSubscriber subscriber) {
-    long first = Math.max(topic.first(), subscriber.next());
+    long firstUnread = Math.max(topic.first(), subscriber.next());
     return new Subscriber(
-        subscriber.name(), subscriber.next(), topic.next() - first, first - subscriber.next());
+        subscriber.name(), subscriber.next(), topic.next() - firstUnread, firstUnread - subscriber.next());
   }
 }

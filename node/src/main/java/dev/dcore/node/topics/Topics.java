@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class Topics {
   private static final Logger LOG = LoggerFactory.getLogger(Topics.class);
 
-  /// How often to retry when the store refuses to skip a message because the subscriber has not
+  /// The number of retries when the store refuses to skip a message because the subscriber has not
   /// reached it. Retrying helps because the stored position can lag: a reader saves it about a
   /// second after its handler first fails.
   private static final int SKIP_RETRIES = 12;
@@ -97,7 +97,8 @@ public final class Topics {
     return new TopicPublisher(calls, topic, scheduler);
   }
 
-  /// Validates a subscriber's name. In a command, an empty name would mean the topic itself.
+  /// Validates a subscriber's name, and returns it. The name must not be empty, because commands
+  /// use the empty name to refer to the whole topic.
   ///
   /// @throws IllegalArgumentException if the name is invalid
   public static String subscriber(String name) {
@@ -116,11 +117,11 @@ public final class Topics {
       KeptHandler<T> handler,
       Consumer<TopicFollower> close) {
     var _ = Names.require("a topic's name", reading.topic());
-    AtomicReference<@Nullable TopicFollower> latest = new AtomicReference<>();
+    AtomicReference<@Nullable TopicFollower> currentFollower = new AtomicReference<>();
     TopicFollower.Handler tracked =
         message -> {
           try (OrderlyStop.Work _ = stop.track()) {
-            TopicFollower follower = Objects.requireNonNull(latest.get());
+            TopicFollower follower = Objects.requireNonNull(currentFollower.get());
             deliveries.deliver(
                 follower.progress(),
                 message,
@@ -142,7 +143,7 @@ public final class Topics {
           TopicFollower follower =
               new TopicFollower(
                   port, reading, tracked, Job::delayAfter, stop::hasBegun, Retry.logged(scheduler));
-          TopicFollower previous = latest.getAndSet(follower);
+          TopicFollower previous = currentFollower.getAndSet(follower);
           if (previous != null) {
             follower.continueAfter(previous);
           }
@@ -151,13 +152,13 @@ public final class Topics {
   }
 
   private HandlerRun start(Reading reading, TopicFollower follower, Subscription close) {
-    Subscription step = stop.add(OrderlyStop.Stage.WORK, () -> finish(follower));
+    Subscription stopHook = stop.add(OrderlyStop.Stage.WORK, () -> finish(follower));
     Runnable loop =
         () -> {
-          try (step) {
+          try (stopHook) {
             follower.run(null);
           } catch (DcoreException e) {
-            LOG.error("A reader of \"{}\" ends: {}", reading.topic(), e.getMessage());
+            LOG.error("A reader of \"{}\" stopped after an error: {}", reading.topic(), e.getMessage());
           }
         };
     return new HandlerRun(stop, follower::close, close).start("dcore-subscriber", loop);
@@ -168,7 +169,8 @@ public final class Topics {
     try {
       follower.join();
     } catch (InterruptedException _) {
-      follower.join(); // The handler is interrupted too; then the progress is saved.
+      // The shutdown has interrupted the handler too. Wait for the follower to save its progress.
+      follower.join();
     }
   }
 
@@ -176,14 +178,14 @@ public final class Topics {
   /// The caller can end the wait by completing or cancelling the future.
   public <P> CompletableFuture<P> follow(
       Progress progress, Duration lease, Duration wait, Function<Page, P> wrap) {
-    return read(left -> port.follow(progress, lease, left), progress, wait, wrap);
+    return read(remaining -> port.follow(progress, lease, remaining), progress, wait, wrap);
   }
 
   /// Waits for the messages at a cursor, by calling [TopicPort#scan] on another thread. The caller
   /// can end the wait by completing or cancelling the future.
   public <P> CompletableFuture<P> scan(Cursor cursor, Duration wait, Function<Page, P> wrap) {
     return read(
-        left -> port.scan(cursor, left), new Progress(cursor.topic(), "", 0, 0), wait, wrap);
+        remaining -> port.scan(cursor, remaining), new Progress(cursor.topic(), "", 0, 0), wait, wrap);
   }
 
   /// Saves a reader's progress and releases its lease, by calling [TopicPort#release] on another
@@ -219,6 +221,7 @@ public final class Topics {
         });
   }
 
+  /// Runs `work` on another thread, with the current caller's access rights.
   private <T extends @Nullable Object> CompletableFuture<T> supply(
       ScopedValue.CallableOp<T, Exception> work) {
     return scheduler.supply(Pass.carried(work)::call);
@@ -265,12 +268,12 @@ public final class Topics {
   private Page awaitChange(Read read, long reader, Duration wait)
       throws DcoreException, InterruptedException {
     long startNanos = scheduler.nanoTime();
-    Duration left = wait;
+    Duration remaining = wait;
     while (true) {
-      Page page = read.within(left);
-      left = wait.minusNanos(scheduler.nanoTime() - startNanos);
+      Page page = read.within(remaining);
+      remaining = wait.minusNanos(scheduler.nanoTime() - startNanos);
       boolean hasChanged = !page.messages().isEmpty() || page.reader() != reader;
-      if (hasChanged || left.toMillis() <= 0 || stop.hasBegun()) {
+      if (hasChanged || remaining.toMillis() <= 0 || stop.hasBegun()) {
         return page;
       }
     }

@@ -34,11 +34,11 @@ public final class TopicsFeature implements Feature, Served {
         new Topics(new LocalTopics(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
     calls.machine().refuseUnlessShared(store, TopicCommand.Publish.class);
     reports.contributeToStore(
-        draft ->
+        report ->
             calls
                 .machine()
                 .ask(new TopicQuestion.Topics(""), ReadLevel.LOCAL, TopicAnswer.Topics.class)
-                .thenAccept(all -> draft.topics(all.topics().size())));
+                .thenAccept(page -> report.topics(page.topics().size())));
   }
 
   public Topics topics() {

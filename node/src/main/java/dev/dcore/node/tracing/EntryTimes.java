@@ -61,7 +61,7 @@ public final class EntryTimes implements Tracer {
     for (long index = Math.max(durableThrough, lastIndex - CAPACITY) + 1;
         index <= through;
         index++) {
-      if (isKept(index)) {
+      if (isInBuffer(index)) {
         durable[slot(index)] = nowNanos;
       }
     }
@@ -69,7 +69,7 @@ public final class EntryTimes implements Tracer {
   }
 
   private synchronized void onApplied(long nowNanos, long index) {
-    if (isKept(index)) {
+    if (isInBuffer(index)) {
       applied[slot(index)] = nowNanos;
     }
   }
@@ -81,16 +81,17 @@ public final class EntryTimes implements Tracer {
     leads = isLeader;
   }
 
-  /// @return null if the entry has not arrived, or is too old
+  /// Returns the times of the entry at a log index, or null if the entry has not arrived or is too
+  /// old.
   synchronized @Nullable Times of(long index) {
     int slot = slot(index);
-    return isKept(index) && appended[slot] != 0
+    return isInBuffer(index) && appended[slot] != 0
         ? new Times(
             leads && index >= firstIndexAsLeader, appended[slot], durable[slot], applied[slot])
         : null;
   }
 
-  private boolean isKept(long index) {
+  private boolean isInBuffer(long index) {
     return index <= lastIndex && index > lastIndex - CAPACITY && appended.length > 0;
   }
 

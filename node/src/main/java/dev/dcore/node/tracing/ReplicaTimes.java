@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaTimes {
   /// Maximum number of log positions per request. This is enough for all the writes that a busy
   /// store handles between two requests.
-  static final int ASKED_MAX = 1 << 13;
+  static final int POSITIONS_MAX = 1 << 13;
 
   private static final String NAME = "dcore-entries-times";
   private static final int ENTRY_BYTES = 1 + 3 * Long.BYTES;
@@ -46,23 +46,23 @@ final class ReplicaTimes {
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
-  /// Clocks are assumed to drift apart by at most 1/DRIFT of the elapsed time; real clocks drift
-  /// less. The uncertainty of an offset estimate grows at that rate.
-  private static final long DRIFT = 10_000;
+  /// Clocks are assumed to drift apart by at most one part in this many. The uncertainty of an
+  /// offset estimate grows at that rate.
+  private static final long DRIFT_DIVISOR = 10_000;
 
   /// A replica's response.
   ///
-  /// @param ahead how far the replica's clock is ahead of this node's, in nanoseconds
-  record Reply(String replica, ByteBuffer answer, long ahead) {}
+  /// @param aheadNanos how far the replica's clock is ahead of this node's, in nanoseconds
+  record Reply(String replica, ByteBuffer answer, long aheadNanos) {}
 
   /// An estimate of how far a replica's clock is ahead of this node's, measured at `atNanos`. It is
   /// accurate to half the round trip, so the fastest round trip gives the best estimate.
-  private record Clock(long ahead, long atNanos, long roundTrip) {
+  private record ClockOffset(long aheadNanos, long atNanos, long roundTrip) {
     /// Returns the better of two estimates. The later one wins if it is more precise, or if it
     /// contradicts this one, as after a restart of the replica.
-    Clock or(Clock later) {
-      long uncertainty = roundTrip + (later.atNanos - atNanos) / DRIFT;
-      boolean consistent = Math.abs(later.ahead - ahead) <= (later.roundTrip + uncertainty) / 2;
+    ClockOffset better(ClockOffset later) {
+      long uncertainty = roundTrip + (later.atNanos - atNanos) / DRIFT_DIVISOR;
+      boolean consistent = Math.abs(later.aheadNanos - aheadNanos) <= (later.roundTrip + uncertainty) / 2;
       return consistent && uncertainty < later.roundTrip ? this : later;
     }
   }
@@ -73,14 +73,14 @@ final class ReplicaTimes {
   private final EntryTimes times;
 
   /// The best estimate for each replica, by name.
-  private final Map<String, Clock> clocks = new ConcurrentHashMap<>();
+  private final Map<String, ClockOffset> clocks = new ConcurrentHashMap<>();
 
   ReplicaTimes(NodeContext context, Group group, Messages messages, EntryTimes times) {
     this.context = context;
     this.group = group;
     this.messages = messages;
     this.times = times;
-    messages.onUnordered(NAME, (question, _) -> answer(question));
+    messages.onUnordered(NAME, (query, _) -> answer(query));
   }
 
   /// Waits for the commit to reach all replicas, and then queries them. Replicas that do not
@@ -89,18 +89,18 @@ final class ReplicaTimes {
     try {
       context.scheduler().sleep(COMMIT_DELAY);
     } catch (InterruptedException _) {
-      // An interrupt only shortens this wait. Spans that have not finished are marked as such.
+      // An interrupt only shortens this wait. The trace may then show some steps as unfinished.
     }
-    ByteBuffer question = ByteBuffer.allocate(positions.length * Long.BYTES);
-    question.asLongBuffer().put(positions);
+    ByteBuffer query = ByteBuffer.allocate(positions.length * Long.BYTES);
+    query.asLongBuffer().put(positions);
     Set<String> replicas = replicas();
     clocks.keySet().retainAll(replicas);
-    List<CompletableFuture<Optional<Reply>>> asked =
+    List<CompletableFuture<Optional<Reply>>> pending =
         replicas.stream()
-            .map(each -> ask(each, question.array()).thenApply(Optional::of))
+            .map(each -> ask(each, query.array()).thenApply(Optional::of))
             .map(answer -> answer.exceptionally(_ -> Optional.empty()))
             .toList();
-    return asked.stream().flatMap(each -> each.join().stream()).toList();
+    return pending.stream().flatMap(each -> each.join().stream()).toList();
   }
 
   /// Returns the names of the live voters and of this node.
@@ -117,10 +117,10 @@ final class ReplicaTimes {
     return names;
   }
 
-  private CompletableFuture<Reply> ask(String replica, byte[] question) {
+  private CompletableFuture<Reply> ask(String replica, byte[] query) {
     if (replica.equals(context.name())) {
       return CompletableFuture.completedFuture(
-          new Reply(replica, ByteBuffer.wrap(answer(question)), 0));
+          new Reply(replica, ByteBuffer.wrap(answer(query)), 0));
     }
     // If there is no recent estimate of the clock offset, send two empty requests first to measure
     // it. One would not be enough: the first may have to open a connection, and any single round
@@ -129,36 +129,37 @@ final class ReplicaTimes {
         isRecent(clocks.get(replica))
             ? CompletableFuture.completedFuture(null)
             : request(replica, new byte[0]).thenCompose(_ -> request(replica, new byte[0]));
-    return clockMeasured.thenCompose(_ -> request(replica, question));
+    return clockMeasured.thenCompose(_ -> request(replica, query));
   }
 
-  private boolean isRecent(@Nullable Clock known) {
-    return known != null && (context.loopNanos() - known.atNanos) / DRIFT < known.roundTrip;
+  /// Returns whether the possible drift since the estimate is still smaller than its round trip.
+  private boolean isRecent(@Nullable ClockOffset known) {
+    return known != null && (context.loopNanos() - known.atNanos) / DRIFT_DIVISOR < known.roundTrip;
   }
 
-  private CompletableFuture<Reply> request(String replica, byte[] question) {
-    long asked = context.loopNanos();
+  private CompletableFuture<Reply> request(String replica, byte[] query) {
+    long sentNanos = context.loopNanos();
     return messages
-        .request(replica, NAME, question, byte[].class, RESPONSE_TIMEOUT)
+        .request(replica, NAME, query, byte[].class, RESPONSE_TIMEOUT)
         .thenApply(
             body -> {
-              long roundTrip = context.loopNanos() - asked;
-              if (body.length != answerBytes(question)) {
+              long roundTrip = context.loopNanos() - sentNanos;
+              if (body.length != answerBytes(query)) {
                 throw new IllegalStateException(replica + " sent a response of the wrong length");
               }
               ByteBuffer answer = ByteBuffer.wrap(body);
-              Clock now = new Clock(answer.getLong(0) - asked - roundTrip / 2, asked, roundTrip);
-              return new Reply(replica, answer, clocks.merge(replica, now, Clock::or).ahead);
+              ClockOffset estimate = new ClockOffset(answer.getLong(0) - sentNanos - roundTrip / 2, sentNanos, roundTrip);
+              return new Reply(replica, answer, clocks.merge(replica, estimate, ClockOffset::better).aheadNanos);
             });
   }
 
-  private static int answerBytes(byte[] question) {
-    return Long.BYTES + Math.min(question.length / Long.BYTES, ASKED_MAX) * ENTRY_BYTES;
+  private static int answerBytes(byte[] query) {
+    return Long.BYTES + Math.min(query.length / Long.BYTES, POSITIONS_MAX) * ENTRY_BYTES;
   }
 
-  private byte[] answer(byte[] question) {
-    ByteBuffer positions = ByteBuffer.wrap(question);
-    ByteBuffer answer = ByteBuffer.allocate(answerBytes(question)).position(Long.BYTES);
+  private byte[] answer(byte[] query) {
+    ByteBuffer positions = ByteBuffer.wrap(query);
+    ByteBuffer answer = ByteBuffer.allocate(answerBytes(query)).position(Long.BYTES);
     while (answer.hasRemaining()) {
       EntryTimes.Times known = Objects.requireNonNullElse(times.of(positions.getLong()), UNKNOWN);
       answer.put((byte) (known.leads() ? 1 : 0)).putLong(known.appendedNanos());
@@ -167,33 +168,34 @@ final class ReplicaTimes {
     return answer.putLong(0, context.loopNanos()).array();
   }
 
-  /// Returns the spans of all replicas for one entry, ordered by start time.
+  /// Returns the spans of all replicas for one entry, ordered by start time. Each replica that has
+  /// appended the entry contributes a `log` span and an `apply` span.
   ///
   /// @param index the entry's index in the request
-  /// @param began when its write began, by this node's clock
-  static List<Part> parts(List<Reply> all, int index, long began) {
+  /// @param startNanos when the write began, by this node's clock
+  static List<Part> parts(List<Reply> replies, int index, long startNanos) {
     List<Part> parts = new ArrayList<>();
     int offset = Long.BYTES + index * ENTRY_BYTES;
-    for (Reply reply : all) {
+    for (Reply reply : replies) {
       if (reply.answer.getLong(offset + 1) != 0) {
-        parts.add(part(reply, offset, "log", reply.answer.getLong(offset + 1 + Long.BYTES), began));
+        parts.add(part(reply, offset, "log", reply.answer.getLong(offset + 1 + Long.BYTES), startNanos));
         parts.add(
-            part(reply, offset, "apply", reply.answer.getLong(offset + 1 + 2 * Long.BYTES), began));
+            part(reply, offset, "apply", reply.answer.getLong(offset + 1 + 2 * Long.BYTES), startNanos));
       }
     }
     parts.sort(Comparator.comparing(Part::from).thenComparing(Part::node));
     return parts;
   }
 
-  private static Part part(Reply reply, int offset, String work, long ended, long began) {
+  private static Part part(Reply reply, int offset, String work, long endNanos, long startNanos) {
     long appended = reply.answer.getLong(offset + 1);
-    long until = ended == 0 ? reply.answer.getLong(0) : ended;
+    long until = endNanos == 0 ? reply.answer.getLong(0) : endNanos;
     return new Part(
         reply.replica,
         reply.answer.get(offset) == 1,
         work,
-        ended != 0,
-        Duration.ofNanos(Math.max(0, appended - reply.ahead - began)),
+        endNanos != 0,
+        Duration.ofNanos(Math.max(0, appended - reply.aheadNanos - startNanos)),
         Duration.ofNanos(Math.max(0, until - appended)));
   }
 }

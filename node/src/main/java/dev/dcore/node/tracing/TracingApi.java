@@ -31,7 +31,7 @@ public final class TracingApi {
 
   public record Trace(
       @Field("The trace ID from the write's `traceparent` header, if it had one.") String traceId,
-      @Field("The caller's span, or empty.") String parentId,
+      @Field("The ID of the caller's span; empty if there is none.") String parentId,
       String node,
       @Field(alias = "position") long revision,
       Instant at,
@@ -52,8 +52,8 @@ public final class TracingApi {
   public record TracePart(
       String node,
       boolean leads,
-      @Field("`log`: until the entry was durable. `apply`: until it took effect.") String work,
-      @Field("False if the work was still in progress.") boolean ended,
+      @Field("The step that the span measures: `log` ends when the log entry is durable, and" + " `apply` ends when it has been applied.") String work,
+      @Field("False if the step was still in progress when the trace was taken.") boolean ended,
       double fromMillis,
       double tookMillis) {
     static TracePart of(WriteTrace.Part part) {

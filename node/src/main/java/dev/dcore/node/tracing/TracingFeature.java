@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class TracingFeature implements Feature, Served {
   private static final Logger LOG = LoggerFactory.getLogger(TracingFeature.class);
 
-  private static final int SLOWEST = 20;
+  private static final int RETAINED_MAX = 20;
   private static final Duration RETENTION = Duration.ofMinutes(10);
   private static final long REFRESH_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -60,7 +60,7 @@ public final class TracingFeature implements Feature, Served {
   /// @param gossiped whether the write went to the store that replicates by gossip. Such a write
   ///   has no Raft log entry, and waits only for this node's disk
   private record Write(
-      long began,
+      long startNanos,
       long took,
       @Nullable Parent caller,
       long revision,
@@ -80,8 +80,9 @@ public final class TracingFeature implements Feature, Served {
   /// The retained traces, slowest first. Guarded by itself.
   private final List<WriteTrace> slowest = new ArrayList<>();
 
-  /// The latency that a write must exceed to be a candidate for `slowest`. One write per
-  /// [#REFRESH_NANOS] is a candidate regardless, so that old traces expire and the threshold drops.
+  /// The latency that a write must exceed to be a candidate for `slowest`. If there has been no
+  /// candidate for [#REFRESH_NANOS], the next write qualifies whatever its latency. Retaining that
+  /// write evicts expired traces, which lowers the threshold again.
   private volatile long thresholdNanos;
 
   private volatile long lastRetainedNanos;
@@ -137,14 +138,14 @@ public final class TracingFeature implements Feature, Served {
   }
 
   private LongConsumer begin(boolean gossiped) {
-    long began = context.loopNanos();
+    long startNanos = context.loopNanos();
     Parent caller = TraceContext.current();
-    return revision -> onEnded(began, caller, revision, gossiped);
+    return revision -> onEnded(startNanos, caller, revision, gossiped);
   }
 
-  private void onEnded(long began, @Nullable Parent caller, long revision, boolean gossiped) {
+  private void onEnded(long startNanos, @Nullable Parent caller, long revision, boolean gossiped) {
     long now = context.loopNanos();
-    long took = now - began;
+    long took = now - startNanos;
     boolean slow = took > thresholdNanos || now - lastRetainedNanos > REFRESH_NANOS;
     List<Listener> interested = List.of();
     for (Listener each : listeners) {
@@ -153,13 +154,13 @@ public final class TracingFeature implements Feature, Served {
       }
     }
     if (slow || !interested.isEmpty()) {
-      add(new Write(began, took, caller, revision, gossiped, slow, interested));
+      add(new Write(startNanos, took, caller, revision, gossiped, slow, interested));
     }
   }
 
   private synchronized void add(Write write) {
     boolean wanted = !write.interested.isEmpty() || unsampledSlowWrites++ < SLOW_WAITING_MAX;
-    if (wanted && waiting.size() < ReplicaTimes.ASKED_MAX) {
+    if (wanted && waiting.size() < ReplicaTimes.POSITIONS_MAX) {
       waiting.add(write);
     }
     if (!collecting) {
@@ -191,7 +192,7 @@ public final class TracingFeature implements Feature, Served {
         List<Part> parts =
             write.gossiped
                 ? List.of(new Part(context.name(), false, "log", true, Duration.ZERO, took))
-                : ReplicaTimes.parts(replies, i, write.began);
+                : ReplicaTimes.parts(replies, i, write.startNanos);
         WriteTrace trace = trace(write, clockOrigin, parts);
         if (write.slow) {
           retain(trace);
@@ -207,10 +208,10 @@ public final class TracingFeature implements Feature, Served {
       slowest.add(trace);
       slowest.sort(Comparator.comparing(WriteTrace::took).reversed());
       expireOld();
-      if (slowest.size() > SLOWEST) {
+      if (slowest.size() > RETAINED_MAX) {
         slowest.removeLast();
       }
-      thresholdNanos = slowest.size() < SLOWEST ? 0 : slowest.getLast().took().toNanos();
+      thresholdNanos = slowest.size() < RETAINED_MAX ? 0 : slowest.getLast().took().toNanos();
     }
   }
 
@@ -227,16 +228,17 @@ public final class TracingFeature implements Feature, Served {
   private WriteTrace trace(Write write, Instant clockOrigin, List<Part> parts) {
     Parent caller = write.caller;
     return new WriteTrace(
-        caller == null ? random() + random() : caller.traceId(),
+        caller == null ? randomHex() + randomHex() : caller.traceId(),
         caller == null ? "" : caller.spanId(),
         context.name(),
         write.revision,
-        clockOrigin.plusNanos(write.began),
+        clockOrigin.plusNanos(write.startNanos),
         Duration.ofNanos(write.took),
         parts);
   }
 
-  private String random() {
+  /// Returns 16 random hex digits, never all zero, because a trace ID of zero is invalid.
+  private String randomHex() {
     return HexFormat.of().toHexDigits(context.scheduler().random().nextLong() | 1);
   }
 }

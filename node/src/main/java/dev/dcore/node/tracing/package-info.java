@@ -1,6 +1,7 @@
-/// Explains where the time of a write went, on all replicas. Start with [TracingFeature].
+/// Traces writes across all replicas, to break down their latency. Start with [TracingFeature].
 ///
-/// Invariant: this package never delays a write: a trace is assembled after its write has ended.
+/// Invariant: this package never delays a write. A trace is assembled only after its write has
+/// completed.
 @NullMarked
 package dev.dcore.node.tracing;
 

@@ -25,9 +25,9 @@ final class AggregateChecker {
   /// clocks that run at slightly different rates.
   private static final double AGE_TOLERANCE = 0.99;
 
-  /// The maximum age that a result may report. Values are combined along a tree in periodic rounds.
-  /// Each level of the tree adds less than two rounds to the reported age: up to one of real delay,
-  /// and up to one because the age is overestimated.
+  /// The maximum age that a result may report. Values travel along a tree in periodic rounds. Each
+  /// level of the tree delays a value by up to one round, and overestimates its age by up to one
+  /// more.
   private static final long AGE_NANOS_MAX = 30 * Aggregation.ROUND.toNanos();
 
   private final Simulation simulation;
@@ -38,18 +38,18 @@ final class AggregateChecker {
 
   /// The statistics that must match exactly. The values are small integers, so buckets and sums
   /// have no rounding error.
-  private record Figures(int members, double sum, double min, double max, Map<Double, Long> all) {
-    static Figures of(Summary summary) {
-      return new Figures(
+  private record Statistics(int members, double sum, double min, double max, Map<Double, Long> buckets) {
+    static Statistics of(Summary summary) {
+      return new Statistics(
           summary.members(), summary.sum(), summary.min(), summary.max(), summary.buckets());
     }
 
-    static Figures of(List<double[]> members) {
+    static Statistics of(List<double[]> members) {
       double[] values = members.stream().flatMapToDouble(Arrays::stream).toArray();
-      DoubleSummaryStatistics all = Arrays.stream(values).summaryStatistics();
+      DoubleSummaryStatistics stats = Arrays.stream(values).summaryStatistics();
       Map<Double, Long> counts = new TreeMap<>();
       Arrays.stream(values).forEach(value -> counts.merge(value, 1L, Long::sum));
-      return new Figures(members.size(), all.getSum(), all.getMin(), all.getMax(), counts);
+      return new Statistics(members.size(), stats.getSum(), stats.getMin(), stats.getMax(), counts);
     }
   }
 
@@ -67,9 +67,9 @@ final class AggregateChecker {
     return resultsChecked;
   }
 
-  void violate(String what) {
-    violations.add(what);
-    simulation.observer().violated(what);
+  void reportViolation(String message) {
+    violations.add(message);
+    simulation.observer().violated(message);
   }
 
   /// Checks that no member is counted twice in a result, or in two of the result's groups. This
@@ -91,7 +91,7 @@ final class AggregateChecker {
     long distinct =
         parts.stream().flatMap(each -> each.buckets().keySet().stream()).distinct().count();
     if (counted != distinct) {
-      violate(
+      reportViolation(
           "%s counts %d members, of which %d are distinct"
               .formatted(node.name(), counted, distinct));
     }
@@ -103,10 +103,11 @@ final class AggregateChecker {
     for (SimProcess node : nodes) {
       Series series = read(node).series().get(Publishers.CLOCK);
       if (series != null) {
+        // The sample time is relative to now, so it is negative.
         long claimed = -series.sampledNanos();
         long age = simulation.queue().nowNanos() - (long) series.all().min();
         if (claimed < age * AGE_TOLERANCE || claimed > AGE_NANOS_MAX) {
-          violate(
+          reportViolation(
               "%s claims an age of %d ms for a result that is %d ms old"
                   .formatted(node.name(), claimed / 1_000_000, age / 1_000_000));
         }
@@ -115,7 +116,7 @@ final class AggregateChecker {
   }
 
   /// Whether every running node lists exactly the running nodes as live.
-  boolean memberListsAreRight() {
+  boolean memberListsConverged() {
     List<SimProcess> running = simulation.processes().stream().filter(SimProcess::running).toList();
     List<String> names = running.stream().map(SimProcess::name).sorted().toList();
     return running.stream().allMatch(node -> live(node).equals(names));
@@ -131,12 +132,12 @@ final class AggregateChecker {
 
   /// Compares each running node's results with the true aggregates of the running nodes, and
   /// describes the first mismatch. Returns empty if all results are exact.
-  Optional<String> inexact() {
-    return inexact(Publishers.NUMBER, node -> new double[] {Publishers.number(node)})
-        .or(() -> inexact(Publishers.LOAD, publishers::load));
+  Optional<String> firstMismatch() {
+    return firstMismatch(Publishers.NUMBER, node -> new double[] {Publishers.number(node)})
+        .or(() -> firstMismatch(Publishers.LOAD, publishers::load));
   }
 
-  private Optional<String> inexact(String name, Function<SimProcess, double[]> values) {
+  private Optional<String> firstMismatch(String name, Function<SimProcess, double[]> values) {
     List<SimProcess> running = nodes.stream().filter(SimProcess::running).toList();
     Map<String, List<double[]>> published = new TreeMap<>();
     for (SimProcess node : running) {
@@ -149,20 +150,20 @@ final class AggregateChecker {
         }
       }
     }
-    Map<String, Figures> truth = new TreeMap<>();
-    published.forEach((group, members) -> truth.put(group, Figures.of(members)));
+    Map<String, Statistics> expected = new TreeMap<>();
+    published.forEach((group, members) -> expected.put(group, Statistics.of(members)));
     for (SimProcess node : running) {
-      Map<String, Figures> result = new TreeMap<>();
+      Map<String, Statistics> result = new TreeMap<>();
       Series series = read(node).series().get(name);
       if (series != null) {
-        result.put("all", Figures.of(series.all()));
+        result.put("all", Statistics.of(series.all()));
         for (Series.Groups groups : series.byTag().values()) {
-          groups.byValue().forEach((zone, summary) -> result.put(zone, Figures.of(summary)));
+          groups.byValue().forEach((zone, summary) -> result.put(zone, Statistics.of(summary)));
         }
       }
-      if (!result.equals(truth)) {
+      if (!result.equals(expected)) {
         return Optional.of(
-            "%s has %s as %s instead of %s".formatted(node.name(), name, result, truth));
+            "%s reports the series %s as %s, expected %s".formatted(node.name(), name, result, expected));
       }
     }
     return Optional.empty();

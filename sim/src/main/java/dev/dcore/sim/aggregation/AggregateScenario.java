@@ -136,8 +136,8 @@ public final class AggregateScenario {
       List<SimProcess> running = participants.stream().filter(SimProcess::running).toList();
       if (running.size() > 1) {
         running.getLast().kill();
-        // A node may waste one round on each member that does not run the protocol, so extend the
-        // limit accordingly.
+        // While it searches for a peer, a node may waste one round on each member that does not run
+        // the protocol. Extend the limit by that much.
         long searchNanos = (settings.nodes - participants.size()) * Aggregation.ROUND.toNanos();
         if (awaitExact("exactAfterDeathMillis", DEATH_NANOS + searchNanos)) {
           checker.checkAges();
@@ -147,22 +147,24 @@ public final class AggregateScenario {
     return checker.violations();
   }
 
-  /// Waits until all results are exact. The time limit restarts whenever a member list is wrong.
+  /// Waits until all results are exact, and records the time that this took under the name
+  /// `figure`. The time limit restarts whenever a member list is wrong. Returns false after a
+  /// violation.
   private boolean awaitExact(String figure, long limitNanos) {
-    long begunNanos = simulation.queue().nowNanos();
-    long convergedSinceNanos = begunNanos;
+    long startNanos = simulation.queue().nowNanos();
+    long convergedSinceNanos = startNanos;
     while (checker.violations().isEmpty()) {
       long now = simulation.queue().nowNanos();
-      if (!checker.memberListsAreRight()) {
+      if (!checker.memberListsConverged()) {
         convergedSinceNanos = now;
-        if (now - begunNanos > MEMBERSHIP_NANOS) {
-          checker.violate("the member lists do not converge");
+        if (now - startNanos > MEMBERSHIP_NANOS) {
+          checker.reportViolation("the member lists do not converge");
         }
-      } else if (checker.inexact().isEmpty()) {
-        figures.put(figure, (now - begunNanos) / 1_000_000);
+      } else if (checker.firstMismatch().isEmpty()) {
+        figures.put(figure, (now - startNanos) / 1_000_000);
         return true;
       } else if (now - convergedSinceNanos > limitNanos) {
-        checker.violate(checker.inexact().orElseThrow());
+        checker.reportViolation(checker.firstMismatch().orElseThrow());
       }
       advance(now + POLL_NANOS);
     }

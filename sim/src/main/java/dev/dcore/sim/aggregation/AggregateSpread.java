@@ -26,7 +26,7 @@ public final class AggregateSpread {
 
   private final Simulation simulation;
   private final List<SimProcess> nodes;
-  private final Choice draw;
+  private final Choice random;
   private final double[] values;
 
   /// Starts a cluster in which no member has published a value yet.
@@ -34,21 +34,21 @@ public final class AggregateSpread {
     MeasuredCluster cluster = new MeasuredCluster(seed, size, SwimConfig.DEFAULT);
     simulation = cluster.simulation();
     nodes = simulation.processes();
-    draw = simulation.choices("measure").choice("values");
+    random = simulation.choices("measure").choice("values");
     values = new double[size];
     nodes.forEach(node -> node.services(List.of(Aggregation::new)));
-    Invariant.check(cluster.bootstrap(LIMIT_NANOS).isPresent(), "the cluster does not form");
+    Invariant.check(cluster.bootstrap(LIMIT_NANOS).isPresent(), "the cluster did not form in time");
   }
 
-  /// Makes every member publish a random number between `min` and `2 * least`, at a random moment
-  /// of an aggregation round.
+  /// Makes every member publish a random number between `min` and `2 * min`, at a random moment of
+  /// an aggregation round.
   ///
   /// @return the seconds until every member's sum is within 1 % of the true sum
   public double publish(double min) {
     long roundNanos = Aggregation.ROUND.toNanos();
-    simulation.runFor(draw.between(2 * roundNanos, 3 * roundNanos));
+    simulation.runFor(random.between(2 * roundNanos, 3 * roundNanos));
     for (SimProcess node : running()) {
-      values[node.index()] = min * (1 + draw.below(1_000) / 1e3);
+      values[node.index()] = min * (1 + random.below(1_000) / 1e3);
       node.ask(new Aggregation.Publish(NAME, Summary.of(values[node.index()])), _ -> {});
     }
     return awaitAccuracy();
@@ -94,7 +94,7 @@ public final class AggregateSpread {
     double sum = running.stream().mapToDouble(node -> values[node.index()]).sum();
     while (!running.stream().allMatch(node -> isNear(node, sum))) {
       Invariant.check(
-          simulation.queue().nowNanos() - startNanos < LIMIT_NANOS, "the sum stays wrong");
+          simulation.queue().nowNanos() - startNanos < LIMIT_NANOS, "the sum did not converge in time");
       simulation.runFor(POLL_NANOS);
     }
     return (simulation.queue().nowNanos() - startNanos) / 1e9;

@@ -33,13 +33,13 @@ final class Publishers {
 
   private final Simulation simulation;
   private final List<SimProcess> nodes;
-  private final Choice draw;
+  private final Choice random;
   private final Map<Integer, double[]> loads = new TreeMap<>();
 
   Publishers(Simulation simulation, List<SimProcess> nodes) {
     this.simulation = simulation;
     this.nodes = nodes;
-    this.draw = simulation.choices("clients").choice("values");
+    this.random = simulation.choices("clients").choice("values");
   }
 
   /// Publishes on all nodes, now and in every later round. A node is skipped unless it is *prompt*:
@@ -50,7 +50,7 @@ final class Publishers {
   void start(long endNanos) {
     for (SimProcess node : nodes) {
       if (node.prompt()) {
-        if (simulation.queue().nowNanos() < endNanos && draw.chance(0.3)) {
+        if (simulation.queue().nowNanos() < endNanos && random.chance(0.3)) {
           change(node);
         }
         publish(node, NUMBER, number(node));
@@ -72,10 +72,10 @@ final class Publishers {
   }
 
   private void change(SimProcess node) {
-    DoubleStream values = DoubleStream.generate(() -> (double) draw.between(-100, 100));
-    loads.put(node.index(), values.limit(draw.below(4)).toArray());
-    if (draw.chance(0.3)) {
-      Tag zone = new Tag(Zone.TAG, "z" + draw.below(ZONES));
+    DoubleStream values = DoubleStream.generate(() -> (double) random.between(-100, 100));
+    loads.put(node.index(), values.limit(random.below(4)).toArray());
+    if (random.chance(0.3)) {
+      Tag zone = new Tag(Zone.TAG, "z" + random.below(ZONES));
       node.command(new Command.SetMetadata(new Metadata(List.of(zone))));
     }
   }

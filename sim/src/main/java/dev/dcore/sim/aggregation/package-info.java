@@ -1,5 +1,5 @@
-/// Checks and measures aggregation on whole simulated nodes. Start at
+/// Checks and measures cluster-wide aggregation on complete simulated nodes. Start at
 /// [dev.dcore.sim.aggregation.AggregateScenario].
 ///
-/// Invariant: this package never derives a true value with the protocol's own arithmetic.
+/// Invariant: this package never uses the protocol's own code to compute an expected result.
 package dev.dcore.sim.aggregation;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.campaign;
 
-/// Formats the times in a run's report. Every line that a program logs needs one, and
+/// Formats the timestamps in a run's report. Every line that a program logs needs a timestamp, and
 /// `String.format` would be too slow for that.
 public final class Decimals {
   private Decimals() {}
@@ -13,6 +13,7 @@ public final class Decimals {
     long scale = StrictMath.powExact(10L, places);
     long step = unit / scale;
     long steps = (value + step / 2) / step;
+    // Adding `scale` and then dropping its leading 1 pads the fraction with zeros.
     return steps / scale + "." + Long.toString(scale + steps % scale).substring(1);
   }
 }

@@ -27,22 +27,24 @@ public final class FirstFailures {
     this.log = log;
   }
 
-  public synchronized void onFailure(long seed, String why, String replay) {
-    if (reasons.size() < REASONS_MAX && reasons.add(reason(why))) {
+  public synchronized void onFailure(long seed, String message, String replay) {
+    if (reasons.size() < REASONS_MAX && reasons.add(reason(message))) {
       log.accept(
           ShownText.lines(
-              "dcore: seed " + seed + " fails: " + headline(why) + "\n  again: " + replay));
+              "dcore: seed " + seed + " fails: " + headline(message) + "\n  again: " + replay));
     }
   }
 
-  public static String headline(String why) {
-    return why.lines().findFirst().orElse("");
+  public static String headline(String message) {
+    return message.lines().findFirst().orElse("");
   }
 
   /// Normalizes a failure message by removing the numbers and node names that vary between seeds.
-  public static String reason(String why) {
+  public static String reason(String message) {
+    // Drop the details after the first semicolon, except for a final source location. Also drop any
+    // list in square brackets.
     String brief =
-        headline(why)
+        headline(message)
             .replaceFirst(";.*?( \\(\\S+\\.java:\\d+\\))?$", "$1")
             .replaceAll("\\[.*]", "");
     return VARYING.matcher(brief).replaceAll("#");

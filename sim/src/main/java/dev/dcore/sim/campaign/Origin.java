@@ -44,7 +44,8 @@ public record Origin(String jdk, String classPath) {
   }
 
   /// Returns an origin whose checksum also covers a simulated process's class path. That path is
-  /// checksummed separately, so a class that is on both paths counts in both.
+  /// checksummed separately, so its classes count even if this origin has classes of the same
+  /// names.
   public Origin with(List<Path> entries) {
     CRC32 both = new CRC32();
     both.update((classPath + of(entries).classPath).getBytes(UTF_8));
@@ -92,18 +93,20 @@ public record Origin(String jdk, String classPath) {
     }
   }
 
-  /// Selects class files and configuration files. `module-info.class` has no effect on a class
-  /// path.
+  /// Selects class files and configuration files. `module-info.class` is excluded, because the JVM
+  /// ignores it on a class path.
   private static boolean isChecksummed(String name) {
     return name.endsWith(".class") ? !name.endsWith("module-info.class") : CONFIGURATION.test(name);
   }
 
+  /// Parses an origin.
+  ///
   /// @throws IllegalArgumentException unless the text has the format of [#toString]
   public static Origin parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "an origin looks like 25.0.3+9:1a2b3c4d, not \""
+          "an origin must look like 25.0.3+9:1a2b3c4d, not \""
               + text
               + "\": copy it from the replay command");
     }

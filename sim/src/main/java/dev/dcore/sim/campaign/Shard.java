@@ -16,7 +16,9 @@ public record Shard(int index, int count) {
     }
   }
 
-  /// @throws IllegalArgumentException unless the text is like `3/20`
+  /// Parses a shard written as `INDEX/COUNT`, such as `3/20`.
+  ///
+  /// @throws IllegalArgumentException if the text is not a valid shard
   public static Shard parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
     if (!parts.matches()) {
@@ -27,7 +29,7 @@ public record Shard(int index, int count) {
 
   private static IllegalArgumentException invalidShard(String text) {
     return new IllegalArgumentException(
-        "a shard is its index and the number of shards, such as 3/20, not \"" + text + '"');
+        "a shard must be written as INDEX/COUNT, such as 3/20, not \"" + text + '"');
   }
 
   public int remainder() {

@@ -61,7 +61,7 @@ public final class Workers {
       throw new IllegalStateException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while seeds ran", e);
+      throw new IllegalStateException("interrupted while running seeds", e);
     }
   }
 }

@@ -9,8 +9,8 @@ import java.util.Locale;
 /// The user's choice of which faults to inject when a protocol is simulated, and how severe they
 /// are.
 ///
-/// @param kinds the kinds to inject, even those that the protocol does not claim to survive. If
-///   empty, every kind that the protocol claims to survive is eligible
+/// @param kinds the kinds to inject, whether or not the protocol claims to survive them. An empty
+///   list selects all kinds that the protocol claims to survive
 @Internal
 public record FaultChoice(List<FaultKind> kinds, Strength strength) {
   /// How frequent faults are, and how long they last.

@@ -140,7 +140,8 @@ public record FaultPlan(
     return withStrength(choices.choice("density-percent").between(20, 100), seconds);
   }
 
-  /// Returns the upper bound, in seconds, for a randomly chosen maximum fault duration.
+  /// Returns the largest value, in seconds, that a random strength may pick as the maximum fault
+  /// duration. It is 1.6 times this plan's own maximum, and at least 3.
   long secondsMax() {
     return Math.max(3, durationMaxNanos * 8 / 5 / SECOND_NANOS);
   }

@@ -38,29 +38,29 @@ public final class FaultSchedule {
   /// catch nodes that were still shutting down the first time.
   private static final long STRAGGLERS_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// Roughly how long a healthy node takes to handle one input: a few system calls and a step.
+  /// Roughly how long a healthy node takes to handle one input, including its system calls.
   private static final long INPUT_NANOS = Duration.ofNanos(200_000).toNanos();
 
   /// The possible slowdown factors of a slow process.
-  private static final int[] SLOWNESS = {2, 5, 10, 20, 50, 100};
+  private static final int[] SLOWDOWN_FACTORS = {2, 5, 10, 20, 50, 100};
 
   /// The largest clock drift. Crystals stay within 0.02 %, but the clocks of virtual machines have
   /// been seen to lose a few percent.
   private static final int DRIFT_PERMILLE_MAX = 50;
 
-  /// The fractions of the cluster that a partition may cut off. Clusters of [#LARGE] or more nodes
+  /// The fractions of nodes that a partition may cut off. Clusters of [#LARGE_CLUSTER] or more nodes
   /// use smaller fractions, because an even split causes about n squared suspicions and deaths,
   /// which would drown out all other faults.
-  private static final double[] SHARES = {0.02, 0.1, 0.5};
+  private static final double[] PARTITION_FRACTIONS = {0.02, 0.1, 0.5};
 
-  private static final double[] SHARES_OF_LARGE = {0.002, 0.01, 0.03};
-  private static final int LARGE = 200;
+  private static final double[] LARGE_PARTITION_FRACTIONS = {0.002, 0.01, 0.03};
+  private static final int LARGE_CLUSTER = 200;
 
   /// Maximum free space on a "full" disk, in bytes: enough for a few writes, or part of one.
   private static final long SPACE_LEFT_MAX = 64 << 10;
 
   /// Cuts or heals one directed link.
-  private interface Link {
+  private interface LinkAction {
     void change(int from, int to);
   }
 
@@ -108,16 +108,16 @@ public final class FaultSchedule {
         at < plan.endNanos() && slot < slots;
         at += plan.slotNanos()) {
       Choices choices = draws.of("fault-" + (first + slot++));
-      simulation.queue().at(at, () -> strike(choices));
+      simulation.queue().at(at, () -> runSlot(choices));
     }
-    // When a run reaches a rare state, a guided search forks it: it continues from that state with
-    // new random numbers. Add a slot at the time of each fork, because such a state seldom lasts
-    // until the next regular slot.
+    // A guided search forks a run that has reached a rare state, which means that it continues from
+    // that state with new random numbers. Add an extra slot at the time of each fork, because the
+    // rare state seldom lasts until the next regular slot.
     long endNanos = Math.min(plan.endNanos(), plan.beginNanos() + slot * plan.slotNanos());
     for (long at : simulation.log().forks().nanos()) {
       if (at >= plan.beginNanos() && at < endNanos) {
         Choices choices = draws.of("fork-" + at / Forks.STEP_NANOS);
-        simulation.queue().at(at, () -> strike(choices));
+        simulation.queue().at(at, () -> runSlot(choices));
       }
     }
     simulation.queue().at(plan.endNanos(), this::heal);
@@ -134,7 +134,7 @@ public final class FaultSchedule {
   }
 
   /// Decides whether a slot has a fault, and if so picks and injects it.
-  private void strike(Choices choices) {
+  private void runSlot(Choices choices) {
     if (healed || !choices.choice("happens").chance(plan.density())) {
       return;
     }
@@ -188,7 +188,7 @@ public final class FaultSchedule {
       case DISK_STALLS -> stallDisk(victim, duration, choices);
       case DISK_FAILURES -> failWritesAndSyncs(victim, duration, choices);
       case DISK_FULL -> fillDisk(victim, duration, choices);
-      case CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS -> {} // A node has no sockets.
+      case CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS -> {} // These need simulated sockets.
     }
   }
 
@@ -309,6 +309,7 @@ public final class FaultSchedule {
     if (choices.choice("hangs").chance(0.3)) {
       recordFault(victim, FaultKind.DISK_STALLS, "has a hung disk", duration);
       victim.disk().hang();
+      // `answer` makes the disk respond again.
       after(duration, victim.disk()::answer);
       return;
     }
@@ -367,7 +368,7 @@ public final class FaultSchedule {
     if (victim.slow()) {
       return;
     }
-    int times = SLOWNESS[choices.choice("slowness").below(SLOWNESS.length)];
+    int times = SLOWDOWN_FACTORS[choices.choice("slowness").below(SLOWDOWN_FACTORS.length)];
     victim.slowDown(INPUT_NANOS * times);
     recordFault(victim, FaultKind.SLOW_PROCESS, "is " + times + " times as slow", duration);
     after(duration, () -> victim.slowDown(0));
@@ -375,7 +376,7 @@ public final class FaultSchedule {
 
   private void partition(long duration, Choices choices) {
     Choice side = choices.choice("side");
-    double[] shares = simulation.processes().size() < LARGE ? SHARES : SHARES_OF_LARGE;
+    double[] shares = simulation.processes().size() < LARGE_CLUSTER ? PARTITION_FRACTIONS : LARGE_PARTITION_FRACTIONS;
     double share = shares[choices.choice("share").below(shares.length)];
     BitSet isolated = new BitSet();
     for (SimProcess process : simulation.processes()) {
@@ -403,7 +404,7 @@ public final class FaultSchedule {
   }
 
   /// Changes all outgoing links of the victim if `mute`, and otherwise all its incoming links.
-  private void eachLink(SimProcess victim, boolean mute, Link linkAction) {
+  private void eachLink(SimProcess victim, boolean mute, LinkAction linkAction) {
     for (SimProcess peer : simulation.processes()) {
       linkAction.change((mute ? victim : peer).index(), (mute ? peer : victim).index());
     }
@@ -473,6 +474,7 @@ public final class FaultSchedule {
       return;
     }
     healed = true;
+    // Also turn off the fault injection points inside the product's code.
     simulation.log().endBuggify();
     simulation.network().healAll();
     simulation.network().profile(LinkProfile.CALM);

@@ -1,6 +1,7 @@
 /// Injects random faults that the seed determines. Start with [FaultSchedule].
 ///
-/// Invariant: this package never draws faults in such a way that removing one would change another.
+/// Invariant: this package never lets two faults share a random stream, so removing one fault does
+/// not change the others.
 @NullMarked
 package dev.dcore.sim.chaos;
 

@@ -74,23 +74,23 @@ public record Bounds(
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new IllegalArgumentException("nodes must be between 1 and " + NODES_MAX);
     }
-    atLeast(0, crashes == AUTO ? 0 : crashes, "crashes");
-    atLeast(0, losses == AUTO ? 0 : losses, "losses");
-    atLeast(0, duplicates == AUTO ? 0 : duplicates, "duplicates");
-    atLeast(0, suspicions, "suspicions");
-    atLeast(0, pauses, "pauses");
-    atLeast(0, timers, "timers");
-    atLeast(0, operations, "operations");
+    requireAtLeast(0, crashes == AUTO ? 0 : crashes, "crashes");
+    requireAtLeast(0, losses == AUTO ? 0 : losses, "losses");
+    requireAtLeast(0, duplicates == AUTO ? 0 : duplicates, "duplicates");
+    requireAtLeast(0, suspicions, "suspicions");
+    requireAtLeast(0, pauses, "pauses");
+    requireAtLeast(0, timers, "timers");
+    requireAtLeast(0, operations, "operations");
     if (operations > Long.SIZE) {
       throw new IllegalArgumentException("operations must be at most " + Long.SIZE);
     }
-    atLeast(2, draws, "draws");
-    atLeast(1, depth, "depth");
+    requireAtLeast(2, draws, "draws");
+    requireAtLeast(1, depth, "depth");
   }
 
-  private static void atLeast(int least, int value, String name) {
-    if (value < least) {
-      throw new IllegalArgumentException(name + " must be at least " + least);
+  private static void requireAtLeast(int min, int value, String name) {
+    if (value < min) {
+      throw new IllegalArgumentException(name + " must be at least " + min);
     }
   }
 
@@ -158,7 +158,8 @@ public record Bounds(
         time);
   }
 
-  /// Returns a copy in which a node declares another dead at most this often in a run.
+  /// Returns a copy that allows this many suspicions in a run. In a suspicion, a node declares a
+  /// peer dead, rightly or not.
   public Bounds withSuspicions(int suspicions) {
     return new Bounds(
         nodes,

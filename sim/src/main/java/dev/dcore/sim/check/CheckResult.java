@@ -31,8 +31,8 @@ public record CheckResult(
 
     /// A run violates a property.
     ///
-    /// @param why a description of the violation, such as `it does not hold that one node at most
-    ///   leads`
+    /// @param why a description of the violation, which names the violated property or the
+    ///   exception
     /// @param run the steps of a shortest violating run, including the initial start of each node
     /// @param thrown the exception that a service or a property threw, or null if the violation is
     ///   not an exception
@@ -44,7 +44,8 @@ public record CheckResult(
     record CutShort(String why) implements Verdict {}
   }
 
-  /// Returns whether the search was complete, found no violation, and reached every `sometimes`.
+  /// Returns whether the search was complete, found no violation, and satisfied every `sometimes`
+  /// property.
   public boolean passed() {
     return verdict instanceof Verdict.Exhausted && unreached.isEmpty();
   }
@@ -55,7 +56,7 @@ public record CheckResult(
   public void assertPassed() {
     if (!passed()) {
       throw new AssertionError(
-          this.toString(), verdict instanceof Verdict.Violated it ? it.thrown() : null);
+          this.toString(), verdict instanceof Verdict.Violated violated ? violated.thrown() : null);
     }
   }
 

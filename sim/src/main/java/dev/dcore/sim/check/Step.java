@@ -82,6 +82,7 @@ public record Step(
     List<String> effects = new ArrayList<>(notes);
     String last = null;
     for (Sent each : sent) {
+      // List the receivers of consecutive, equal messages in a single effect.
       String prefix =
           each.message.equals(last) ? effects.removeLast() + "," : "sends " + each.message + " to";
       effects.add(prefix + " n" + each.to);

@@ -45,7 +45,7 @@ public final class MembershipChecker implements Observer {
   /// The member list that one node has reported since it last started. The arrays are indexed by
   /// member number.
   private static final class ObservedView {
-    @Nullable NodeId own;
+    @Nullable NodeId selfId;
     long[] incarnations = new long[16];
     MemberState[] states = new MemberState[16];
 
@@ -69,7 +69,7 @@ public final class MembershipChecker implements Observer {
   private final List<SimProcess> owners = new ArrayList<>();
   private final List<Long> boots = new ArrayList<>();
   private final Map<SimProcess, ObservedView> views = new LinkedHashMap<>();
-  private final VerdictChecker verdicts = new VerdictChecker(this::violate);
+  private final VerdictChecker verdicts = new VerdictChecker(this::reportViolation);
   private final List<String> violations = new ArrayList<>();
   private long lastDeathNanos;
   private long deaths;
@@ -120,8 +120,9 @@ public final class MembershipChecker implements Observer {
 
   @Override
   public void traced(SimProcess process, TraceEvent event) {
+    // A late claim is an announcement that this node ignored, because the member is already gone.
     if (event instanceof SwimTrace.LateClaim(String id, long incarnation, String _)) {
-      Integer number = numbers.get(Invariant.present(NodeId.parse(id), "an id is traced whole"));
+      Integer number = numbers.get(Invariant.present(NodeId.parse(id), "a traced node id is malformed"));
       if (number != null) {
         verdicts.sawIncarnation(process, number, incarnation);
       }
@@ -135,7 +136,9 @@ public final class MembershipChecker implements Observer {
     } else if (delivery instanceof Delivery.Failed(String reason)
         && !process.disk().failing()
         && !reason.startsWith("buggified")) {
-      violate(process, "stopped by itself: " + reason);
+      // A node may stop because of an injected disk fault or an injected ("buggified") error. Any
+      // other failure is a bug.
+      reportViolation(process, "stopped by itself: " + reason);
     }
   }
 
@@ -145,7 +148,7 @@ public final class MembershipChecker implements Observer {
       for (Member member : observer.members()) {
         SimProcess owner = ownerOf(member.id());
         if (owner != null && !owner.running() && member.state().participates()) {
-          violate(
+          reportViolation(
               observer,
               "still sees "
                   + member.name()
@@ -157,15 +160,15 @@ public final class MembershipChecker implements Observer {
     }
   }
 
-  /// Checks that all nodes are up, except those in `staysDown`. A node that is the only one running
-  /// may still be joining: it cannot tell stopped seeds from a partition, so it must not start a
-  /// second cluster.
+  /// Checks that all nodes are up, except those in `staysDown`. If only one node is running, it may
+  /// still be joining. It cannot tell whether its seed nodes are down or merely unreachable, so it
+  /// must not start a second cluster.
   public void checkUp(Set<SimProcess> staysDown) {
     boolean alone = running().size() == 1;
     for (SimProcess process : simulation.processes()) {
       boolean waits = alone && process.phase() == Phase.JOINING;
       if (!staysDown.contains(process) && process.phase() != Phase.UP && !waits) {
-        violate(process, "should be up at the end, but is " + process.phase());
+        reportViolation(process, "should be up at the end, but is " + process.phase());
       }
     }
   }
@@ -186,8 +189,8 @@ public final class MembershipChecker implements Observer {
         view.forEach(member -> first.put(member.id(), member));
         firstName = observer.name();
       } else if (!isSame(first, view)) {
-        String difference = difference(comparable(first.values()), comparable(view));
-        violate(observer, "differs from the view of " + firstName + ": " + difference);
+        String difference = difference(describe(first.values()), describe(view));
+        reportViolation(observer, "differs from the view of " + firstName + ": " + difference);
       }
     }
   }
@@ -209,14 +212,14 @@ public final class MembershipChecker implements Observer {
   private void onEvent(SimProcess observer, MemberEvent event) {
     Member member = event.member();
     ObservedView observed =
-        Invariant.present(views.get(observer), "a node that delivers has started");
+        Invariant.present(views.get(observer), "an event came from a node that has not started");
     // A node's first event is about itself.
-    if (observed.own == null) {
-      observed.own = member.id();
+    if (observed.selfId == null) {
+      observed.selfId = member.id();
       checkBoot(observer, member);
     }
-    boolean own = member.id().equals(observed.own);
-    int number = own ? recordClaim(observer, member) : numberOf(observer, member.id());
+    boolean isSelf = member.id().equals(observed.selfId);
+    int number = isSelf ? recordClaim(observer, member) : numberOf(observer, member.id());
     if (number < 0) {
       return;
     }
@@ -225,7 +228,7 @@ public final class MembershipChecker implements Observer {
     MemberState previousState = observed.states[number];
     long known = observed.incarnations[number];
     if (member.incarnation() < known) {
-      violate(
+      reportViolation(
           observer,
           "went back from incarnation "
               + known
@@ -235,7 +238,7 @@ public final class MembershipChecker implements Observer {
               + member.incarnation());
     }
     if (member.incarnation() > claimed.get(number)) {
-      violate(
+      reportViolation(
           observer,
           "sees "
               + member.name()
@@ -245,7 +248,7 @@ public final class MembershipChecker implements Observer {
     }
     boolean wasGone = previousState != null && !previousState.participates();
     if (wasGone && member.state().participates() && member.incarnation() <= known) {
-      violate(
+      reportViolation(
           observer,
           "revived "
               + member.name()
@@ -253,7 +256,7 @@ public final class MembershipChecker implements Observer {
               + previousState
               + " in incarnation "
               + known
-              + ", without a newer claim of its own");
+              + ", although that member announced no newer incarnation");
     }
     verdicts.check(observer, number, event, previousState);
     observed.states[number] = member.state();
@@ -276,7 +279,7 @@ public final class MembershipChecker implements Observer {
     int number = getOrAssignNumber(owner, self);
     long boot = Incarnation.boot(self.incarnation());
     if (boot <= boots.get(number)) {
-      violate(owner, "starts with boot " + boot + " after boot " + boots.get(number));
+      reportViolation(owner, "starts with boot " + boot + " after boot " + boots.get(number));
     }
     boots.set(number, Math.max(boot, boots.get(number)));
   }
@@ -300,7 +303,7 @@ public final class MembershipChecker implements Observer {
   private int recordClaim(SimProcess owner, Member self) {
     int known = getOrAssignNumber(owner, self);
     if (self.incarnation() <= claimed.get(known)) {
-      violate(owner, "claims incarnation " + self.incarnation() + " again");
+      reportViolation(owner, "claims incarnation " + self.incarnation() + " again");
     }
     claimed.set(known, Math.max(self.incarnation(), claimed.get(known)));
     return known;
@@ -310,7 +313,7 @@ public final class MembershipChecker implements Observer {
   private int numberOf(SimProcess observer, NodeId id) {
     Integer number = numbers.get(id);
     if (number == null) {
-      violate(observer, "sees a member that never existed: " + id);
+      reportViolation(observer, "sees a member that never existed: " + id);
       return -1;
     }
     return number;
@@ -325,7 +328,7 @@ public final class MembershipChecker implements Observer {
     return simulation.processes().stream().filter(SimProcess::running).toList();
   }
 
-  private static Map<NodeId, String> comparable(Collection<Member> members) {
+  private static Map<NodeId, String> describe(Collection<Member> members) {
     Map<NodeId, String> view = new TreeMap<>();
     for (Member member : members) {
       view.put(member.id(), member.name() + " " + member.state() + " " + member.incarnation());
@@ -351,7 +354,7 @@ public final class MembershipChecker implements Observer {
     return String.join("; ", parts.subList(0, Math.min(5, parts.size())));
   }
 
-  private void violate(SimProcess observer, String what) {
+  private void reportViolation(SimProcess observer, String what) {
     if (violations.size() < VIOLATIONS_MAX) {
       double seconds = simulation.queue().nowNanos() / 1e9;
       add(String.format(Locale.ROOT, "at %.3f s %s %s", seconds, observer.name(), what));

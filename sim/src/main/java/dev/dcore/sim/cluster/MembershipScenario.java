@@ -71,8 +71,8 @@ public final class MembershipScenario {
     /// Returns settings for swarm testing, in which the random seed determines which kinds of
     /// faults occur.
     public static Settings swarm(long seed, int nodes) {
-      Settings all = of(seed, nodes);
-      return new Settings(all.seed, all.nodes, all.settleNanos, all.faultNanos, all.runNanos, true);
+      Settings defaults = of(seed, nodes);
+      return new Settings(defaults.seed, defaults.nodes, defaults.settleNanos, defaults.faultNanos, defaults.runNanos, true);
     }
   }
 

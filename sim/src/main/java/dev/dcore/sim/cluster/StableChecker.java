@@ -48,7 +48,7 @@ public final class StableChecker implements Observer {
 
   /// What one running process has delivered.
   private static final class Observed {
-    @Nullable ProcessId own;
+    @Nullable ProcessId self;
     @Nullable StableView view;
     boolean member;
 
@@ -121,11 +121,11 @@ public final class StableChecker implements Observer {
     if (observed == null) {
       return;
     }
-    if (delivery instanceof Delivery.MemberChanged(MemberEvent event) && observed.own == null) {
+    if (delivery instanceof Delivery.MemberChanged(MemberEvent event) && observed.self == null) {
       // A node's first event is about itself.
-      observed.own =
+      observed.self =
           new ProcessId(event.member().id(), Incarnation.boot(event.member().incarnation()));
-      started.add(observed.own);
+      started.add(observed.self);
     } else if (delivery instanceof Delivery.StableViewChanged(StableView view, boolean member)) {
       onView(process, observed, view, member);
     }
@@ -133,9 +133,9 @@ public final class StableChecker implements Observer {
 
   private void onView(SimProcess process, Observed observed, StableView view, boolean member) {
     lastChangeNanos = simulation.queue().nowNanos();
-    ProcessId own = observed.own;
-    if (own == null || member != view.contains(own.id, own.boot)) {
-      reportViolation(process, "does not know whether it is in " + view);
+    ProcessId self = observed.self;
+    if (self == null || member != view.contains(self.id, self.boot)) {
+      reportViolation(process, "misreports whether it is a member of " + view);
     }
     StableView previousView = observed.view;
     boolean sameLineage = previousView != null && previousView.lineage() == view.lineage();
@@ -151,7 +151,7 @@ public final class StableChecker implements Observer {
       onNewView(process, view);
     } else if (!first.equals(view)) {
       reportViolation(
-          process, "holds another " + view + " members than the first node that installed it");
+          process, "holds " + view + " members, which differ from those on the first node that installed it");
     }
   }
 
@@ -171,8 +171,8 @@ public final class StableChecker implements Observer {
         reportViolation(process, "holds " + view + " with an older boot: " + each);
       }
       latestBoots.put(each.id(), each.boot());
-      boolean stays = each.equals(old.remove(each.id()));
-      if (previousView != null && !stays && each.since() != view.number()) {
+      boolean unchanged = each.equals(old.remove(each.id()));
+      if (previousView != null && !unchanged && each.since() != view.number()) {
         reportViolation(
             process, "holds " + view + " with a member that is neither unchanged nor new: " + each);
       }
@@ -189,8 +189,11 @@ public final class StableChecker implements Observer {
   }
 
   /// Returns whether the protocol is required to reach agreement. A majority of all nodes must be
-  /// running. In addition, each view that a running member holds must either have a running quorum,
-  /// or have lost so many members to restarts that it can never have a quorum again.
+  /// running. In addition, every view that a running member holds must meet one of two conditions:
+  ///
+  /// - A quorum of its members is running, and can vote for the next view.
+  /// - So many of its members have restarted that it can never have a quorum again. The nodes can
+  ///   then abandon it and start a new lineage.
   public boolean mustAgree() {
     Set<ProcessId> running = running();
     Set<NodeId> ids = new LinkedHashSet<>();
@@ -219,14 +222,14 @@ public final class StableChecker implements Observer {
   /// Checks that no running member was removed. Call it only after a run without faults.
   public void checkNobodyRemoved() {
     if (removedRunning > 0) {
-      add("without a fault the stable view removed running members: " + removedRunning);
+      add("the stable view removed running members in a run without faults: " + removedRunning);
     }
   }
 
   /// Checks [#isAgreed], if agreement is required.
   public void checkAgreement() {
     if (mustAgree()) {
-      disagreement().ifPresent(how -> add("the stable views do not agree at the end: " + how));
+      disagreement().ifPresent(difference -> add("the stable views do not agree at the end: " + difference));
     }
   }
 
@@ -262,8 +265,8 @@ public final class StableChecker implements Observer {
   private Set<ProcessId> running() {
     Set<ProcessId> running = new LinkedHashSet<>();
     for (Observed observed : processes.values()) {
-      if (observed.own != null) {
-        running.add(observed.own);
+      if (observed.self != null) {
+        running.add(observed.self);
       }
     }
     return running;
@@ -271,7 +274,7 @@ public final class StableChecker implements Observer {
 
   private boolean isRunning(ProcessId process) {
     for (Observed observed : processes.values()) {
-      if (process.equals(observed.own)) {
+      if (process.equals(observed.self)) {
         return true;
       }
     }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// Checks that a node has evidence whenever SWIM declares a member suspect or dead (a *verdict*).
 /// There are two rules:
 ///
-/// - A node declares a live member dead only after it has suspected that incarnation for the
-///   minimum timeout, by its own clock. This applies only with the `skeptical` setting, under which
-///   a node does not simply believe a gossiped death. No suspicion is required if the node did not
-///   know the member, or already considered it gone.
-/// - The *accuser*, the node whose probe failed, has itself seen the incarnation that it accuses,
-///   possibly before a restart.
+/// - Before a node declares a live member dead, it must have suspected that incarnation for the
+///   minimum timeout, by its own clock. This applies only with the `skeptical` setting, which makes
+///   a node verify a gossiped death. The rule does not cover members that the node did not know, or
+///   already considered gone.
+/// - A verdict names an *accuser*, the node whose probe failed. The accuser must have seen the
+///   accused incarnation at some time, even if that was before its own restart.
 final class VerdictChecker {
   /// The suspicions that a node has had since its last start. The arrays are indexed by the numbers
   /// that [MembershipChecker] assigns to members.
@@ -110,12 +110,12 @@ final class VerdictChecker {
   void check(
       SimProcess observer, int number, MemberEvent event, @Nullable MemberState previousState) {
     Suspicions suspicions =
-        Invariant.present(byProcess.get(observer), "a node that delivers has started");
+        Invariant.present(byProcess.get(observer), "an event came from a node that has not started");
     Member member = event.member();
     suspicions.reserve(number);
     boolean wasLive = previousState != null && previousState.participates();
-    suspicions.participants += one(member.state().participates());
-    suspicions.participants -= one(wasLive);
+    suspicions.participants += oneIf(member.state().participates());
+    suspicions.participants -= oneIf(wasLive);
     boolean accuserSawIt = checkAccuser(observer, number, event);
     suspicions.seenBy.see(number, member.incarnation());
     if (event.kind() == MemberEvent.Kind.REAPED) {
@@ -166,8 +166,8 @@ final class VerdictChecker {
       violations.accept(observer, verdict + ", which it had not suspected");
       return;
     }
-    // The timeout grows with the cluster. The view had at least this many members at the verdict,
-    // so `min` is a lower bound of the timeout that applied.
+    // The timeout grows with the cluster's size. `participants` no longer includes the dead member,
+    // so `min` cannot exceed the timeout that the node actually used.
     long min = config.suspicionMinNanos(suspicions.participants);
     long waited = observer.clockNanos() - suspicions.sinceNanos[number];
     if (waited < min) {
@@ -176,17 +176,17 @@ final class VerdictChecker {
           verdict
               + String.format(
                   Locale.ROOT,
-                  " %.3f s after it suspected it, but the minimum is %.3f",
+                  " %.3f s after the suspicion began, but the minimum is %.3f",
                   waited / 1e9,
                   min / 1e9));
     }
   }
 
   private SeenIncarnations seenBy(String name) {
-    return Invariant.present(seenByNode.get(name), "a node that acts has started");
+    return Invariant.present(seenByNode.get(name), "the node has never started");
   }
 
-  private static int one(boolean counts) {
-    return counts ? 1 : 0;
+  private static int oneIf(boolean condition) {
+    return condition ? 1 : 0;
   }
 }

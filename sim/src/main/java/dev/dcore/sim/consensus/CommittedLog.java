@@ -81,14 +81,15 @@ final class CommittedLog {
     entries.add(entry);
     commitTerm.add(term);
     if (entry.kind() != Entry.Kind.COMMAND) {
+      // The entry only advances the applied index. `Ticked` stands for a no-op.
       state.pass(entry.index());
       applied.add(new Applied.Ticked(entry.index()));
       return;
     }
     try {
-      Applied done = state.apply(entry.index(), entry.data());
-      applied.add(done);
-      if (done instanceof Applied.Executed executed) {
+      Applied result = state.apply(entry.index(), entry.data());
+      applied.add(result);
+      if (result instanceof Applied.Executed executed) {
         executed.written().forEach(this::recordVersion);
       }
     } catch (UnknownCommand e) {
@@ -99,10 +100,10 @@ final class CommittedLog {
 
   /// Returns the value that a key had after that log position, or null if it was absent.
   byte @Nullable [] valueAt(byte[] key, long position) {
-    List<Version> known = versions.getOrDefault(text(key, 0), List.of());
-    for (int i = known.size() - 1; i >= 0; i--) {
-      if (known.get(i).position() <= position) {
-        return known.get(i).value();
+    List<Version> history = versions.getOrDefault(text(key, 0), List.of());
+    for (int i = history.size() - 1; i >= 0; i--) {
+      if (history.get(i).position() <= position) {
+        return history.get(i).value();
       }
     }
     return null;
@@ -112,6 +113,7 @@ final class CommittedLog {
     if (written.key()[0] != DATA) {
       return; // A lease, or a key's attachment to one.
     }
+    // The stored value starts with a one-byte header, which is not part of the user's value.
     byte[] value = written.value();
     versions
         .computeIfAbsent(text(written.key(), DATA_PREFIX_BYTES), _ -> new ArrayList<>())

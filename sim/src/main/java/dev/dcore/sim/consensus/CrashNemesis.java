@@ -19,6 +19,7 @@ import java.util.List;
 /// fault at a random time would rarely hit those few milliseconds. Every victim returns within 1.5
 /// seconds.
 final class CrashNemesis implements Nemesis {
+  /// The name under which these faults are counted and reported.
   static final String KIND = "ambush";
 
   private static final long DELAY_MAX_NANOS = Duration.ofMillis(6).toNanos();
@@ -50,6 +51,7 @@ final class CrashNemesis implements Nemesis {
 
   @Override
   public void start(Faults faults) {
+    // Register the counter, so that it is reported even if no fault occurs.
     faults.count(KIND, 0);
   }
 

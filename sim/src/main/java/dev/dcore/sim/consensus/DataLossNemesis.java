@@ -95,8 +95,10 @@ final class DataLossNemesis implements Nemesis {
   /// The damaged voter, until it reports that its log is complete again.
   private @Nullable SimProcess victim;
 
+  /// Whether the victim has detected that the end of its log may be missing.
   private boolean victimIncomplete;
-  private boolean victimOpen;
+  /// Whether the victim has restarted and opened its store since it was damaged.
+  private boolean victimReopened;
 
   DataLossNemesis(Simulation simulation, RaftChecker checker, String logDirectory) {
     this.simulation = simulation;
@@ -153,7 +155,7 @@ final class DataLossNemesis implements Nemesis {
 
   private void trackVictim(TraceEvent event) {
     switch (event) {
-      case GroupTrace.Opened _ -> victimOpen = true;
+      case GroupTrace.Opened _ -> victimReopened = true;
       case RaftTrace.TailCut _ -> victimIncomplete = true;
       case RaftTrace.TailWhole _ -> victim = null;
       default -> {}
@@ -163,15 +165,15 @@ final class DataLossNemesis implements Nemesis {
   private void onCommitted(Faults faults, SimProcess process, long through) {
 
     if (leader == process && !awaitsElection) {
-      SimProcess witness = witness(process, through);
-      if (through > commitIndexAtStart && witness != null && !faultScheduled) {
+      SimProcess follower = followerWithEntry(process, through);
+      if (through > commitIndexAtStart && follower != null && !faultScheduled) {
         faultScheduled = true;
         // Inject the fault once the leader has finished its current step.
-        simulation.queue().in(0, () -> injectFault(faults, process, witness));
+        simulation.queue().in(0, () -> injectFault(faults, process, follower));
       }
       return;
     }
-    boolean victimRecovered = victim == null || (victimOpen && !victimIncomplete);
+    boolean victimRecovered = victim == null || (victimReopened && !victimIncomplete);
     if (leader == null && victimRecovered && faults.isActive() && trigger.chance(chance)) {
       beginAttack(faults, process, through);
     }
@@ -217,7 +219,7 @@ final class DataLossNemesis implements Nemesis {
 
   /// Returns a running follower that has the log entry at index `through` and is on the leader's
   /// side of the partition, or null.
-  private @Nullable SimProcess witness(SimProcess process, long through) {
+  private @Nullable SimProcess followerWithEntry(SimProcess process, long through) {
     for (SimProcess each : simulation.processes()) {
       boolean other = each != process && !cutOff.get(each.index());
       if (other && each.running() && checker.has(each, through)) {
@@ -227,24 +229,24 @@ final class DataLossNemesis implements Nemesis {
     return null;
   }
 
-  private void injectFault(Faults faults, SimProcess process, SimProcess witness) {
+  private void injectFault(Faults faults, SimProcess process, SimProcess follower) {
     faultScheduled = false;
-    boolean vote = awaitsElection;
+    boolean erasesBallot = awaitsElection;
     rejoin();
-    if (!process.running() || !witness.running()) {
+    if (!process.running() || !follower.running()) {
       return;
     }
-    witness.losePower();
-    Damage damage = vote ? loseBallot(witness.disk()) : loseEntries(witness.disk());
+    follower.losePower();
+    Damage damage = erasesBallot ? loseBallot(follower.disk()) : loseEntries(follower.disk());
     if (damage != null) {
       faults.count(Faults.label(damage), 1);
-      faults.report(witness.name(), KIND, "loses " + (vote ? "its vote" : "a part of its log"), 0);
-      victim = witness;
+      faults.report(follower.name(), KIND, "loses " + (erasesBallot ? "its vote" : "a part of its log"), 0);
+      victim = follower;
       victimIncomplete = false;
-      victimOpen = false;
+      victimReopened = false;
     }
     process.losePower();
-    cluster.startAfter(downtime.between(0, QUICK_RESTART_NANOS), witness);
+    cluster.startAfter(downtime.between(0, QUICK_RESTART_NANOS), follower);
     cluster.startAfter(downtime.between(DOWNTIME_MIN_NANOS, DOWNTIME_MAX_NANOS), process);
   }
 

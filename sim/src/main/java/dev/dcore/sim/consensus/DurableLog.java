@@ -15,16 +15,16 @@ final class DurableLog {
   /// thesis, section 3.6.1).
   record End(long term, long index) {
     /// Returns whether this log is at least as up to date as the other.
-    boolean reaches(End other) {
+    boolean isAsUpToDateAs(End other) {
       return term > other.term || (term == other.term && index >= other.index);
     }
   }
 
   /// A configuration, and the index from which it applies.
-  private record Since(long index, Configuration configuration) {}
+  private record ConfigurationAt(long index, Configuration configuration) {}
 
   private final ReplicaLog log = new ReplicaLog();
-  private final Deque<Since> configurations = new ArrayDeque<>();
+  private final Deque<ConfigurationAt> configurations = new ArrayDeque<>();
   private long durableIndex;
 
   /// Replaces the log with the one that the replica recovered from its disk, all of which is
@@ -62,14 +62,14 @@ final class DurableLog {
   void reset(Boundary boundary) {
     log.reset(boundary.index(), boundary.term());
     configurations.clear();
-    configurations.add(new Since(boundary.index(), boundary.configuration()));
+    configurations.add(new ConfigurationAt(boundary.index(), boundary.configuration()));
     durableIndex = boundary.index();
   }
 
   void append(Entry entry) {
     log.append(entry);
     if (entry.kind() == Entry.Kind.CONFIGURATION) {
-      configurations.add(new Since(entry.index(), Configuration.decode(entry.data())));
+      configurations.add(new ConfigurationAt(entry.index(), Configuration.decode(entry.data())));
     }
   }
 

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 final class HardStateChecker implements NetworkTap, Observer {
 
   /// The types of the messages to check: those that promise something about the sender's durable
-  /// state.
+  /// state. The dummy messages serve only to look up their type codes.
   private static final List<Integer> PROMISES =
       Stream.of(
               new RaftMessage.Appended(1, 1),
@@ -50,23 +50,26 @@ final class HardStateChecker implements NetworkTap, Observer {
           .map(RaftMessages.TABLE::typeOf)
           .toList();
 
-  private record Vote(int node, long term) {}
+  private record NodeTerm(int node, long term) {}
 
-  /// The highest terms that a node has sent: `term` since its last restart, and `before` until that
-  /// restart. `boot` counts the node's starts.
-  private record SentTerm(long boot, long term, long before) {}
+  /// The highest terms that a node has sent.
+  ///
+  /// @param boot the number of the node's current start
+  /// @param term the highest term sent since that start
+  /// @param beforeRestart the highest term sent before that start
+  private record SentTerm(long boot, long term, long beforeRestart) {}
 
   private final QuorumChecker quorums;
   private final Consumer<String> onViolation;
-  private final Map<Vote, Integer> votes = new LinkedHashMap<>();
+  private final Map<NodeTerm, Integer> votes = new LinkedHashMap<>();
 
   /// The last log entry that each candidate reported.
-  private final Map<Vote, DurableLog.End> candidateLogEnds = new LinkedHashMap<>();
+  private final Map<NodeTerm, DurableLog.End> candidateLogEnds = new LinkedHashMap<>();
 
   private final Map<Integer, SentTerm> sentTerms = new LinkedHashMap<>();
 
   /// The votes that nodes have forgotten because their ballot was lost.
-  private final Set<Vote> forgotten = new LinkedHashSet<>();
+  private final Set<NodeTerm> forgotten = new LinkedHashSet<>();
 
   /// The nodes whose files have been damaged, and that are therefore allowed to lose their ballot.
   /// A node is removed when it starts with its ballot intact.
@@ -95,7 +98,7 @@ final class HardStateChecker implements NetworkTap, Observer {
           process,
           changed.term(),
           voter ->
-              voter == leader || votes.getOrDefault(new Vote(voter, changed.term()), -1) == leader);
+              voter == leader || votes.getOrDefault(new NodeTerm(voter, changed.term()), -1) == leader);
     }
   }
 
@@ -114,9 +117,10 @@ final class HardStateChecker implements NetworkTap, Observer {
     }
     damaged.remove(process.name());
     SentTerm last = sentTerms.getOrDefault(process.index(), new SentTerm(0, 0, 0));
-    long term = Math.max(last.before(), last.term());
-    Vote vote = new Vote(process.index(), ballot.term());
-    // This is the candidate's index. The low half of its node id is that index plus one.
+    long term = Math.max(last.beforeRestart(), last.term());
+    NodeTerm vote = new NodeTerm(process.index(), ballot.term());
+    // The index of the candidate that this node voted for, if any. In the simulation, the low half
+    // of a node's id is its index plus one.
     Integer candidate = forgotten.contains(vote) ? null : votes.get(vote);
     if (ballot.term() < term) {
       onViolation.accept(
@@ -147,12 +151,12 @@ final class HardStateChecker implements NetworkTap, Observer {
       onTerm(from, parsedFrame.boot(), message.term());
       if (message instanceof RaftMessage.RequestVote request) {
         candidateLogEnds.put(
-            new Vote(from, request.term()),
+            new NodeTerm(from, request.term()),
             new DurableLog.End(request.lastTerm(), request.lastIndex()));
         onVote(from, message.term(), from);
       } else if (message instanceof RaftMessage.Voted(long term, boolean granted) && granted) {
         onVote(from, term, to);
-        DurableLog.End end = candidateLogEnds.get(new Vote(to, term));
+        DurableLog.End end = candidateLogEnds.get(new NodeTerm(to, term));
         if (end != null) {
           quorums.voted(from, to, term, end);
         }
@@ -167,18 +171,18 @@ final class HardStateChecker implements NetworkTap, Observer {
   }
 
   private void onVote(int node, long term, int candidate) {
-    Vote vote = new Vote(node, term);
+    NodeTerm vote = new NodeTerm(node, term);
     if (forgotten.remove(vote)) {
       votes.remove(vote);
     }
-    Integer before = votes.putIfAbsent(vote, candidate);
-    if (before != null && before != candidate) {
+    Integer earlierVote = votes.putIfAbsent(vote, candidate);
+    if (earlierVote != null && earlierVote != candidate) {
       onViolation.accept(
           name(node)
               + " votes in term "
               + term
               + " for "
-              + name(before)
+              + name(earlierVote)
               + " and for "
               + name(candidate));
     }
@@ -189,17 +193,17 @@ final class HardStateChecker implements NetworkTap, Observer {
   /// order.
   private void onTerm(int node, long boot, long term) {
     SentTerm last = sentTerms.getOrDefault(node, new SentTerm(boot, 0, 0));
-    long before = boot == last.boot() ? last.before() : Math.max(last.before(), last.term());
-    if (term < before) {
+    long beforeRestart = boot == last.boot() ? last.beforeRestart() : Math.max(last.beforeRestart(), last.term());
+    if (term < beforeRestart) {
       onViolation.accept(
           name(node)
               + " is in term "
               + term
               + ", but was in term "
-              + before
+              + beforeRestart
               + " before it restarted");
     }
     long highestTerm = boot == last.boot() ? Math.max(last.term(), term) : term;
-    sentTerms.put(node, new SentTerm(boot, highestTerm, before));
+    sentTerms.put(node, new SentTerm(boot, highestTerm, beforeRestart));
   }
 }

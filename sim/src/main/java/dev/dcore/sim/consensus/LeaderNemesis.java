@@ -16,16 +16,18 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.function.Predicate;
 
-/// A fault injector that cuts off the Raft leader right after it is elected or another node starts
-/// campaigning. The leader then accepts entries that no other node receives. If the partition
-/// strikes during joint consensus, the leader's side gets a majority of the old or of the new
-/// voters, but not of both, so it must not be able to commit.
+/// A fault injector that isolates the Raft leader right after its election, or when another node
+/// starts campaigning. The leader then accepts entries that no other node receives.
+///
+/// It also partitions the cluster when the leader enters joint consensus. The leader's side then
+/// has a majority of the old voters or of the new voters, but not of both, so it must not be able
+/// to commit.
 ///
 /// Partitions heal in the order in which they began. Once more than half the nodes have been cut
 /// off, the next leader is left connected. That leader then has to reconcile divergent logs, as in
 /// figures 7 and 8 of Ongaro and Ousterhout's Raft paper.
 final class LeaderNemesis implements Nemesis {
-  private static final String COUNTED_AS = "leader_cut_off";
+  private static final String COUNTER_NAME = "leader_cut_off";
   private static final long DELAY_MAX_NANOS = Duration.ofMillis(300).toNanos();
 
   /// The minimum duration of a partition. A partition this short heals before another leader is
@@ -69,7 +71,7 @@ final class LeaderNemesis implements Nemesis {
 
   @Override
   public void start(Faults faults) {
-    faults.count(COUNTED_AS, 0);
+    faults.count(COUNTER_NAME, 0);
   }
 
   @Override
@@ -88,7 +90,7 @@ final class LeaderNemesis implements Nemesis {
     }
     SimProcess leader = checker.leader();
     if (leader != null && trigger.chance(chance)) {
-      faults.count(COUNTED_AS, 1);
+      faults.count(COUNTER_NAME, 1);
       BitSet isolated = entersJointConsensus ? jointConsensusSide(next, leader) : side(leader, 0);
       long wait = atOnce.chance(0.5) ? 0 : delay.between(0, DELAY_MAX_NANOS);
       simulation.queue().in(wait, () -> cutOff(faults, isolated));
@@ -105,14 +107,15 @@ final class LeaderNemesis implements Nemesis {
   /// Picks the leader's side of a partition during joint consensus. If possible, that side has a
   /// majority of the old voters or of the new voters, but not of both.
   private BitSet jointConsensusSide(Configuration voters, SimProcess leader) {
-    BitSet half = side(leader, 0.5);
-    for (int i = 0; i < TRIES && !hasOneMajority(voters, half); i++) {
-      half = side(leader, 0.5);
+    BitSet candidate = side(leader, 0.5);
+    for (int i = 0; i < TRIES && !hasOneMajority(voters, candidate); i++) {
+      candidate = side(leader, 0.5);
     }
-    return half;
+    return candidate;
   }
 
   private static boolean hasOneMajority(Configuration voters, BitSet side) {
+    // In the simulation, the low half of a node's id is its index plus one.
     Predicate<NodeId> included = id -> side.get((int) id.low() - 1);
     return QuorumChecker.majority(voters.voters(), included)
         != QuorumChecker.majority(voters.incoming(), included);

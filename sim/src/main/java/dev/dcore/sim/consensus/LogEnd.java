@@ -17,7 +17,8 @@ final class LogEnd {
   private static final int RECORD_HEADER_BYTES = 16;
   private static final int TRUNCATE_PREFIX = 2;
 
-  private LogEnd() {}
+  // The offsets of fields within their headers.
+  private static final int SEGMENT_ORDINAL_AT = 32; private static final int SEGMENT_DURABLE_THROUGH_AT = 56; private static final int SEGMENT_REWRITTEN_THROUGH_AT = 64; private static final int BATCH_BODY_BYTES_AT = 12; private static final int BATCH_SEGMENT_ORDINAL_AT = 24; private static final int BATCH_OFFSET_AT = 32; private static final int BATCH_RECORDS_AT = 36; private static final int BATCH_FIRST_SEQUENCE_AT = 40; private static final int BATCH_DURABLE_THROUGH_AT = 48; private static final int RECORD_TYPE_AT = 6; private LogEnd() {}
 
   /// Flips a bit in the last batch that has records, unless it is marked as synced.
   ///
@@ -33,14 +34,14 @@ final class LogEnd {
           file.getKey().startsWith(directory + "/")
               && bytes.limit() >= SEGMENT_HEADER_BYTES
               && bytes.getInt(0) == SEGMENT_MAGIC;
-      // Offset 32 holds the segment's ordinal. The newest segment has the highest.
-      if (segment && bytes.getLong(32) > ordinal) {
-        ordinal = bytes.getLong(32);
+      // The newest segment has the highest ordinal.
+      if (segment && bytes.getLong(SEGMENT_ORDINAL_AT) > ordinal) {
+        ordinal = bytes.getLong(SEGMENT_ORDINAL_AT);
         newest = file.getKey();
       }
     }
     byte[] newestSegment = files.get(newest);
-    int at = newestSegment == null ? 0 : lastUnmarked(ByteBuffer.wrap(newestSegment), ordinal);
+    int at = newestSegment == null ? 0 : lastUnsyncedBatch(ByteBuffer.wrap(newestSegment), ordinal);
     if (at == 0) {
       return false;
     }
@@ -48,27 +49,25 @@ final class LogEnd {
     return true;
   }
 
-  /// The offset of the last batch with records; 0 if there is none, or if it is marked as synced.
-  private static int lastUnmarked(ByteBuffer bytes, long ordinal) {
-    // Segment header: durableThrough is at 56, and rewrittenThrough at 64.
-    long syncedThrough = Math.max(bytes.getLong(56), bytes.getLong(64));
+  /// Returns the offset of the last batch that has records. Returns 0 if there is none, or if
+  /// recovery could tell that the batch was synced.
+  private static int lastUnsyncedBatch(ByteBuffer bytes, long ordinal) {
+    long syncedThrough = Math.max(bytes.getLong(SEGMENT_DURABLE_THROUGH_AT), bytes.getLong(SEGMENT_REWRITTEN_THROUGH_AT));
     long firstSequence = 0;
     int lastBatchOffset = 0;
     int at = SEGMENT_HEADER_BYTES;
-    // Batch header: bodyBytes is at 12, records at 36, firstSequence at 40, and durableThrough at
-    // 48.
     while (isBatch(bytes, at, ordinal)) {
-      if (bytes.getInt(at + 36) > 0) {
+      if (bytes.getInt(at + BATCH_RECORDS_AT) > 0) {
         lastBatchOffset = at;
-        firstSequence = bytes.getLong(at + 40);
+        firstSequence = bytes.getLong(at + BATCH_FIRST_SEQUENCE_AT);
       }
-      syncedThrough = Math.max(syncedThrough, bytes.getLong(at + 48));
-      at += BATCH_HEADER_BYTES + bytes.getInt(at + 12);
+      syncedThrough = Math.max(syncedThrough, bytes.getLong(at + BATCH_DURABLE_THROUGH_AT));
+      at += BATCH_HEADER_BYTES + bytes.getInt(at + BATCH_BODY_BYTES_AT);
     }
     // An intact batch after a torn one may also record how far the log was synced.
     for (; at + BATCH_HEADER_BYTES <= bytes.limit(); at += BATCH_ALIGNMENT) {
       if (isBatch(bytes, at, ordinal)) {
-        syncedThrough = Math.max(syncedThrough, bytes.getLong(at + 48));
+        syncedThrough = Math.max(syncedThrough, bytes.getLong(at + BATCH_DURABLE_THROUGH_AT));
       }
     }
     return firstSequence > syncedThrough && !dropsPrefix(bytes, lastBatchOffset)
@@ -77,16 +76,18 @@ final class LogEnd {
   }
 
   /// Returns whether a batch truncates the log's prefix, or is too torn to parse. Such a batch must
-  /// not be damaged. Old segments are deleted only after their truncation is synced, so their
-  /// absence would prove to recovery that the batch was synced, and not torn.
+  /// not be damaged, because the damage would not look like a torn write. The log deletes old
+  /// segments only after it has synced the truncation, so missing segments prove that the batch was
+  /// synced.
   private static boolean dropsPrefix(ByteBuffer bytes, int batch) {
     int at = batch + BATCH_HEADER_BYTES;
-    int end = Math.min(bytes.limit(), at + bytes.getInt(batch + 12));
+    int end = Math.min(bytes.limit(), at + bytes.getInt(batch + BATCH_BODY_BYTES_AT));
     while (end - at >= RECORD_HEADER_BYTES) {
       int length = bytes.getInt(at);
-      if (bytes.get(at + 6) == TRUNCATE_PREFIX || length < 0 || length > end - at) {
+      if (bytes.get(at + RECORD_TYPE_AT) == TRUNCATE_PREFIX || length < 0 || length > end - at) {
         return true;
       }
+      // Records are padded to a multiple of 8 bytes.
       at += RECORD_HEADER_BYTES + (length + 7 & -BATCH_ALIGNMENT);
     }
     return false;
@@ -95,7 +96,7 @@ final class LogEnd {
   private static boolean isBatch(ByteBuffer bytes, int at, long ordinal) {
     return at + BATCH_HEADER_BYTES <= bytes.limit()
         && bytes.getInt(at) == BATCH_MAGIC
-        && bytes.getLong(at + 24) == ordinal
-        && bytes.getInt(at + 32) == at;
+        && bytes.getLong(at + BATCH_SEGMENT_ORDINAL_AT) == ordinal
+        && bytes.getInt(at + BATCH_OFFSET_AT) == at;
   }
 }

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 ///   the snapshot's last entry.
 /// - The voters change only through joint consensus.
 /// - A replica votes only for a candidate whose log is at least as up to date as the entries that
-///   the replica has acknowledged. That includes entries lost to disk damage, until the loss is
-///   *settled*. It is settled once the replica has learned from its peers how far it must catch up.
+///   the replica has acknowledged. Entries lost to disk damage still count, until the replica has
+///   learned from its peers how far it must catch up. We then call the loss *settled*.
 /// - A leader has the votes of a quorum of its configuration.
-/// - An entry is committed only if no node that lacks it could be elected, even if all nodes
-///   crashed and kept only their durable entries.
+/// - Once an entry is committed, a node without it cannot win an election. This must hold even if
+///   all nodes crash and keep only their durable entries.
 final class QuorumChecker implements Observer {
   private static final class Replica {
     private final DurableLog log = new DurableLog();
@@ -53,7 +53,7 @@ final class QuorumChecker implements Observer {
 
     private long truncatedEntryTerm;
 
-    /// Whether its files were damaged since it last started.
+    /// Whether the replica's files have been damaged since it last started.
     private boolean damaged;
 
     /// Whether the replica has detected that its log may have lost entries. When a commit is
@@ -65,7 +65,8 @@ final class QuorumChecker implements Observer {
     /// lost, or the loss is settled.
     private DurableLog.@Nullable End lostEnd;
 
-    /// The violation to report unless the replica's next event shows that it has detected the loss.
+    /// A pending violation about lost entries. It is dropped if the replica's next event shows that
+    /// the replica has detected the loss, and is reported otherwise.
     private @Nullable String unreportedLoss;
 
     private void changedIn(long changed) {
@@ -97,16 +98,16 @@ final class QuorumChecker implements Observer {
     }
   }
 
-  /// Checks a vote for a candidate whose log has this last entry.
+  /// Checks the vote of `node` for a candidate whose log ends at `end`.
   void voted(int node, int candidate, long term, DurableLog.End end) {
     Replica voter = replica(node);
     DurableLog.End lost = voter.lostEnd;
     DurableLog.End acknowledgedEnd =
-        lost == null || voter.log.durableEnd().reaches(lost) ? voter.log.durableEnd() : lost;
+        lost == null || voter.log.durableEnd().isAsUpToDateAs(lost) ? voter.log.durableEnd() : lost;
     // Skip the check if the voter's log has changed in this term or later. A vote is observed only
     // after a sync and a queueing delay, during which the elected leader may already have sent
     // entries or a snapshot.
-    if (voter.changedTerm < term && !end.reaches(acknowledgedEnd)) {
+    if (voter.changedTerm < term && !end.isAsUpToDateAs(acknowledgedEnd)) {
       reportViolation.accept(
           name(node)
               + " votes in term "
@@ -197,7 +198,7 @@ final class QuorumChecker implements Observer {
         if (lost > 0) {
           DurableLog.End earlierLostEnd = replica.lostEnd;
           replica.lostEnd =
-              earlierLostEnd == null || previous.reaches(earlierLostEnd)
+              earlierLostEnd == null || previous.isAsUpToDateAs(earlierLostEnd)
                   ? previous
                   : earlierLostEnd;
           replica.unreportedLoss =
@@ -224,11 +225,12 @@ final class QuorumChecker implements Observer {
       case RaftTrace.Durable(long through) -> replica.log.markDurable(through);
       case RaftTrace.Committed(long through, long _) -> onCommitted(process, replica, through);
       case RaftTrace.TailSettled _ -> replica.lostEnd = null;
+      // The replica claims to have recovered all the entries that it lost.
       case RaftTrace.TailWhole _ -> {
         replica.incomplete = false;
         DurableLog.End lost = replica.lostEnd;
         replica.lostEnd = null;
-        if (lost != null && !replica.log.end().reaches(lost)) {
+        if (lost != null && !replica.log.end().isAsUpToDateAs(lost)) {
           reportViolation.accept(
               process.name() + " considers its log complete, but had acknowledged " + lost);
         }
@@ -318,7 +320,7 @@ final class QuorumChecker implements Observer {
     Predicate<NodeId> votes =
         id -> {
           Replica voter = replica(index(id));
-          return !voter.incomplete && end.reaches(voter.log.durableEnd());
+          return !voter.incomplete && end.isAsUpToDateAs(voter.log.durableEnd());
         };
     return isQuorum(candidate.configuration(), votes);
   }

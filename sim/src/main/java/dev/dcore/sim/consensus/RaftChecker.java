@@ -64,9 +64,9 @@ final class RaftChecker implements Observer {
   /// Events that show whether the tests exercise enough of Raft. Each should occur at least once in
   /// a *campaign*, a series of runs with many seeds.
   ///
-  /// The `TAIL` events concern a replica that restarts with a damaged end of its log. It learns how
-  /// far it must catch up from a leader, from a majority, or from all replicas. `BALLOT_REGAINED`
-  /// means that a replica has recovered from losing its saved term and vote.
+  /// - `TAIL_CUT`: a replica restarted, and found the end of its log damaged.
+  /// - `TAIL_BY_*`: such a replica learned how far it must catch up. The suffix says who told it.
+  /// - `BALLOT_REGAINED`: a replica recovered from losing its saved term and vote.
   private enum Milestone {
     ELECTION("elections"),
     TRUNCATION("truncations"),
@@ -125,10 +125,10 @@ final class RaftChecker implements Observer {
     return replica(process).open;
   }
 
-  void violate(String what) {
+  void violate(String message) {
     if (violations.size() < VIOLATIONS_MAX) {
       double seconds = simulation.queue().nowNanos() / 1e9;
-      String violation = String.format(Locale.ROOT, "%.6f s: %s", seconds, simulation.named(what));
+      String violation = String.format(Locale.ROOT, "%.6f s: %s", seconds, simulation.named(message));
       violations.add(violation);
       simulation.observer().violated(violation);
     }
@@ -234,7 +234,7 @@ final class RaftChecker implements Observer {
     }
     replica.log.reset(index, started.boundary().term());
     for (Entry entry : started.entries()) {
-      match(process, replica, entry);
+      checkLogMatching(process, replica, entry);
       replica.log.append(entry);
     }
   }
@@ -290,13 +290,13 @@ final class RaftChecker implements Observer {
           process.name() + " appends entry " + entry.index() + " after " + replica.log.lastIndex());
       return;
     }
-    match(process, replica, entry);
+    checkLogMatching(process, replica, entry);
     replica.log.append(entry);
   }
 
   /// Checks log matching for one entry and its predecessor's term. By induction, the whole prefix
   /// matches.
-  private void match(SimProcess process, Replica replica, Entry entry) {
+  private void checkLogMatching(SimProcess process, Replica replica, Entry entry) {
     while (fingerprints.size() <= entry.index()) {
       fingerprints.add(new ArrayList<>(1));
     }
@@ -307,11 +307,11 @@ final class RaftChecker implements Observer {
         if (each.checksum != entry.checksum() || each.previousTerm != previousTerm) {
           violate(
               process.name()
-                  + " has another entry "
+                  + " has an entry "
                   + entry.index()
                   + " of term "
                   + entry.term()
-                  + " than the others");
+                  + " that differs from the other replicas' copies");
         }
         return;
       }
@@ -381,11 +381,11 @@ final class RaftChecker implements Observer {
         || committed.get(index).checksum() != entry.checksum()) {
       violate(
           process.name()
-              + " applies another entry "
+              + " applies an entry "
               + index
               + " (term "
               + entry.term()
-              + ") than was committed (term "
+              + ") that differs from the committed one (term "
               + committed.term(index)
               + ")");
     }
@@ -395,7 +395,7 @@ final class RaftChecker implements Observer {
     return replicas.computeIfAbsent(process, _ -> new Replica());
   }
 
-  private void count(Milestone what) {
-    happened.merge(what.label, 1, Integer::sum);
+  private void count(Milestone milestone) {
+    happened.merge(milestone.label, 1, Integer::sum);
   }
 }

@@ -60,9 +60,9 @@ final class RaftClient {
 
   /// The lowest sequence number whose result the server must still keep for this session. It
   /// deliberately trails `sequence` by up to three commands.
-  private long incomplete = 1;
+  private long firstIncomplete = 1;
 
-  private long values;
+  private long valueCounter;
 
   /// The value that the last read returned. The next compare-and-set expects it.
   private @Nullable String lastReadValue;
@@ -77,7 +77,7 @@ final class RaftClient {
 
   private long acknowledgedNanos = -1;
 
-  /// @param number the client's number, from 0
+  /// Creates an idle client. Clients are numbered from 0.
   RaftClient(RaftWorkload workload, int number, boolean usesSession, int keys, Choices choices) {
     this.workload = workload;
     this.number = number;
@@ -97,7 +97,7 @@ final class RaftClient {
     scheduleNext();
   }
 
-  /// When its last acknowledged write was invoked; negative if there is none.
+  /// Returns when this client invoked its last acknowledged write, or -1 if there is none.
   long acknowledgedNanos() {
     return acknowledgedNanos;
   }
@@ -121,7 +121,7 @@ final class RaftClient {
     if (currentCall != null) {
       call = null;
       pendingRequestId = 0;
-      workload.unknown(number, currentCall.input, currentCall.invokedNanos);
+      workload.recordUnknown(number, currentCall.input, currentCall.invokedNanos);
     }
   }
 
@@ -139,7 +139,7 @@ final class RaftClient {
     } else {
       int percentile = kind.below(100);
       String name = "k" + key.below(keys);
-      String value = "c" + number + "-" + ++values;
+      String value = "c" + number + "-" + ++valueCounter;
       boolean reads = percentile < GETS + STALE_GETS;
       KeyValueModel.Input input;
       if (reads) {
@@ -154,7 +154,7 @@ final class RaftClient {
       call =
           new Call(input, reads && percentile >= GETS, usesSession && !reads ? ++sequence : 0, now);
       if (call.sequence > 0) {
-        incomplete = Math.max(incomplete, sequence - lag.below(4));
+        firstIncomplete = Math.max(firstIncomplete, sequence - lag.below(4));
       }
     }
     attempt();
@@ -175,7 +175,7 @@ final class RaftClient {
         workload.ask(
             process,
             new GroupRequest.Call(callOf(currentCall)),
-            (answered, answer) -> onAnswer(process, answered, answer));
+            (answeredId, answer) -> onAnswer(process, answeredId, answer));
     pendingRequestId = requestId;
     long timeoutMaxNanos = timeout.chance(0.2) ? LONG_TIMEOUT_NANOS : TIMEOUT_MAX_NANOS;
     workload.in(
@@ -201,20 +201,20 @@ final class RaftClient {
             : new Operation.Execute(
                 session,
                 currentCall.sequence,
-                incomplete,
+                firstIncomplete,
                 KvCalls.command(input, counter(number, currentCall.sequence)));
     return new ClientCall.Write(operation);
   }
 
-  /// The key that counts how often a command was executed.
+  /// Returns the key whose version counts how many times a command was executed.
   static String counter(int client, long sequence) {
     return String.format("n%02d/%06d", client, sequence);
   }
 
   /// Handles a node's response, unless it belongs to an earlier attempt.
-  private void onAnswer(SimProcess process, long answered, GroupAnswer answer) {
+  private void onAnswer(SimProcess process, long answeredId, GroupAnswer answer) {
     Call currentCall = call;
-    if (currentCall == null || answered != pendingRequestId) {
+    if (currentCall == null || answeredId != pendingRequestId) {
       return;
     }
     pendingRequestId = 0;
@@ -227,10 +227,10 @@ final class RaftClient {
       case ClientReply.Answered(long position, byte[] result) -> {
         KeyValueModel.Output.Found found = KvCalls.found(result);
         lastReadValue = found.value();
-        workload.read(process, position, String.valueOf(key(currentCall)), found);
+        workload.checkRead(process, position, String.valueOf(key(currentCall)), found);
         if (!currentCall.stale) {
           // Check that the read reflects everything that was committed before it was sent.
-          workload.fresh(process, position, commitIndexAtRequest);
+          workload.checkFreshness(process, position, commitIndexAtRequest);
         }
         if (currentCall.stale || currentCall.input == null) {
           finish();
@@ -257,7 +257,7 @@ final class RaftClient {
   }
 
   private void onWritten(Call currentCall, Applied applied) {
-    workload.acknowledged(applied);
+    workload.checkAcknowledged(applied);
     KeyValueModel.Input input = currentCall.input;
     if (input == null) {
       if (applied instanceof Applied.Opened(long _, SessionId opened)) {
@@ -274,9 +274,7 @@ final class RaftClient {
       workload.violate(
           "client "
               + number
-              + " has its command "
-              + currentCall.sequence
-              + " answered by "
+              + " got an unexpected result for command " + currentCall.sequence + ": "
               + applied);
       finish();
       return;
@@ -300,13 +298,13 @@ final class RaftClient {
       retryElsewhere(REDIRECT_NANOS);
     } else {
       target = node.below(workload.nodes());
-      workload.unknown(number, currentCall.input, currentCall.invokedNanos);
+      workload.recordUnknown(number, currentCall.input, currentCall.invokedNanos);
       finish();
     }
   }
 
   private void done(Call currentCall, KeyValueModel.Output output) {
-    workload.done(number, currentCall.input, output, currentCall.invokedNanos);
+    workload.recordResult(number, currentCall.input, output, currentCall.invokedNanos);
     finish();
   }
 

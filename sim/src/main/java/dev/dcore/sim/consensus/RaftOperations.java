@@ -23,6 +23,7 @@ import java.util.Objects;
 /// checkpoints, and changes the voters, always keeping a majority of the nodes as voters. It also
 /// restarts a node that has stopped itself, as a process supervisor would.
 final class RaftOperations implements Nemesis, Observer {
+  /// Every 900 ms, the operator acts with a probability of 0.4. The strings name random streams.
   private static final Operator.Pace PACE =
       new Operator.Pace(Duration.ofMillis(900), 0.4, "slot-", "action");
   private static final long RESTART_MIN_NANOS = Duration.ofMillis(200).toNanos();
@@ -55,35 +56,35 @@ final class RaftOperations implements Nemesis, Observer {
 
   private void perform(Faults faults, Action action, Choices choices) {
     SimProcess leader = Objects.requireNonNull(checker.leader());
-    List<SimProcess> all = simulation.processes();
+    List<SimProcess> nodes = simulation.processes();
     switch (action) {
       case LEADER_TRANSFER -> {
-        int to = choices.choice("to").below(all.size());
-        faults.report(leader.name(), Operator.KIND, "is asked to let " + all.get(to) + " lead", 0);
+        int to = choices.choice("to").below(nodes.size());
+        faults.report(leader.name(), Operator.KIND, "is asked to let " + nodes.get(to) + " lead", 0);
         ask(faults, action, leader, new GroupRequest.TransferLeadership(RaftScenario.id(to)));
       }
       case VOTER_CHANGE -> {
         List<NodeId> voters = new ArrayList<>();
         List<String> names = new ArrayList<>();
-        int count = (int) choices.choice("voters").between(all.size() / 2 + 1, all.size());
-        int first = choices.choice("first").below(all.size());
+        int count = (int) choices.choice("voters").between(nodes.size() / 2 + 1, nodes.size());
+        int first = choices.choice("first").below(nodes.size());
         for (int i = 0; i < count; i++) {
-          int voter = (first + i) % all.size();
+          int voter = (first + i) % nodes.size();
           voters.add(RaftScenario.id(voter));
-          names.add(all.get(voter).name());
+          names.add(nodes.get(voter).name());
         }
         faults.report(
             leader.name(),
             Operator.KIND,
-            "is asked to make the voters " + String.join(", ", names),
+            "is asked to change the voters to " + String.join(", ", names),
             0);
         ask(faults, action, leader, new GroupRequest.Reconfigure(voters));
       }
       case FORCED_CHECKPOINT -> {
-        SimProcess any = all.get(choices.choice("which").below(all.size()));
-        if (any.running()) {
-          faults.report(any.name(), Operator.KIND, "is asked for a checkpoint", 0);
-          ask(faults, action, any, new GroupRequest.Checkpoint(1));
+        SimProcess target = nodes.get(choices.choice("which").below(nodes.size()));
+        if (target.running()) {
+          faults.report(target.name(), Operator.KIND, "is asked for a checkpoint", 0);
+          ask(faults, action, target, new GroupRequest.Checkpoint(1));
         }
       }
     }

@@ -82,8 +82,8 @@ public final class RaftScenario {
 
     /// Returns settings for swarm testing, in which the seed determines which kinds of fault occur.
     public static Settings swarm(long seed, int nodes) {
-      Settings all = of(seed, nodes);
-      return new Settings(all.seed, all.nodes, all.settleNanos, all.faultNanos, all.runNanos, true);
+      Settings defaults = of(seed, nodes);
+      return new Settings(defaults.seed, defaults.nodes, defaults.settleNanos, defaults.faultNanos, defaults.runNanos, true);
     }
   }
 
@@ -154,20 +154,21 @@ public final class RaftScenario {
     Choices choices = simulation.choices("world").of("group");
     Choice voters = choices.choice("voters");
     int count = settings.nodes > 3 && voters.chance(0.5) ? 3 : settings.nodes;
-    int message = new int[] {256 << 10, 4 << 10, 256}[choices.choice("message").below(3)];
-    int flight = new int[] {16, 4, 1}[choices.choice("flight").below(3)];
-    long checkpoint = new long[] {16 << 10, 4 << 10, 2 << 10}[choices.choice("log").below(3)];
-    long kept = new long[] {32 << 10, 1 << 10, 128}[choices.choice("kept").below(3)];
+    int messageBytesMax = new int[] {256 << 10, 4 << 10, 256}[choices.choice("message").below(3)];
+    int inFlightMax = new int[] {16, 4, 1}[choices.choice("flight").below(3)];
+    long checkpointBytes = new long[] {16 << 10, 4 << 10, 2 << 10}[choices.choice("log").below(3)];
+    long retainedBytesMax = new long[] {32 << 10, 1 << 10, 128}[choices.choice("kept").below(3)];
     return new GroupConfig(
         IntStream.range(0, count).mapToObj(RaftScenario::id).toList(),
         true,
         new KvMachine(StoreLimits.DEFAULT, WatchLimits.DEFAULT, HISTORY),
-        new RaftConfig(500_000_000, 100_000_000, message, flight, 256 << 10, 64 << 10, kept)
+        new RaftConfig(500_000_000, 100_000_000, messageBytesMax, inFlightMax, 256 << 10, 64 << 10, retainedBytesMax)
+            // In larger clusters, also test the fast failover after a leader's process exits.
             .withNotice(settings.nodes > 3 ? 500_000 : 0),
         new LogConfig(LOG_DIRECTORY, 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND),
         new CheckpointConfig(CheckpointConfig.KEPT_MIN, 4 << 10, 32 << 10),
         state,
-        checkpoint);
+        checkpointBytes);
   }
 
   /// Runs the scenario. Call it only once.
@@ -217,9 +218,9 @@ public final class RaftScenario {
   }
 
   private String positions() {
-    List<String> each = new ArrayList<>();
+    List<String> descriptions = new ArrayList<>();
     for (SimProcess process : simulation.processes()) {
-      each.add(
+      descriptions.add(
           process.name()
               + (checker.open(process) ? " is at " : " is not open, and was at ")
               + checker.appliedIndex(process));
@@ -227,7 +228,7 @@ public final class RaftScenario {
     return "of "
         + committed.last()
         + " entries, "
-        + String.join(", ", each)
+        + String.join(", ", descriptions)
         + (workload.idle() ? "" : "; clients are still waiting");
   }
 

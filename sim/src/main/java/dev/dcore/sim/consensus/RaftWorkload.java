@@ -209,8 +209,7 @@ final class RaftWorkload implements Observer {
     }
   }
 
-  void done(
-      int client,
+  void recordResult(int client,
       KeyValueModel.@Nullable Input input,
       KeyValueModel.Output output,
       long invokedNanos) {
@@ -220,7 +219,7 @@ final class RaftWorkload implements Observer {
   }
 
   /// Records an operation whose outcome is unknown. Reads are skipped, because they have no effect.
-  void unknown(int client, KeyValueModel.@Nullable Input input, long invokedNanos) {
+  void recordUnknown(int client, KeyValueModel.@Nullable Input input, long invokedNanos) {
     if (input != null && !(input instanceof KeyValueModel.Input.Get)) {
       unknown++;
       history.add(Operation.unknown(client, input, invokedNanos));
@@ -234,7 +233,7 @@ final class RaftWorkload implements Observer {
   // ----------------------------------------------------------------------------------- the checks
 
   /// Checks that a client received the result of the committed entry.
-  void acknowledged(Applied reported) {
+  void checkAcknowledged(Applied reported) {
     long position = reported.position();
     if (!committed.has(position)) {
       violate("a write is acknowledged at " + position + ", where nothing was committed");
@@ -242,8 +241,7 @@ final class RaftWorkload implements Observer {
       violate(
           "a write is acknowledged at "
               + position
-              + " by "
-              + reported
+              + " with result " + reported
               + ", but was applied as "
               + committed.applied(position));
     }
@@ -270,7 +268,7 @@ final class RaftWorkload implements Observer {
   /// Checks that a linearizable read reflects everything that was committed before it was sent.
   ///
   /// @param positionMin the commit index at the time when the read was sent
-  void fresh(SimProcess process, long position, long positionMin) {
+  void checkFreshness(SimProcess process, long position, long positionMin) {
     if (position < positionMin) {
       violate(
           process.name()
@@ -283,7 +281,7 @@ final class RaftWorkload implements Observer {
   }
 
   /// Checks a read against the committed state at its position.
-  void read(SimProcess process, long position, String key, KeyValueModel.Output.Found found) {
+  void checkRead(SimProcess process, long position, String key, KeyValueModel.Output.Found found) {
     Incarnation incarnation = new Incarnation(process, replicas.incarnation(process));
     long positionMin = lastReadPositions.getOrDefault(incarnation, 0L);
     if (position < positionMin) {
@@ -295,9 +293,7 @@ final class RaftWorkload implements Observer {
           process.name()
               + " reads at "
               + position
-              + ", but "
-              + committed.last()
-              + " are committed");
+              + ", but only " + committed.last() + " entries are committed");
       return;
     }
     byte[] value = committed.valueAt(KvCalls.bytes(key), position);
@@ -307,8 +303,7 @@ final class RaftWorkload implements Observer {
           process.name()
               + " reads "
               + found.value()
-              + " of "
-              + key
+              + " from key " + key
               + " at "
               + position
               + ", but the value was "

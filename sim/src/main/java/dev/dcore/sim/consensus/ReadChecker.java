@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// its first heartbeat was sent. A heartbeat with round 0 only announces the commit index, and
 /// covers no reads.
 final class ReadChecker implements NetworkTap, Observer {
-  private static final List<Integer> WATCHED =
+  /// The message types to inspect. The dummy messages serve only to look up their type codes.
+  private static final List<Integer> RELEVANT_TYPES =
       Stream.of(
               new RaftMessage.Heartbeat(1, 0, 1),
               new RaftMessage.HeartbeatAnswered(1, 1, new Abilities(1, 1, List.of())),
@@ -63,6 +64,8 @@ final class ReadChecker implements NetworkTap, Observer {
 
   private long lastRead;
 
+  /// Creates a checker.
+  ///
   /// @param quorums supplies each replica's voters. It must receive each event before this checker
   ///   does
   ReadChecker(QuorumChecker quorums, Consumer<String> reportViolation) {
@@ -107,7 +110,7 @@ final class ReadChecker implements NetworkTap, Observer {
 
   @Override
   public void streamFrame(int from, int to, byte[] frame) {
-    RaftMessage message = watched(from, frame);
+    RaftMessage message = decodeIfRelevant(from, frame);
     if (message instanceof RaftMessage.Heartbeat heartbeat && heartbeat.round() > 0) {
       Leadership leadership = leadership(from, heartbeat.term());
       if (leadership != null) {
@@ -123,7 +126,7 @@ final class ReadChecker implements NetworkTap, Observer {
   @Override
   public void streamFramePassed(int from, int to, byte[] frame, long sentNanos, long arrivedNanos) {
     if (arrivedNanos != LOST
-        && watched(from, frame) instanceof RaftMessage.HeartbeatAnswered answer) {
+        && decodeIfRelevant(from, frame) instanceof RaftMessage.HeartbeatAnswered answer) {
       Leadership leadership = leadership(to, answer.term());
       if (leadership != null) {
         long covered = leadership.covered().getOrDefault(answer.round(), 0L);
@@ -133,6 +136,7 @@ final class ReadChecker implements NetworkTap, Observer {
     }
   }
 
+  /// Lets the leader serve every read that the responses of a majority cover.
   private void confirm(int leader, long term) {
     Leadership leadership = leadership(leader, term);
     if (leadership == null) {
@@ -156,10 +160,10 @@ final class ReadChecker implements NetworkTap, Observer {
     return last != null && last.term() == term ? last : null;
   }
 
-  private @Nullable RaftMessage watched(int from, byte[] frame) {
+  private @Nullable RaftMessage decodeIfRelevant(int from, byte[] frame) {
     int type = Frame.type(frame);
     try {
-      return WATCHED.contains(type)
+      return RELEVANT_TYPES.contains(type)
           ? RaftMessages.TABLE.decode(type, Frame.ofStreamFrame(frame).body())
           : null;
     } catch (MalformedFrame e) {

@@ -63,6 +63,6 @@ final class StateComparison {
         keys++;
       }
     }
-    return view.position() + " with " + keys + " keys, checksum " + crc.getValue();
+    return "position " + view.position() + " with " + keys + " keys, checksum " + crc.getValue();
   }
 }

@@ -8,10 +8,11 @@
 /// | client sessions and linearizability (6.3) | [RaftWorkload] |
 /// | read index (6.4) | [ReadChecker] |
 ///
-/// Four nemeses aim faults at critical moments, and [RaftOperations] changes leaders and voters.
+/// The four `Nemesis` classes inject faults at critical moments, and [RaftOperations] changes
+/// leaders and voters.
 ///
-/// Invariant: this package never gives a node an input that an application or an operator could
-/// not.
+/// Invariant: this package never uses a back door into a node. It sends only requests that an
+/// application or an operator could send.
 @NullMarked
 package dev.dcore.sim.consensus;
 

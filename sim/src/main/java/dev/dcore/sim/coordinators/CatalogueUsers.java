@@ -48,8 +48,8 @@ final class CatalogueUsers {
   private final Choice change;
   private final Map<Client, Agent> agents = new LinkedHashMap<>();
 
-  /// The expected catalogue. Maps each instance to the node whose registration of it the server
-  /// executed last.
+  /// The expected catalogue. Maps each instance to the node that registered it last, in the
+  /// server's order of execution.
   private final SortedMap<String, String> registered = new TreeMap<>();
 
   private final SortedSet<String> unhealthy = new TreeSet<>();
@@ -65,7 +65,7 @@ final class CatalogueUsers {
     site.repeat("changes", CHANGE_MEAN_NANOS, this::change);
     site.awaitFaultsEnd();
     site.awaitLeases();
-    site.await(SETTLE_NANOS, this::pending);
+    site.await(SETTLE_NANOS, this::firstMismatch);
     figures.put("requests", site.server.requests());
   }
 
@@ -79,7 +79,7 @@ final class CatalogueUsers {
       try {
         Catalogue catalogue = client.node().services();
         SERVICES.forEach(
-            service -> catalogue.subscribe(service, new ReappearanceCheck(client)::see));
+            service -> catalogue.subscribe(service, new ReappearanceCheck(client)::onInstances));
         agents.put(client, new Agent(client, catalogue, new TreeSet<>()));
       } catch (KvStoreFailed _) {
         // The server did not answer in time. Retry.
@@ -97,10 +97,11 @@ final class CatalogueUsers {
       this.client = client;
     }
 
-    void see(List<Instance> instances) {
+    void onInstances(List<Instance> instances) {
       for (Instance each : instances) {
+        // registered() identifies a registration, and is higher for a later one.
         boolean wasListed =
-            previousInstances.stream().anyMatch(one -> one.registered() == each.registered());
+            previousInstances.stream().anyMatch(previous -> previous.registered() == each.registered());
         Long last = newest.put(key(each), each.registered());
         if (last != null && last >= each.registered() && !wasListed) {
           throw new AssertionError(key(each) + " has reappeared on " + client);
@@ -178,7 +179,7 @@ final class CatalogueUsers {
   // ------------------------------------------------------------------------------------------- end
 
   /// Describes what has not converged yet, if anything.
-  private Optional<String> pending() {
+  private Optional<String> firstMismatch() {
     agents.keySet().removeIf(Client::hasCrashed);
     if (agents.size() < count) {
       return Optional.of("only " + agents.keySet() + " can read the catalogue");
@@ -200,7 +201,7 @@ final class CatalogueUsers {
     int keys = ((KvAnswer.Found) all).items().size();
     return keys == 2 * registered.size()
         ? Optional.empty()
-        : Optional.of("the store has " + keys + " keys of " + registered.size() + " instances");
+        : Optional.of("the store has " + keys + " keys for " + registered.size() + " instances");
   }
 
   /// Returns whether an instance is expected to be healthy. A restart loses a node's health checks,

@@ -49,6 +49,8 @@ final class Client {
   /// After a suspension, the time from which the program is [#trusted] again.
   private long trustedNanos;
 
+  /// Creates a run of the program with this index.
+  ///
   /// @param starts the number of earlier runs of this program
   Client(Site site, int index, int starts) {
     this.site = site;
@@ -115,13 +117,13 @@ final class Client {
   }
 
   Node node() {
-    return Invariant.present(node, "the program has a node");
+    return Invariant.present(node, "the program has no node");
   }
 
   /// Runs a task on a new thread of the program. The task ends silently if a call to the store
   /// fails.
   Thread spawn(Task task) {
-    return Invariant.present(platform, "the program has started")
+    return Invariant.present(platform, "the program has not started")
         .within(() -> Thread.startVirtualThread(() -> run(task)));
   }
 
@@ -153,7 +155,7 @@ final class Client {
   // ---------------------------------------------------------------------------------------- faults
 
   private SimProcess process() {
-    return Invariant.present(process, "the program has started");
+    return Invariant.present(process, "the program has not started");
   }
 
   private void announce(String kind, String description, long nanos) {
@@ -173,12 +175,12 @@ final class Client {
 
   /// Freezes the program for the given time.
   ///
-  /// @param clockToo whether its clock stops too, as when the machine is suspended
-  void pause(long nanos, boolean clockToo) {
+  /// @param stopsClock whether its clock stops too, as when the machine is suspended
+  void pause(long nanos, boolean stopsClock) {
     if (process().paused()) {
       return;
     }
-    if (clockToo) {
+    if (stopsClock) {
       announce("suspend", "is suspended", nanos);
       process().suspend();
       trustedNanos = site.queue.nowNanos() + nanos + 2 * site.leaseNanos;
@@ -219,7 +221,7 @@ final class Client {
     announce("crash", "is killed", 0);
     closing = true;
     crashed = true;
-    Invariant.present(store, "the program has started").close();
+    Invariant.present(store, "the program has not started").close();
     process().kill();
   }
 

@@ -53,9 +53,9 @@ final class Connection {
   /// The notices of one watch, in order.
   final class Stream {
     private final Consumer<List<WatchNotice>> watcher;
-    private final CompletableFuture<Boolean> ended = begin();
+    private final CompletableFuture<Boolean> ended = registerCall();
     private long watch;
-    private long noticeNanos;
+    private long lastArrivalNanos;
 
     private Stream(Consumer<List<WatchNotice>> watcher) {
       this.watcher = watcher;
@@ -66,10 +66,10 @@ final class Connection {
     }
 
     private void send(List<WatchNotice> notices) {
-      noticeNanos = Math.max(noticeNanos, arrivalNanos());
-      boolean breaks = loses();
+      lastArrivalNanos = Math.max(lastArrivalNanos, arrivalNanos());
+      boolean breaks = dropsNextMessage();
       queue.at(
-          noticeNanos,
+          lastArrivalNanos,
           () -> {
             if (breaks) {
               fail(ended, "the watch broke");
@@ -110,19 +110,19 @@ final class Connection {
   /// @param work the operation that the server runs when the request arrives
   /// @return a future that completes with the reply, or fails with [KvStoreFailed]
   <T> CompletableFuture<T> call(Function<StoreServer, T> work) {
-    CompletableFuture<T> call = begin();
+    CompletableFuture<T> call = registerCall();
     if (happens(refused, faults.refused)) {
       queue.at(
           arrivalNanos(),
           () ->
               call.completeExceptionally(
                   new KvStoreFailed(ErrorCode.UNAVAILABLE, "the server is busy")));
-    } else if (!loses()) {
+    } else if (!dropsNextMessage()) {
       queue.at(
           arrivalNanos(),
           () -> {
             T answer = work.apply(server);
-            int copies = loses() ? 0 : happens(twice, faults.twice) ? 2 : 1;
+            int copies = dropsNextMessage() ? 0 : happens(twice, faults.twice) ? 2 : 1;
             for (int i = 0; i < copies; i++) {
               queue.at(arrivalNanos(), () -> call.complete(answer));
             }
@@ -170,7 +170,7 @@ final class Connection {
     List.copyOf(inFlight.values()).forEach(call -> fail(call, "the connection broke"));
   }
 
-  private <T> CompletableFuture<T> begin() {
+  private <T> CompletableFuture<T> registerCall() {
     CompletableFuture<T> call = new CompletableFuture<>();
     long number = ++lastRequestId;
     inFlight.put(number, call);
@@ -178,14 +178,14 @@ final class Connection {
     return call;
   }
 
-  private static void fail(CompletableFuture<?> call, String why) {
+  private static void fail(CompletableFuture<?> call, String message) {
     if (!call.isDone()) {
-      call.completeExceptionally(new KvStoreFailed(ErrorCode.INDETERMINATE, why));
+      call.completeExceptionally(new KvStoreFailed(ErrorCode.INDETERMINATE, message));
     }
   }
 
   /// Decides at random whether the next message is lost.
-  boolean loses() {
+  boolean dropsNextMessage() {
     return happens(lost, faults.lost);
   }
 

@@ -18,10 +18,12 @@ public final class ContentionScenario {
   /// The name of the metric that counts requests per lock acquisition, excluding keep-alives.
   public static final String REQUESTS = "requestsPerGrant";
 
+  /// The parameters of one run.
+  ///
   /// @param programs the number of programs, from 1 to 1,000. Each has two contending threads. With
   ///   more than 500 programs the server runs out of watches, so some contenders poll and a run
   ///   takes minutes
-  /// @param faultNanos how long faults are injected; 0 for a quiet run
+  /// @param faultNanos how long faults are injected; 0 for a run without faults
   public record Settings(long seed, int programs, long faultNanos) {
     /// Returns the default settings, which inject faults.
     public static Settings of(long seed) {

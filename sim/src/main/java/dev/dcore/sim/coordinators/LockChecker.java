@@ -33,10 +33,11 @@ import java.util.TreeSet;
 /// Only fencing tokens protect against such a holder.
 final class LockChecker {
   private static final KeyRange KEYS = KeyRange.ofPrefix(Bytes.utf8("dcore/"));
+  /// The prefix of guard keys. They are not waiter keys, so the checker ignores them.
   private static final String GUARDS = "dcore/guard/";
   private static final String READERS = "/r/";
 
-  private record Holder(Client client, Grant grant, boolean reads) {
+  private record Holder(Client client, Grant grant, boolean isReader) {
     long token() {
       return grant.fencingToken();
     }
@@ -47,7 +48,7 @@ final class LockChecker {
     }
 
     boolean conflictsWith(Holder other) {
-      return !reads || !other.reads;
+      return !isReader || !other.isReader;
     }
 
     @Override
@@ -58,7 +59,7 @@ final class LockChecker {
 
   /// Exposes the current session of one program.
   private record Sessions(Client client, Control control) {
-    boolean lasts(long lease) {
+    boolean isAlive(long lease) {
       return !client.hasCrashed() && control.lasts() && control.lease() == lease;
     }
   }
@@ -115,17 +116,17 @@ final class LockChecker {
     return text(waiterKey.key()).contains(READERS);
   }
 
-  /// Starts to observe a program's sessions. Normally a grant reveals its session, but a waiting
-  /// contender has no grant yet. This method therefore starts an idle background task ([Control])
-  /// in the same session, and uses it to read the session's lease.
+  /// Starts tracking a program's sessions. The checker needs each session's lease, but the lock API
+  /// does not expose it while a contender is waiting. So this method starts a background task that
+  /// does nothing ([Control]) in the same session, and reads the lease from that task.
   void followSessions(Client client, LinearizableStore store) {
     Control control = store.control(KeyRange.ofPrefix(Bytes.utf8("none/")), new Idle());
     boolean _ = control.takePart();
     sessions.put(client.toString(), new Sessions(client, control));
   }
 
-  void granted(Client client, Grant grant, boolean reads) {
-    Holder holder = new Holder(client, grant, reads);
+  void granted(Client client, Grant grant, boolean isReader) {
+    Holder holder = new Holder(client, grant, isReader);
     if (holder.holds() && deletedWhileBlocked.contains(holder.token())) {
       throw new AssertionError(holder + " is granted, but its key was deleted while it waited");
     }
@@ -164,8 +165,8 @@ final class LockChecker {
 
   /// Checks that the deletion of a waiter key was legitimate.
   ///
-  /// @param alone whether no other key was deleted in the same revision
-  private void onDeleted(String key, KvItem waiterKey, boolean alone) {
+  /// @param onlyDeletion whether no other key was deleted in the same revision
+  private void onDeleted(String key, KvItem waiterKey, boolean onlyDeletion) {
     Holder holder = granted.get(waiterKey.createRevision());
     if (holder != null && holder.holds()) {
       throw new AssertionError(holder + " holds the lock, but the server deleted its key");
@@ -174,17 +175,19 @@ final class LockChecker {
       deletedWhileBlocked.add(waiterKey.createRevision());
     }
     Sessions owner = sessions.get(text(waiterKey.value()));
-    boolean leftVoluntarily = alone && site.server.hasLease(waiterKey.lease());
+    // A contender that gives up deletes only its own key, and its lease stays alive.
+    boolean leftVoluntarily = onlyDeletion && site.server.hasLease(waiterKey.lease());
     if (!leftVoluntarily
         && owner != null
-        && owner.lasts(waiterKey.lease())
+        && owner.isAlive(waiterKey.lease())
         && owner.client.trusted()) {
       throw new AssertionError(owner.client + " is waiting, but the server deleted " + key);
     }
   }
 
-  /// Checks periodically that a waiter key does not outlive its session. The grace period is long,
-  /// because a partition can delay the last keep-alive.
+  /// Checks periodically that a waiter key does not outlive its session. Once the session has
+  /// ended, the key gets one grace period in which to disappear. That period is long, because a
+  /// delayed keep-alive can still extend the lease.
   ///
   /// @param wasAlive whether the key's session was alive at the previous check
   private void checkLater(String key, KvItem waiterKey, boolean wasAlive) {
@@ -193,11 +196,11 @@ final class LockChecker {
         wasAlive ? site.leaseNanos : 3 * site.leaseNanos + Connection.LATE_NANOS,
         () -> {
           if (owner != null && waiterKeys.containsKey(key)) {
-            boolean lasts = owner.lasts(waiterKey.lease());
-            if (!lasts && !wasAlive) {
+            boolean alive = owner.isAlive(waiterKey.lease());
+            if (!alive && !wasAlive) {
               throw new AssertionError(key + " of " + owner.client + " outlives its session");
             }
-            checkLater(key, waiterKey, lasts);
+            checkLater(key, waiterKey, alive);
           }
         });
   }

@@ -33,7 +33,7 @@ final class LockUsers {
   /// comes on top of the time for leases to expire and for delayed messages to arrive.
   private static final long GRANT_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private enum Contest {
+  private enum LockKind {
     LOCK,
     READERS_AND_WRITERS,
     SEMAPHORE
@@ -46,13 +46,13 @@ final class LockUsers {
   /// The test harness: the key-value server, its clients and their fault injection.
   private final Site site;
 
-  private final Contest contest;
+  private final LockKind lockKind;
   private final long workNanos;
   private final LockChecker checker;
   private final List<Contender> contenders = new ArrayList<>();
 
   /// The contenders that have not acquired the lock since the faults ended.
-  private final Set<Thread> awaited = new LinkedHashSet<>();
+  private final Set<Thread> starving = new LinkedHashSet<>();
 
   private boolean stopped;
 
@@ -60,30 +60,30 @@ final class LockUsers {
     Choice random = World.current().simulation().choices("contention").choice("rules");
     this.programs = settings.programs();
     this.site = new Site(settings.faultNanos(), Duration.ofSeconds(random.between(2, 10)));
-    this.contest = Contest.values()[random.below(Contest.values().length)];
+    this.lockKind = LockKind.values()[random.below(LockKind.values().length)];
     this.workNanos = site.leaseNanos / (settings.faultNanos() > 0 ? random.between(2, 20) : 1_000);
-    this.checker = new LockChecker(site, contest == Contest.SEMAPHORE ? PERMITS : 1);
+    this.checker = new LockChecker(site, lockKind == LockKind.SEMAPHORE ? PERMITS : 1);
   }
 
   void run(Map<String, Object> figures) throws NodeFailed, InterruptedException {
     site.start(programs, this::launch);
     // Delete waiting contenders' keys only if the server can read and write in one transaction.
-    // Otherwise a contender writes its key and reads the queue in two steps, and cannot tell
-    // whether it was blocked in between. The manual documents this limitation for ZooKeeper.
+    // Otherwise a contender writes its key and reads the queue in two steps, and a deletion between
+    // those steps is unsafe. The manual documents this limitation for ZooKeeper.
     if (site.hasFaults() && site.readsInWrites) {
       Choice victim = site.choices.choice("evicted");
       site.repeat("evict", EVICT_MEAN_NANOS, () -> evict(victim));
     }
     site.awaitFaultsEnd();
     contenders.removeIf(each -> each.client.hasCrashed());
-    contenders.forEach(each -> awaited.add(each.thread));
-    int contenderCount = awaited.size();
+    contenders.forEach(each -> starving.add(each.thread));
+    int contenderCount = starving.size();
     site.await(
         Connection.LATE_NANOS + 2 * site.leaseNanos + contenderCount * GRANT_NANOS,
         () ->
-            awaited.isEmpty()
+            starving.isEmpty()
                 ? Optional.empty()
-                : Optional.of(awaited.size() + " of " + contenderCount + " never get their turn"));
+                : Optional.of(starving.size() + " of " + contenderCount + " contenders never acquired the lock"));
     figures.put("grants", checker.grants());
     figures.put(
         ContentionScenario.REQUESTS, site.server.requests() / Math.max(1, checker.grants()));
@@ -119,16 +119,16 @@ final class LockUsers {
       throws InterruptedException {
     while (!stopped) {
       Site.sleep(random.exponential(THINK_MEAN_NANOS));
-      boolean reads = contest == Contest.READERS_AND_WRITERS && random.chance(0.5);
+      boolean reads = lockKind == LockKind.READERS_AND_WRITERS && random.chance(0.5);
       Lock lock =
-          contest == Contest.SEMAPHORE
+          lockKind == LockKind.SEMAPHORE
               ? store.semaphore(NAME, PERMITS)
               : reads ? store.readLock(NAME) : store.lock(NAME);
       long timeoutNanos =
           site.hasFaults() ? random.exponential(ACQUIRE_TIMEOUT_MEAN_NANOS) : Long.MAX_VALUE;
       try (Grant grant = lock.acquire(Duration.ofNanos(timeoutNanos))) {
         checker.granted(client, grant, reads);
-        awaited.remove(Thread.currentThread());
+        starving.remove(Thread.currentThread());
         Site.sleep(random.exponential(workNanos));
       } catch (KvStoreFailed _) {
         // Retry in the next iteration.

@@ -32,7 +32,7 @@ final class OwnerChecker {
       return client.trusted() && resource.held();
     }
 
-    boolean is(Client member, String name) {
+    boolean matches(Client member, String name) {
       return client.equals(member) && resource.name().equals(name);
     }
 
@@ -72,7 +72,7 @@ final class OwnerChecker {
   /// Returns the fencing token with which a member runs a resource, or 0 if the member is not
   /// running it.
   long token(Client client, String name) {
-    return running.stream().filter(each -> each.is(client, name)).mapToLong(Tenure::token).sum();
+    return running.stream().filter(each -> each.matches(client, name)).mapToLong(Tenure::token).sum();
   }
 
   void started(Client client, OwnedResource resource) {
@@ -81,7 +81,8 @@ final class OwnerChecker {
     Tenure tenure = new Tenure(client, resource, resource.fencingToken());
     if (tenure.holds()) {
       Tenure previous = latest.put(name, tenure);
-      // After a cancelled move, the same owner restarts the resource with the same token.
+      // A new owner needs a higher token. The same owner may reuse its token, as it does when it
+      // restarts the resource after a cancelled move.
       if (previous != null
           && tenure.token < previous.token + (previous.client.equals(client) ? 0 : 1)) {
         throw new AssertionError(name + " starts on " + tenure + " after " + previous);
@@ -96,7 +97,7 @@ final class OwnerChecker {
   }
 
   void stopped(Client client, OwnedResource resource) {
-    running.removeIf(each -> each.is(client, resource.name()));
+    running.removeIf(each -> each.matches(client, resource.name()));
   }
 
   private void onChanges(List<KvEvent> events) {

@@ -124,7 +124,7 @@ final class ResourceUsers {
     public void prepare(OwnedResource resource) throws IOException, InterruptedException {
       work(resource);
       if (work.chance(startFailureProbability)) {
-        throw new IOException("no luck");
+        throw new IOException("injected failure");
       }
     }
 
@@ -226,10 +226,10 @@ final class ResourceUsers {
         return Optional.of(client + " lists " + views.keySet() + " instead of " + stored.keySet());
       }
       for (ResourceView view : views.values()) {
-        Optional<String> wrong =
+        Optional<String> problem =
             findUnconverged(client, view, Objects.requireNonNull(stored.get(view.name())));
-        if (wrong.isPresent()) {
-          return Optional.of(view.name() + " " + wrong.get() + ": " + stored.get(view.name()));
+        if (problem.isPresent()) {
+          return Optional.of(view.name() + " " + problem.get() + ": " + stored.get(view.name()));
         }
       }
     }
@@ -240,7 +240,7 @@ final class ResourceUsers {
     Resource resource = storedResource.resource();
     String type = resource.spec().type();
     if (resource.owner().isEmpty() || !resource.target().isEmpty() || resource.ending()) {
-      return Optional.of("is unsettled");
+      return Optional.of("has no owner, or is still being moved or deleted");
     }
     if (checker.inventory().hosts(type).stream()
         .noneMatch(it -> it.id().equals(resource.owner()))) {
@@ -252,10 +252,10 @@ final class ResourceUsers {
         new ResourceView(view.name(), resource.spec(), owner, "", token, resource.reason()))) {
       return Optional.of("is known to " + client + " as " + view);
     }
-    long runs = checker.token(client, view.name());
-    boolean hosts = type.equals(TYPE) && owner.equals(client.name());
-    return runs == (hosts ? token : 0)
+    long runningToken = checker.token(client, view.name());
+    boolean shouldRun = type.equals(TYPE) && owner.equals(client.name());
+    return runningToken == (shouldRun ? token : 0)
         ? Optional.empty()
-        : Optional.of("runs with the token " + runs + " on " + client);
+        : Optional.of("runs with the token " + runningToken + " on " + client);
   }
 }

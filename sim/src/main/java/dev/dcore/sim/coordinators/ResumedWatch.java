@@ -23,7 +23,7 @@ final class ResumedWatch {
   private final Consumer<List<WatchNotice>> watcher;
   private final WatchResume resume;
   private final EffectQueue<Effect> effects = new EffectQueue<>(this::onEffect);
-  private Connection.@Nullable Stream open;
+  private Connection.@Nullable Stream currentStream;
   private boolean ended;
 
   ResumedWatch(
@@ -58,6 +58,7 @@ final class ResumedWatch {
         cancel();
         queue.in(afterNanos, () -> open(stream, from));
       }
+      // Deliver the notices, and ask for the next ones.
       case Effect.Give(List<WatchNotice> notices) -> {
         watcher.accept(notices);
         step(new Input.Take());
@@ -68,7 +69,7 @@ final class ResumedWatch {
   private void open(long stream, long from) {
     if (!ended) {
       cancel();
-      open =
+      currentStream =
           connection.watch(
               new KvWatch(watch.range(), from),
               notices -> notices.forEach(notice -> onNotice(stream, notice)),
@@ -77,8 +78,8 @@ final class ResumedWatch {
   }
 
   private void cancel() {
-    if (open != null) {
-      open.end();
+    if (currentStream != null) {
+      currentStream.end();
     }
   }
 
@@ -90,7 +91,7 @@ final class ResumedWatch {
           boolean endsRevision = i == events.size() - 1;
           step(new Input.Changed(stream, events.subList(i, i + 1), endsRevision));
           // Randomly break the stream between two changes of the same revision.
-          if (!endsRevision && connection.loses()) {
+          if (!endsRevision && connection.dropsNextMessage()) {
             step(new Input.Broken(stream));
           }
         }

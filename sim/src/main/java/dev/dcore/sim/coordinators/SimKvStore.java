@@ -115,16 +115,16 @@ final class SimKvStore implements KvStore {
     private final Runnable endStream;
 
     /// The notices that have arrived and are not consumed yet.
-    private final List<WatchNotice> waiting = new ArrayList<>();
+    private final List<WatchNotice> buffered = new ArrayList<>();
 
     /// The future of the latest call of [#next].
     private @Nullable CompletableFuture<List<WatchNotice>> pending;
 
     private @Nullable Throwable failure;
 
-    OpenWatch(KvWatch wanted, long position) {
+    OpenWatch(KvWatch requested, long position) {
       this.position = position;
-      KvWatch watch = wanted.from() == 0 ? new KvWatch(wanted.range(), position + 1) : wanted;
+      KvWatch watch = requested.from() == 0 ? new KvWatch(requested.range(), position + 1) : requested;
       if (resumes) {
         ResumedWatch resumed = new ResumedWatch(queue, connection, watch, this::onNotices);
         resumed.begin();
@@ -155,17 +155,17 @@ final class SimKvStore implements KvStore {
     public void end() {
       watches.remove(this);
       endStream.run();
-      waiting.clear();
+      buffered.clear();
       onFailure(new IllegalStateException("the watch has ended"));
     }
 
     private void onNotices(List<WatchNotice> notices) {
-      waiting.addAll(notices);
+      buffered.addAll(notices);
       completePending();
     }
 
-    private void onFailure(Throwable why) {
-      failure = why;
+    private void onFailure(Throwable cause) {
+      failure = cause;
       completePending();
     }
 
@@ -173,9 +173,9 @@ final class SimKvStore implements KvStore {
       if (pending == null || pending.isDone()) {
         return;
       }
-      if (!waiting.isEmpty()) {
-        pending.complete(List.copyOf(waiting));
-        waiting.clear();
+      if (!buffered.isEmpty()) {
+        pending.complete(List.copyOf(buffered));
+        buffered.clear();
       } else if (failure != null) {
         pending.completeExceptionally(failure);
       }

@@ -152,7 +152,7 @@ final class Site {
         }
       }
     } catch (NodeFailed | InterruptedException e) {
-      throw new IllegalStateException(client.name() + " does not start again", e);
+      throw new IllegalStateException(client.name() + " failed to restart", e);
     }
   }
 
@@ -225,9 +225,9 @@ final class Site {
   /// @throws AssertionError with that description, if the time runs out
   void await(long nanos, Supplier<Optional<String>> pending) throws InterruptedException {
     long end = queue.nowNanos() + nanos;
-    for (Optional<String> what = pending.get(); what.isPresent(); what = pending.get()) {
+    for (Optional<String> problem = pending.get(); problem.isPresent(); problem = pending.get()) {
       if (queue.nowNanos() >= end) {
-        throw new AssertionError(what.get());
+        throw new AssertionError(problem.get());
       }
       Thread.sleep(POLL_INTERVAL);
     }

@@ -37,7 +37,7 @@ final class StoreServer {
   StoreServer(EventQueue queue, double clockRate) {
     clock = new SimClock(queue, 0);
     clock.run(clockRate);
-    alarm = new SimAlarm(queue, clock, this::settle);
+    alarm = new SimAlarm(queue, clock, this::expireAndNotify);
     keys = new MemoryKeys(StoreLimits.DEFAULT, clock.nowNanos());
   }
 
@@ -61,7 +61,7 @@ final class StoreServer {
     String refusal = keys.refusal(command);
     Invariant.check(refusal.isEmpty(), refusal);
     KvAnswer answer = keys.execute(clock.nowNanos(), command);
-    settle();
+    expireAndNotify();
     return answer;
   }
 
@@ -72,7 +72,7 @@ final class StoreServer {
 
   KvAnswer keepAlive(long lease) {
     KvAnswer answer = keys.keepAlive(clock.nowNanos(), lease);
-    settle();
+    expireAndNotify();
     return answer;
   }
 
@@ -86,7 +86,7 @@ final class StoreServer {
       return 0;
     }
     watches.put(id, watcher);
-    settle();
+    expireAndNotify();
     return id;
   }
 
@@ -97,11 +97,11 @@ final class StoreServer {
             new KvWatch(range, 0),
             notices -> {
               for (WatchNotice notice : notices) {
-                Invariant.check(notice instanceof WatchNotice.Events, "a checker misses nothing");
+                Invariant.check(notice instanceof WatchNotice.Events, "a checker missed changes");
                 checker.accept(((WatchNotice.Events) notice).events());
               }
             });
-    Invariant.check(id != 0, "a checker gets its watch");
+    Invariant.check(id != 0, "the server refused a checker's watch");
   }
 
   void endWatch(long id) {
@@ -115,7 +115,7 @@ final class StoreServer {
   }
 
   /// Expires leases, and notifies watchers.
-  private void settle() {
+  private void expireAndNotify() {
     if (keys.deadlineNanos() <= clock.nowNanos()) {
       keys.endLeases(clock.nowNanos());
     }

@@ -8,8 +8,8 @@
 /// | [ResourceScenario] | [ResourceUsers] | [OwnerChecker] |
 /// | [CatalogueScenario] | [CatalogueUsers] | in the workload |
 ///
-/// Invariant: this package never steps the internal state machines of these features itself. It
-/// calls the users' API, and checks the results and the server's state.
+/// Invariant: this package never drives the features' internal state machines directly. It calls
+/// the public API, and checks the results and the server's state.
 @NullMarked
 package dev.dcore.sim.coordinators;
 

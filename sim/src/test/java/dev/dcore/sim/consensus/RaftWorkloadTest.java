@@ -27,8 +27,8 @@ class RaftWorkloadTest {
 
   @Test
   void aNonLinearizableHistoryIsDrawn() {
-    workload.done(0, new KeyValueModel.Input.Put("k", "a"), new KeyValueModel.Output.Done(), 0);
-    workload.done(1, new KeyValueModel.Input.Get("k"), new KeyValueModel.Output.Found("b"), 0);
+    workload.recordResult(0, new KeyValueModel.Input.Put("k", "a"), new KeyValueModel.Output.Done(), 0);
+    workload.recordResult(1, new KeyValueModel.Input.Get("k"), new KeyValueModel.Output.Found("b"), 0);
     workload.check();
     assertEquals(1, violations.size(), violations::toString);
     String picture = Objects.requireNonNull(workload.picture());
@@ -37,7 +37,7 @@ class RaftWorkloadTest {
 
   @Test
   void aLinearizableHistoryHasNoPicture() {
-    workload.done(0, new KeyValueModel.Input.Put("k", "a"), new KeyValueModel.Output.Done(), 0);
+    workload.recordResult(0, new KeyValueModel.Input.Put("k", "a"), new KeyValueModel.Output.Done(), 0);
     workload.check();
     assertEquals(List.of(), violations);
     assertNull(workload.picture());

@@ -43,8 +43,8 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "lets-a-reader-go-on-after-its-lease",
               NODE + "topics/TopicFollower.java",
-              "return reader == 0 || (!dismissed && !hasLapsed());",
-              "return reader == 0 || !dismissed;",
+              "return reader == 0 || (!renewalRejected && !isPastDeadline());",
+              "return reader == 0 || !renewalRejected;",
               797),
           new Mutant(
               "stops-a-resource-beside-its-request",
