@@ -292,6 +292,11 @@ final class GroupCallers {
   /// Builds the next batch for Raft. Invalid proposals are answered here, and those that exceed the
   /// [ResultBudget] stay pending.
   ///
+  /// A compare-and-set that needs [translation][ReplicatedState#translateSwap] must be the next
+  /// entry applied. It therefore stays pending while any entry is in flight, and so do its
+  /// session's later commands. Other proposals wait only until earlier batches have *drained*: this
+  /// lets the compare-and-set make progress, and delays them by at most one commit.
+  ///
   /// @param leads whether this node leads; if not, Raft rejects the whole batch
   /// @param bytesInFlight the size of the entries that are proposed and not yet applied
   /// @param commonAbilities the command version, features and capacity that the replicas have in
@@ -312,14 +317,14 @@ final class GroupCallers {
     List<RaftInput.Proposal> allowed = new ArrayList<>(batch.size());
     long bytes = bytesInFlight;
     results.beginBatch(bytes);
-    // If the log's command version is too old for a swap command, the swap is translated into an
-    // equivalent older command. The translation is valid only for the current state, so the swap
-    // waits until all earlier entries are applied (`draining`). Later client proposals wait too.
     boolean draining = false;
     for (Proposal each : batch) {
       Operation translated =
           leads && !draining ? state.translateSwap(each.operation, commonAbilities) : null;
-      draining |= translated != null && bytes > 0 && blockedReason.isEmpty();
+      if (translated != null && bytes > 0 && blockedReason.isEmpty()) {
+        results.holdSession(each.operation);
+        draining = bytesInFlight > 0;
+      }
       Operation operation = translated == null ? each.operation : translated;
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NO_COMMAND));
@@ -330,7 +335,9 @@ final class GroupCallers {
         order.onProposed(each.operation);
       } else if (versionRises && waitsForVersion(each, bytes, commonAbilities)) {
         pending.add(each);
-      } else if ((!results.admits(each.operation, bytes) || draining)
+      } else if (draining && !(operation instanceof Operation.AllowVersion)) {
+        postpone(each);
+      } else if (!results.admits(each.operation, bytes)
           && !each.internal
           && blockedReason.isEmpty()) {
         postpone(each);
@@ -369,7 +376,7 @@ final class GroupCallers {
   }
 
   private void postpone(Proposal proposal) {
-    if (results.mayWait(proposal.operation)) {
+    if (proposal.internal || results.mayWait(proposal.operation)) {
       pending.add(proposal);
     } else {
       proposal.caller.answer(

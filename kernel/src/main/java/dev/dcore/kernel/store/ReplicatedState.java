@@ -189,7 +189,8 @@ public final class ReplicatedState {
   public Operation.@Nullable TrimSessions trimDue(long unusedSince) {
     boolean overLimit = sessions.heldBytes() > SESSION_BYTES_MAX;
     return overLimit || sessions.oldestUse() < unusedSince
-        ? new Operation.TrimSessions(unusedSince, overLimit ? SESSION_BYTES_MAX / 2 : SESSION_BYTES_MAX)
+        ? new Operation.TrimSessions(
+            unusedSince, overLimit ? SESSION_BYTES_MAX / 2 : SESSION_BYTES_MAX)
         : null;
   }
 
@@ -233,7 +234,8 @@ public final class ReplicatedState {
     return applied instanceof Applied.Rejected rejected
             && rejected.reason() == Applied.Rejection.OVER_QUOTA
         ? new ClientReply.Rejected(
-            ErrorCode.STORE_FULL, Invariant.present(lastQuotaError, "the quota error message is missing"))
+            ErrorCode.STORE_FULL,
+            Invariant.present(lastQuotaError, "the quota error message is missing"))
         : new ClientReply.Written(applied);
   }
 
@@ -438,8 +440,8 @@ public final class ReplicatedState {
   /// not support swaps yet. The translation depends on the current state, so it is equivalent only
   /// if it is the next entry applied.
   ///
-  /// Nothing is translated while a voter is known to run an older release. If that voter became the
-  /// leader, translation would stop, so clients could not rely on it anyway.
+  /// Nothing is translated if all voters have reported and one runs an older release. Translation
+  /// would stop if that voter became the leader, so clients could not rely on it anyway.
   ///
   /// @param abilities what the voters support; its version is 0 until all of them have reported
   /// @return the translated operation, or null if the operation is not translated

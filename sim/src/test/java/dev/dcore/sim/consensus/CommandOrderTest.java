@@ -2,6 +2,7 @@ package dev.dcore.sim.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.consensus.RaftConfig;
@@ -126,12 +127,9 @@ final class CommandOrderTest {
     assertInstanceOf(ClientReply.Written.class, call(second));
   }
 
-  /// The store stays at command version 1 until the third voter has reported its version.
   @Test
   void aSwapIsOneStepInANewStoreWithAVoterMissing() {
-    group.node(1).start();
-    group.node(2).start();
-    group.runFor(5);
+    startWithAVoterMissing();
     SimProcess at = group.leader();
     var granted = (KvAnswer.Granted) group.submit(at, new KvMutation.GrantLease(0, TIMEOUT_NANOS));
     byte[] first = new byte[500 << 10];
@@ -148,6 +146,43 @@ final class CommandOrderTest {
     var found = (KvAnswer.Found) group.ask(at, new KvQuery.Get(KEY, 0), ReadLevel.LINEARIZABLE);
     assertEquals(revisions.get(2), found.items().getFirst().revision());
     assertEquals(granted.lease(), found.items().getFirst().lease());
+  }
+
+  @Test
+  void waitingSwapsDoNotDelayOtherSessions() {
+    startWithAVoterMissing();
+    group.put(group.leader(), "key", "key");
+    for (int i = 0; i < 100; i++) {
+      submit(group.leader(), KvSwap.of(KEY, KEY, KEY, KvSwap.KEPT_LEASE));
+    }
+
+    long other = group.submit(follower(), PUT).revision();
+    group.runFor(5);
+
+    assertInOrder(100);
+    assertTrue(other < revisions.get(20), "the other session's write has revision " + other);
+  }
+
+  @Test
+  void aStreamOfExpiriesDoesNotStarveASwap() {
+    startWithAVoterMissing();
+    for (int i = 0; i < 1_000; i++) {
+      long nanos = 1_000_000_000 + 100_000L * i;
+      var _ = group.begin(group.leader(), new KvMutation.PutForTime(Bytes.ofLong(i), KEY, nanos));
+    }
+    group.simulation.runFor(Duration.ofMillis(1_040).toNanos());
+
+    submit(group.leader(), KvSwap.of(KEY, KEY, KEY, KvSwap.KEPT_LEASE));
+    group.simulation.runFor(Duration.ofMillis(30).toNanos());
+
+    assertInOrder(1);
+  }
+
+  /// The store stays at command version 1 until the third voter has reported its version.
+  private void startWithAVoterMissing() {
+    group.node(1).start();
+    group.node(2).start();
+    group.runFor(5);
   }
 
   private ClientReply call(ClientCall call) {
