@@ -28,12 +28,12 @@ public sealed interface Applied {
 
   /// A client session was opened, with an id that was never used before.
   ///
-  /// A client session was closed.
-  ///
   /// @hidden
   @Internal
   record Opened(long position, SessionId session) implements Applied {}
 
+  /// A client session was closed.
+  ///
   /// @hidden
   @Internal
   record Closed(long position) implements Applied {}

@@ -33,8 +33,6 @@ public final class MessageTable<M> {
 
   /// Returns the message's code for [Frame#type]. Codes are never reused.
   ///
-  /// Decodes a message that fills the whole array.
-  ///
   /// @hidden
   @Internal
   public int typeOf(M message) {
@@ -87,6 +85,8 @@ public final class MessageTable<M> {
     return codec(type).decode(body);
   }
 
+  /// Decodes a message that fills the whole array.
+  ///
   /// @hidden
   @Internal
   public M decode(int type, byte[] body) throws MalformedFrame {

@@ -39,16 +39,12 @@ public final class CrashReport {
 
   /// Creates an empty report.
   ///
-  /// Counts cases of the given kind.
-  ///
-  /// Records a failed case.
-  ///
-  /// Merges another report into this one.
-  ///
   /// @hidden
   @Internal
   public CrashReport() {}
 
+  /// Counts cases of the given kind.
+  ///
   /// @hidden
   @Internal
   public void add(String kind, long count) {
@@ -66,6 +62,8 @@ public final class CrashReport {
     events += machine.events();
   }
 
+  /// Records a failed case.
+  ///
   /// @hidden
   @Internal
   public void fail(String when, Throwable why) {
@@ -75,6 +73,8 @@ public final class CrashReport {
     }
   }
 
+  /// Merges another report into this one.
+  ///
   /// @hidden
   @Internal
   public void add(CrashReport other) {
